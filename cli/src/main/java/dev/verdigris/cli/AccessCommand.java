@@ -20,16 +20,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Makes what users prove with who they are. Secrets are neither arguments, which every process on
-/// the host can read, nor kept anywhere.
+/// Generates client credentials. Secrets are never stored, and never passed as arguments, which
+/// every process on the host could read.
 @Command(
     name = "access",
     description =
-        "Make passwords and tokens for users; `docs/access.md` says" + " how they are used.")
+        "Generate password hashes and tokens for users (see docs/access.md).")
 final class AccessCommand extends CommandGroup {
   private static final int TOKEN_BYTES = 32;
 
-  /// Lets people and programs that look for lost secrets see what it is.
+  /// Makes the token recognizable to people and to secret scanners.
   private static final String TOKEN_PREFIX = "verdigris_";
 
   @Spec private CommandSpec spec;
@@ -41,15 +41,13 @@ final class AccessCommand extends CommandGroup {
   @Command(
       name = "password",
       description =
-          "Ask for a password, or read it from a pipe, and"
-              + " print the hash that the configuration takes.")
+          "Prompt for a password, or read it from standard input, and print its hash for the configuration file.")
   void password(
       @Option(
               names = "--user",
               paramLabel = "NAME",
               description =
-                  "Make another password for a user of the configuration, which is good beside"
-                      + " those there are.")
+                  "Hash an additional password for this configured user. The user's existing passwords remain valid.")
           @Nullable String user)
       throws IOException {
     PasswordHash former = user == null ? null : passwordOf(user);
@@ -66,10 +64,11 @@ final class AccessCommand extends CommandGroup {
     }
     print(
         hash.text() + "\n",
-        "For passwords of a user in [[access.users]]; then `verdigris" + " reload`.");
+        "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris reload`.");
   }
 
-  /// One that another must be like; null if the user has none yet.
+  /// Returns an existing hash of the user, whose salt and iteration count an additional password
+  /// must share, or null if the user has no password.
   private @Nullable PasswordHash passwordOf(String name) throws IOException {
     for (User user : target().configOfNode().get(AccessConfig.class).users()) {
       if (user.name().equals(name)) {
@@ -79,8 +78,7 @@ final class AccessCommand extends CommandGroup {
     throw new CommandFailed(
         "the configuration has no user "
             + name
-            + ": see access.users there"
-            + " for the name, or leave out --user for a new one");
+            + "; check the name in access.users, or omit --user for a new user");
   }
 
   private static String ask() throws IOException {
@@ -90,8 +88,7 @@ final class AccessCommand extends CommandGroup {
     }
     if (Terminal.isStandardInput()) {
       throw new CommandFailed(
-          "what is typed can only be hidden if the output goes to the"
-              + " terminal too: run it so, or send the password through a pipe");
+          "cannot hide the password while standard output is redirected; remove the redirection, or pipe the password to standard input");
     }
     String line =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
@@ -100,9 +97,9 @@ final class AccessCommand extends CommandGroup {
 
   private static String askTwice(Console console) {
     char[] first = console.readPassword("Password: ");
-    char[] second = console.readPassword("The same once more: ");
+    char[] second = console.readPassword("Repeat password: ");
     if (first == null || !Arrays.equals(first, second)) {
-      throw new CommandFailed("the two are not the same: nothing was made");
+      throw new CommandFailed("the passwords do not match");
     }
     return new String(first);
   }
@@ -110,16 +107,13 @@ final class AccessCommand extends CommandGroup {
   @Command(
       name = "token",
       description =
-          "Make a token and print it, for the client, and its"
-              + " hash, which the configuration takes.")
+          "Generate a token, and print the token for the client and its hash for the configuration file.")
   void token() {
     String token =
         TOKEN_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random(TOKEN_BYTES));
     print(
         token + "\n" + TokenHash.of(token).text() + "\n",
-        "The first line is the token, which"
-            + " is shown only now. The second is for tokens of a user in [[access.users]]; then"
-            + " `verdigris reload`.");
+        "The first line is the token; it is shown only once. Add the second line to the user's `tokens` in [[access.users]], then run `verdigris reload`.");
   }
 
   private byte[] random(int length) {
@@ -128,7 +122,7 @@ final class AccessCommand extends CommandGroup {
     return bytes;
   }
 
-  /// @param advice for people, and not among the output
+  /// @param advice instructions for the user, which go to standard error
   private void print(String result, String advice) {
     out().print(result);
     out().flush();

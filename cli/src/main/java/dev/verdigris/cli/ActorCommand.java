@@ -4,23 +4,23 @@ import dev.verdigris.model.ActorId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// What a node holds of one actor.
-@Command(name = "actor", description = "Ask a node what it holds of one actor.")
+/// The `actor` command, which reports what a node has stored for one actor.
+@Command(name = "actor", description = "Inspect the versions that a node has received from one actor.")
 final class ActorCommand extends CommandGroup {
   ActorCommand() {}
 
   @Command(
       name = "version",
-      description = {"Print whether a version is held whole, in part, or not at all."})
+      description = {"Show whether a version is complete, partial or missing on this node."})
   void version(
-      @Parameters(paramLabel = "ACTOR", description = "Who wrote it.") ActorId actor,
-      @Parameters(paramLabel = "VERSION", description = "From 1.") long version) {
+      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.") ActorId actor,
+      @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.") long version) {
     ask("{\"Actor\":{\"Version\":" + json(actor, version) + "}}");
   }
 
   static String json(ActorId actor, long version) {
     if (version < 1) {
-      throw new CommandFailed("versions count from 1: there is no " + version);
+      throw new CommandFailed("the version must be at least 1, not " + version);
     }
     return "{\"actor_id\":\"" + actor.toUuidString() + "\",\"version\":" + version + "}";
   }

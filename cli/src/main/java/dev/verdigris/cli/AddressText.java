@@ -2,7 +2,7 @@ package dev.verdigris.cli;
 
 import java.net.InetSocketAddress;
 
-/// Shows an address as it is written in options and configuration.
+/// Formats a socket address in the syntax used by options and configuration files.
 final class AddressText {
   private AddressText() {}
 

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Prints what the admin socket answers: values as indented JSON, and what the node says as a line.
+/// Prints a response from the admin socket: values as indented JSON, and log messages as lines.
 ///
-/// Where there are values, the standard output holds nothing else: what the node says goes to the
-/// standard error, and leaves an empty line behind. Scripts written for Corrosion drop the first
-/// line and read JSON from the second; JSON may as well begin with an empty one.
+/// If the response contains values, standard output contains only JSON. Preceding log messages then
+/// go to standard error, and each is replaced by an empty line on standard output. This keeps
+/// scripts written for Corrosion working, which skip the first line and parse the rest as JSON.
 final class AdminOutput implements AdminClient.Replies {
   private final PrintWriter out;
   private final PrintWriter err;
@@ -19,14 +19,16 @@ final class AdminOutput implements AdminClient.Replies {
   private final List<String> said = new ArrayList<>();
   private boolean hasValues;
 
-  /// @param isAsCorrosion whether all goes to `out`, in Corrosion's name
+  /// @param isCorrosionCompat whether log messages also go to `out`, with Corrosion's prefix
   AdminOutput(PrintWriter out, PrintWriter err, boolean isAsCorrosion) {
     this.out = out;
     this.err = err;
     this.isAsCorrosion = isAsCorrosion;
   }
 
-  /// @return whether there were values
+  /// Sends a command to the node and prints the response.
+  ///
+  /// @return whether the response contained any values
   static boolean ask(CommandSpec spec, String command) {
     PrintWriter out = spec.commandLine().getOut();
     var output = new AdminOutput(out, spec.commandLine().getErr(), GlobalOptions.of(spec).isCorrosionCompat());
@@ -78,7 +80,8 @@ final class AdminOutput implements AdminClient.Replies {
     hasValues = true;
   }
 
-  /// What was said behind the last value is the result, or the end of it.
+  /// Prints the log messages that followed the last value. They are part of the result, so they go
+  /// to standard output.
   private void end() {
     said.forEach(message -> InfoLine.print(out, "verdigris::admin", message));
     said.clear();

@@ -5,12 +5,12 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// Asks a node one thing over its admin socket and prints the answer.
+/// Base class for commands that send one fixed request to the admin socket and print the response.
 abstract class AdminSocketCommand implements Callable<Integer> {
   private final String question;
   @Spec private CommandSpec spec;
 
-  /// @param question as the admin socket takes it, in JSON
+  /// @param request the admin request as JSON
   AdminSocketCommand(String question) {
     this.question = question;
   }

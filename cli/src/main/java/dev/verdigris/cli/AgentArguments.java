@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class AgentArguments {
   private static final String COMMAND = "agent";
 
-  /// What stands alone. A node says nothing in the name of either program.
+  /// Arguments that take no value. `--corrosion-compat` is accepted but has no effect on a node.
   private static final Set<String> WORDS =
       Set.of(COMMAND, "--corrosion-compat", "--dev", "--until-eof");
 
@@ -29,15 +29,16 @@ final class AgentArguments {
           "--log-level",
           "--log-level");
 
-  /// Those that only `agent` has, and that follow it.
+  /// Options that are specific to `agent` and must therefore follow it.
   private static final Set<String> OWN = Set.of("--dev", "--until-eof", "--log-level");
 
   private AgentArguments() {}
 
-  /// Reads a command line that plainly means a node. For picocli a node that starts would wait a
-  /// fifth of a second, so it gets the others only, with their mistakes and wishes for help.
+  /// Parses a command line that unambiguously starts a node. Initializing picocli would delay
+  /// startup by about 200 ms, so it handles only the other cases, including errors and requests for
+  /// help.
   ///
-  /// @return null if picocli has to look at it
+  /// @return the node to start, or null if picocli must parse the arguments
   static @Nullable NodeStart read(String... arguments) {
     Map<String, String> given = words(arguments);
     boolean dev = given.containsKey("--dev");
@@ -59,7 +60,7 @@ final class AgentArguments {
     }
   }
 
-  /// @return options by their long names, with their values; empty if one is not plain
+  /// @return the option values by long option name; empty if any argument requires picocli
   private static Map<String, String> words(String... arguments) {
     var given = new HashMap<String, String>();
     for (int i = 0; i < arguments.length; i++) {
@@ -82,7 +83,7 @@ final class AgentArguments {
     return given;
   }
 
-  /// Whether picocli, too, would take it for a value, and as it stands there.
+  /// Returns whether picocli would also treat `value` as an option value and leave it unchanged.
   private static boolean isPlain(String value) {
     return !value.isEmpty()
         && !value.startsWith("-")

@@ -10,30 +10,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Runs a node until it is told to stop: by SIGTERM or SIGINT it leaves the cluster and exits
-/// with 0; a second one ends it at once. By SIGHUP it reads its
-/// configuration again. A node that fails says why and exits with 1. [NodeStart] reads the same
-/// options.
+/// Runs a node until it is stopped. On SIGTERM or SIGINT the node leaves the cluster and exits with
+/// 0; a second signal terminates it immediately. SIGHUP reloads the configuration. If the node
+/// fails, it reports the cause and exits with 1. `AgentArguments` parses the same options.
 @Command(name = "agent", description = "Run a node.")
 final class AgentCommand implements Callable<@Nullable Void> {
   @Option(
       names = "--dev",
       description =
-          "Run a single node on loopback, without configuration:"
-              + " data in ./verdigris-data, tables from ./schema/*.sql.")
+          "Run a development node on the loopback interface without a configuration file. It stores data in ./verdigris-data and reads the schema from ./schema/*.sql.")
   private boolean dev;
 
   @Option(
       names = "--until-eof",
       description =
-          "Stop when the standard input ends: a process that"
-              + " starts nodes takes them along, however it dies.")
+          "Shut down when standard input is closed, so that the node exits with its parent process.")
   private boolean untilEof;
 
   @Option(
       names = "--log-level",
       paramLabel = "FILTER",
-      description = "How much is logged, such" + " as debug or info,http=debug (log.level).")
+      description = "Log filter, such as debug or info,http=debug (default: log.level).")
   private @Nullable String logLevel;
 
   @Spec private CommandSpec spec;
@@ -47,11 +44,11 @@ final class AgentCommand implements Callable<@Nullable Void> {
     return null;
   }
 
-  /// What the options say.
+  /// Returns the node that the options describe.
   NodeStart node() {
     Target target = GlobalOptions.of(spec).target();
     if (dev && target.namesConfig()) {
-      throw new ParameterException(spec.commandLine(), "--dev takes no --config");
+      throw new ParameterException(spec.commandLine(), "--dev cannot be combined with --config");
     }
     return new NodeStart(target, dev, untilEof, logLevel);
   }

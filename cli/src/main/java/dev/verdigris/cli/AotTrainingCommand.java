@@ -34,24 +34,25 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// What the launcher runs once to record the AOT cache: what this loads starts fast later.
+/// The training run that the launcher executes once to record the AOT cache. Classes loaded here
+/// load faster in later runs.
 ///
-/// It shows every help text, runs two nodes in a temporary folder on ports of the system's choice,
-/// writes rows to both in turn, so that the JVM notes which methods a node needs all the time, and
-/// runs some commands. A failure costs speed later and nothing else; the why is in
+/// It renders every help text, starts two nodes on ephemeral ports in a temporary directory, writes
+/// rows to them alternately so that the JVM profiles the hot methods, and runs some commands. A
+/// failure only makes later startups slower. See
 /// `docs/adr/0005-distribution-folder-and-aot-cache.md` and `0031-how-java-warms-up.md`.
-@Command(name = "train-start", hidden = true, description = "Records the AOT cache.")
+@Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
 final class AotTrainingCommand implements Runnable {
-  /// For how long rows may take to the other node.
+  /// How long to wait for the rows to replicate.
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// One query for so many writes.
+  /// The number of writes between queries.
   private static final int WRITES_PER_QUERY = 4;
 
-  /// What is called most, and one that fails. A command that needs a single class which was not
-  /// recorded opens the jar for it, and reads the names of its twenty thousand files.
+  /// The most common commands, and one that fails. If a command needs even one class that is not in
+  /// the cache, the JVM must open the jar and read its 20,000 entries.
   private static final List<List<String>> COMMANDS =
       List.of(
           List.of("exec", "INSERT INTO t VALUES (-1, 'x')"),
@@ -67,7 +68,7 @@ final class AotTrainingCommand implements Runnable {
       names = "--rows",
       paramLabel = "N",
       defaultValue = "1500",
-      description = "How many rows to write.")
+      description = "Number of rows to write.")
   private int rows;
 
   AotTrainingCommand() {}
@@ -86,7 +87,7 @@ final class AotTrainingCommand implements Runnable {
     try {
       runNodes(nowhere);
     } catch (IOException | AgentException | ClientException _) {
-      // As on a machine without loopback: then there is less to remember.
+      // This can happen on a host without a loopback interface. The cache is then less complete.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -120,7 +121,7 @@ final class AotTrainingCommand implements Runnable {
     }
   }
 
-  /// What `agent --dev` does before it starts its node.
+  /// Performs the steps that `agent --dev` takes before it starts its node.
   private static void prepare(Path folder) throws IOException {
     var sqlite = SqlitePreloader.begin();
     sqlite.mayLog();

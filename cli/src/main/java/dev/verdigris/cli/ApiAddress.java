@@ -7,14 +7,14 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 
-/// Where the HTTP API of a node is, as people write it: `host:8080`, `:8080` for this machine, or
-/// the beginning of a URL. Nothing is resolved before it is needed.
+/// The address of a node's HTTP API as a user writes it: `host:8080`, `:8080` for the local host, or
+/// a base URL. The host name is resolved only when needed.
 ///
-/// @param node without a path
+/// @param node the base URL, without a path
 record ApiAddress(URI node) {
   private static final int PORT_MAX = 0xffff;
 
-  /// @throws IllegalArgumentException if it is none; the message shows what one looks like
+  /// @throws IllegalArgumentException if `text` is not a valid address; the message gives examples
   static ApiAddress parse(String text) {
     String address = text.strip();
     String lower = address.toLowerCase(Locale.ROOT);
@@ -41,7 +41,7 @@ record ApiAddress(URI node) {
                 null));
       }
     } catch (URISyntaxException _) {
-      // Said below, in the same words for every way to be wrong.
+      // Reported below, with the same message as any other invalid address.
     }
     throw new IllegalArgumentException(
         "'"
@@ -54,18 +54,18 @@ record ApiAddress(URI node) {
     return parse(AddressText.of(address));
   }
 
-  /// For a node that is to listen there.
+  /// Resolves this address for a node to bind to.
   ///
-  /// @throws CommandFailed if this machine cannot tell what the name stands for
+  /// @throws CommandFailed if the address uses HTTPS, has no port or cannot be resolved
   InetSocketAddress toListenAt() {
     if (node.getScheme().equals("https") || node.getPort() < 0) {
       throw new CommandFailed(
-          "a node speaks HTTP without TLS, at a port that is named:" + " --api-addr HOST:PORT");
+          "a node serves plain HTTP and needs an explicit port; use --api-addr HOST:PORT");
     }
     try {
       return new InetSocketAddress(InetAddress.getByName(node.getHost()), node.getPort());
     } catch (UnknownHostException _) {
-      throw new CommandFailed("no address is known for the host " + node.getHost());
+      throw new CommandFailed("cannot resolve host " + node.getHost());
     }
   }
 }

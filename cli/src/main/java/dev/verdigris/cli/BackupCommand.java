@@ -14,23 +14,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Makes a backup of a node's database, also while the node runs.
+/// Backs up a node's database. The node may be running.
 @Command(
     name = "backup",
     description =
-        "Copy a node's database into a file from which nodes can"
-            + " begin, also while the node runs.")
+        "Back up a node's database to a file. The node may be running.")
 final class BackupCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "PATH", description = "The backup to make.")
+  @Parameters(paramLabel = "PATH", description = "Backup file to create.")
   private Path target = Path.of("");
 
-  @Option(names = "--force", description = "Replace a file that exists.")
+  @Option(names = "--force", description = "Overwrite the file if it exists.")
   private boolean replace;
 
   @Option(
       names = "--reset-clocks",
       description =
-          "Make it the beginning of a new cluster: all" + " rows, and nothing of who wrote them.")
+          "Create a backup for starting a new cluster: keep all rows, but reset their replication metadata.")
   private boolean reset;
 
   @Spec private CommandSpec spec;
@@ -61,10 +60,9 @@ final class BackupCommand implements Callable<Integer> {
     out.flush();
     if (!findings.isEmpty()) {
       err.println(
-          "verdigris: the backup is made, but something is wrong with it, as with the"
-              + " database: "
+          "verdigris: the backup was created, but both it and the database failed the consistency check: "
               + findings.getFirst()
-              + ". Look with `verdigris db check`");
+              + ". Run `verdigris db check` for details");
       err.flush();
     }
     return ExitCode.OK;

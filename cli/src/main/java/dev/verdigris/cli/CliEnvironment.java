@@ -5,17 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// What a command finds where it is started.
+/// The environment in which a command runs.
 ///
-/// @param defaultConfig the configuration that is looked for if none is named
-/// @param folder the current one
-/// @param environment may override single settings
+/// @param defaultConfig the configuration file to use if none is specified
+/// @param directory the working directory
+/// @param environment the environment variables, which may override individual settings
 record CliEnvironment(Path defaultConfig, Path folder, Map<String, String> environment) {
   static CliEnvironment current() {
     return new CliEnvironment(Config.DEFAULT_FILE, Path.of(""), System.getenv());
   }
 
-  /// What people type here to run this program.
+  /// Returns the command that a user types to run this program from the working directory.
   static String launcher() {
     return Files.isExecutable(Path.of("verdigris")) ? "./verdigris" : "verdigris";
   }

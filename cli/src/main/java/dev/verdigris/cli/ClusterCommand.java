@@ -3,22 +3,21 @@ package dev.verdigris.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// What a node knows of its cluster.
-@Command(name = "cluster", description = "Ask a node about its cluster.")
+/// The `cluster` command, which inspects and changes a node's cluster membership.
+@Command(name = "cluster", description = "Inspect or change a node's cluster membership.")
 final class ClusterCommand extends CommandGroup {
   ClusterCommand() {}
 
-  @Command(name = "members", description = "Print the other nodes that are up.")
+  @Command(name = "members", description = "List the other nodes that are up.")
   void members() {
     askForList(
         "{\"Cluster\":\"Members\"}",
-        "no other node is up; if one should be,"
-            + " `verdigris doctor` says why it is not reached");
+        "no other node is up; if you expected one, run `verdigris doctor` to find out why it is unreachable");
   }
 
   @Command(
       name = "membership-states",
-      description = "Print every node that is known, also those that are down.")
+      description = "List all known nodes, including those that are down.")
   void membershipStates() {
     ask("{\"Cluster\":\"MembershipStates\"}");
   }
@@ -26,27 +25,26 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "lag",
       description = {
-        "Print how far the node is behind, and then each member as of what it said last when the",
-        "node asked it what it holds."
+        "Show the replication lag of this node, then that of each member as of the last sync with it."
       })
   void lag() {
     ask("{\"Cluster\":\"Lag\"}");
   }
 
-  @Command(name = "rejoin", description = "Make the node join again under a new identity.")
+  @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
   void rejoin() {
     ask("{\"Cluster\":\"Rejoin\"}");
   }
 
-  @Command(name = "set-id", description = "Move the node to another cluster; it keeps its data.")
-  void setId(@Parameters(paramLabel = "ID", description = "0 to 65535") int id) {
+  @Command(name = "set-id", description = "Move the node to another cluster. The node keeps its data.")
+  void setId(@Parameters(paramLabel = "ID", description = "Cluster ID, from 0 to 65535.") int id) {
     if (id < 0 || id > 0xffff) {
-      throw new CommandFailed("a cluster id is a number from 0 to 65535, not " + id);
+      throw new CommandFailed("the cluster ID must be between 0 and 65535, not " + id);
     }
     ask("{\"Cluster\":{\"SetId\":" + id + "}}");
   }
 
-  @Command(name = "stats", description = "Print counters of broadcast, sync and transport.")
+  @Command(name = "stats", description = "Show broadcast, sync and transport statistics.")
   void stats() {
     ask("\"Stats\"");
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-/// Ends a command with exit code 1. The message says what to do about it.
+/// Thrown to end a command with exit code 1. The message explains the problem and the remedy.
 public final class CommandFailed extends RuntimeException {
   private static final long serialVersionUID = 1;
 

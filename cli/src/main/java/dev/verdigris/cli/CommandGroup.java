@@ -5,14 +5,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// A command that only holds others.
+/// Base class for a command that only groups subcommands.
 abstract class CommandGroup implements Runnable {
   @Spec private CommandSpec spec;
 
-  /// Without a subcommand there is nothing to do: fails like any other incomplete command line.
+  /// Reports a usage error, because no subcommand was given.
   @Override
   public final void run() {
-    throw new ParameterException(spec.commandLine(), "Which command?");
+    throw new ParameterException(spec.commandLine(), "Missing subcommand");
   }
 
   protected Target target() {
@@ -23,14 +23,14 @@ abstract class CommandGroup implements Runnable {
     return spec.commandLine().getOut();
   }
 
-  /// Asks the node and prints what it answers.
+  /// Sends a request to the admin socket and prints the response.
   protected final void ask(String command) {
     AdminOutput.ask(spec, command);
   }
 
-  /// As [#ask], for a list.
+  /// Like [#send], for a request that returns a list.
   ///
-  /// @param empty what it means that there is none, for people
+  /// @param emptyMessage the explanation to print to standard error if the list is empty
   protected final void askForList(String command, String empty) {
     if (!AdminOutput.ask(spec, command)) {
       PrintWriter err = spec.commandLine().getErr();
@@ -39,7 +39,7 @@ abstract class CommandGroup implements Runnable {
     }
   }
 
-  /// Asks the node for a text and prints it as it is.
+  /// Sends a request that returns a string, and prints the string without JSON formatting.
   protected final void askForText(String command) {
     AdminOutput.askForText(spec, command);
   }

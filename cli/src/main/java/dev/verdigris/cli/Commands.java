@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The commands behind `verdigris`, in the order of its help.
+/// The top-level commands, in the order in which the help lists them.
 ///
-/// What picocli has to know of each takes it some ten milliseconds to find out, so a command line
-/// gets only those that it may mean.
+/// Picocli takes about 10 ms to inspect each command class, so only the commands that the arguments
+/// may refer to are registered.
 final class Commands {
   static final Map<String, Class<?>> ALL =
       inOrder(
@@ -48,7 +48,7 @@ final class Commands {
               Map.entry("completion", CompletionCommand.class),
               Map.entry("train-start", AotTrainingCommand.class)));
 
-  /// They speak of the others.
+  /// Commands that need the complete command tree.
   private static final Set<String> NEED_ALL = Set.of("help", "completion", "train-start");
 
   private Commands() {}
@@ -59,8 +59,8 @@ final class Commands {
     return Collections.unmodifiableMap(map);
   }
 
-  /// Those that `arguments` can mean: one of them is the command, if any is. All of them if there
-  /// is none, since then the help or a suggestion is wanted.
+  /// Returns the commands whose names appear in `arguments`. Returns all commands if none appears,
+  /// because the help or a suggestion must then be printed.
   static Set<String> namedIn(String... arguments) {
     Set<String> named =
         Arrays.stream(arguments).filter(ALL::containsKey).collect(Collectors.toSet());

@@ -9,10 +9,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Prints a script that has a shell complete our commands and options.
+/// Prints a shell completion script.
 @Command(
     name = "completion",
-    description = "Print a script with which a shell completes commands" + " and options.")
+    description = "Print a shell completion script.")
 final class CompletionCommand implements Runnable {
   enum Shell {
     BASH,
@@ -25,7 +25,7 @@ final class CompletionCommand implements Runnable {
     }
   }
 
-  @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish")
+  @Parameters(paramLabel = "SHELL", description = "One of bash, zsh or fish.")
   private Shell shell = Shell.BASH;
 
   @Spec private CommandSpec spec;

@@ -10,8 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// What a node is told, looked at without one.
-@Command(name = "config", description = "Look at the configuration of a node.")
+/// The `config` command, which validates and prints a node's configuration.
+@Command(name = "config", description = "Validate or show a node's configuration.")
 final class ConfigCommand extends CommandGroup {
   @Spec private CommandSpec spec;
 
@@ -20,12 +20,12 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "check",
       description =
-          "Say all that is wrong with the configuration, without" + " starting or asking a node.")
+          "Validate the configuration and report all errors. No node is started or contacted.")
   void check(
       @Option(
               names = "--show",
               description =
-                  "Print every key with its value and where it" + " comes from, but no secrets.")
+                  "Print every setting with its value and source. Secrets are hidden.")
           boolean show) {
     Config config = target().config();
     PrintWriter err = spec.commandLine().getErr();
@@ -44,8 +44,7 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "show",
       description =
-          "Print every key as the running node goes by it, with its"
-              + " value and where it comes from, but no secrets.")
+          "Print the effective settings of the running node with their values and sources. Secrets are hidden.")
   void show() {
     askForText("\"Config\"");
   }

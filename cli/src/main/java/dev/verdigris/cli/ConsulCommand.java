@@ -11,25 +11,24 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Services and checks of the local Consul agent, as rows.
-@Command(name = "consul", description = "Take services and checks from the local Consul agent.")
+/// The `consul` command, which copies the local Consul agent's services and checks into tables.
+@Command(name = "consul", description = "Copy services and checks from the local Consul agent.")
 final class ConsulCommand extends CommandGroup {
   ConsulCommand() {}
 
-  /// Goes on until SIGTERM or SIGINT, and exits with 0 then.
+  /// Runs until SIGTERM or SIGINT, and then exits with 0.
   @Command(
       name = "sync",
       description = {
-        "Keep consul_services and consul_checks as the Consul agent of [consul] has them, through",
-        "the node's API. A node that has this section itself does so without this command."
+        "Keep the consul_services and consul_checks tables in sync with the Consul agent configured in [consul], using the node's HTTP API. A node whose own configuration has this section does so automatically."
       })
-  void sync(@Option(names = "--once", description = "Do it once and end.") boolean once)
+  void sync(@Option(names = "--once", description = "Sync once and exit.") boolean once)
       throws IOException, TlsException, InterruptedException {
     Config config = target().configOfNode();
     ConsulConfig consul = config.get(ConsulConfig.class);
     if (!consul.isWanted()) {
       throw new CommandFailed(
-          "the configuration has no section [consul.client], which says" + " where Consul is");
+          "the configuration has no [consul.client] section; add one with the address of the Consul agent");
     }
     try (ConsulSync sync = ConsulSetup.sync(consul, new ApiRows(target().api()))) {
       if (once) {
@@ -42,8 +41,8 @@ final class ConsulCommand extends CommandGroup {
     }
   }
 
-  /// The JVM would report a signal as 128 and its number. A transaction that is under way is
-  /// the node's, which ends it.
+  /// Exits with 0, where the JVM would exit with 128 plus the signal number. A transaction in
+  /// progress runs on the node, which completes or aborts it.
   private static void end() {
     System.out.flush();
     Runtime.getRuntime().halt(0);

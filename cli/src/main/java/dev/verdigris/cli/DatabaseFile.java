@@ -6,15 +6,15 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Looks at a database file before SQLite does, which says of all that is wrong with one that it
-/// is unable to open it.
+/// Checks that a database file is readable before SQLite opens it, because SQLite reports every such
+/// problem as "unable to open database file".
 final class DatabaseFile {
   private DatabaseFile() {}
 
-  /// @param option that names another
+  /// @param option the command-line option that selects a different file
   /// @throws CommandFailed if `file` cannot be read
   static void requireReadable(Path file, String option) {
-    require(file, "the database", "; name another with " + option);
+    require(file, "the database", "; specify a different file with " + option);
   }
 
   /// @throws CommandFailed if `file` cannot be read
@@ -31,7 +31,7 @@ final class DatabaseFile {
               + " "
               + file
               + " "
-              + (Files.isDirectory(file) ? "is a folder, not a file" : FileProblem.inWords(failure))
+              + (Files.isDirectory(file) ? "is a directory, not a file" : FileProblem.inWords(failure))
               + advice);
     }
   }

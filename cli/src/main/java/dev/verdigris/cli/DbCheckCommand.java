@@ -17,15 +17,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Checks a node's database, also while the node runs.
+/// Checks the consistency of a node's database. The node may be running.
 @Command(
     name = "check",
-    description = "Verify rows, clocks, logs and book of a database against each other.")
+    description = "Check that a database's rows, clocks, change logs and version vector are consistent.")
 final class DbCheckCommand implements Callable<Integer> {
-  /// Something is wrong with the database.
+  /// The exit code if the check finds problems.
   static final int EXIT_FINDINGS = 3;
 
-  @Option(names = "--json", description = "Print one JSON value instead of text.")
+  @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec;

@@ -3,10 +3,10 @@ package dev.verdigris.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// A node's database.
+/// The `db` command, which inspects and maintains a node's database.
 @Command(
     name = "db",
-    description = "Look into a node's database.",
+    description = "Inspect and maintain a node's database.",
     subcommands = {
       DbCheckCommand.class,
       DbLockCommand.class,
@@ -19,7 +19,7 @@ final class DbCommand extends CommandGroup {
   @Command(
       name = "checkpoint",
       description =
-          "Have the running node copy its write-ahead log" + " into the database and empty it.")
+          "Copy the running node's write-ahead log into the database file and truncate the log.")
   void checkpoint() {
     ask("\"Checkpoint\"");
   }
@@ -27,15 +27,14 @@ final class DbCommand extends CommandGroup {
   @Command(
       name = "conflicts",
       description =
-          "Print the rows for which a promise of the schema"
-              + " does not hold, as several nodes have written at the same time.")
+          "List the rows that violate a schema constraint because of concurrent writes on several nodes.")
   void conflicts() {
     ask("\"Conflicts\"");
   }
 
   @Command(
       name = "digest",
-      description = "Print a digest of all replicated rows; equal on nodes that agree.")
+      description = "Print a digest of all replicated rows. Nodes that have converged have the same digest.")
   void digest() {
     ask("\"Digest\"");
   }
@@ -43,8 +42,7 @@ final class DbCommand extends CommandGroup {
   @Command(
       name = "schema",
       description =
-          "Print what the schema is and where each table comes"
-              + " from, whether the files were refused, and what is kept that it does not have.")
+          "Show the schema, the source of each table, any error in the schema files, and replicated data stored for unknown tables and columns.")
   void schema(
       @Option(names = "--sql", description = "Print the tables and indexes as a schema" + " file.")
           boolean asSql) {

@@ -13,12 +13,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Runs another program while nobody can write to a node's database.
+/// Runs another program while writes to a node's database are blocked.
 @Command(
     name = "lock",
     description =
-        "Run a program while nobody can write to the database, and"
-            + " all that was written is in its one file.")
+        "Run a program while writes are blocked and the database file contains all committed data.")
 final class DbLockCommand implements Callable<Integer> {
   private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -26,8 +25,7 @@ final class DbLockCommand implements Callable<Integer> {
       paramLabel = "CMD",
       arity = "1..*",
       description =
-          "The program and its arguments:"
-              + " in one word, which is split as a shell does, or in several after `--`.")
+          "The program and its arguments, either as one quoted string, which is split by shell rules, or as separate arguments after `--`.")
   private List<String> command = List.of();
 
   @Spec private CommandSpec spec;
@@ -38,7 +36,7 @@ final class DbLockCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");
-    try (Interruption _ = Interruption.heeded(); // the program hears of it by itself
+    try (Interruption _ = Interruption.heeded(); // the child receives the signal directly
         QuiescedDatabase _ = QuiescedDatabase.hold(database, WAIT)) {
       return new ProcessBuilder(words()).inheritIO().start().waitFor();
     } catch (SqliteException | IllegalStateException e) {
@@ -57,7 +55,7 @@ final class DbLockCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
     }
     if (words.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "CMD names no program");
+      throw new ParameterException(spec.commandLine(), "CMD must not be empty");
     }
     return words;
   }

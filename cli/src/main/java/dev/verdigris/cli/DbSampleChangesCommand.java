@@ -13,23 +13,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Writes the latest changes into files, as they are sent.
+/// Writes the most recent changes to files in their wire encoding.
 @Command(
     name = "sample-changes",
-    description = "Write the latest transactions into files, as peers" + " get them.")
+    description = "Write the most recent transactions to files, encoded as they are sent to peers.")
 final class DbSampleChangesCommand implements Callable<Integer> {
   @Option(
       names = "--out",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       required = true,
-      description = "Where to; made if it is missing.")
+      description = "Output directory, which is created if necessary.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--limit",
       paramLabel = "N",
       defaultValue = "5000",
-      description = "How many transactions at most (${DEFAULT-VALUE}).")
+      description = "Maximum number of transactions (default: ${DEFAULT-VALUE}).")
   private int limit;
 
   @Spec private CommandSpec spec;
@@ -39,7 +39,7 @@ final class DbSampleChangesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (limit < 1) {
-      throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
+      throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
     }
     Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");

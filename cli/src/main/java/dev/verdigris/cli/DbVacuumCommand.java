@@ -12,12 +12,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Has a running node give the disk back what deleted rows have left free. Ctrl-C has it give up.
+/// Makes a running node release the disk space that deleted rows left unused. Ctrl-C cancels the
+/// operation.
 @Command(
     name = "vacuum",
     description =
-        "Have the running node make the database's file as small as"
-            + " its rows. Writes wait meanwhile, queries do not.")
+        "Shrink the running node's database file by releasing unused space. This blocks writes but not queries.")
 final class DbVacuumCommand implements Callable<Integer> {
   private static final int SECONDS_MAX = 24 * 60 * 60;
 
@@ -26,8 +26,7 @@ final class DbVacuumCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       defaultValue = "30",
       description =
-          "How"
-              + " long writes may wait (${DEFAULT-VALUE}); if it takes longer, nothing is changed.")
+          "Maximum time to block writes (default: ${DEFAULT-VALUE}). A vacuum that takes longer is cancelled and changes nothing.")
   private int maxWait;
 
   @Spec private CommandSpec spec;
@@ -37,7 +36,7 @@ final class DbVacuumCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (maxWait < 1 || maxWait > SECONDS_MAX) {
-      throw new ParameterException(spec.commandLine(), "--max-wait must be 1 to " + SECONDS_MAX);
+      throw new ParameterException(spec.commandLine(), "--max-wait must be between 1 and " + SECONDS_MAX);
     }
     PrintWriter out = spec.commandLine().getOut();
     var progress = new StageProgress(spec.commandLine().getErr());

@@ -21,22 +21,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Shows what the rest is for, and succeeds only if all nodes end up with the same rows.
+/// Demonstrates replication on a local cluster. It succeeds only if all nodes converge.
 @Command(
     name = "demo",
     description =
-        "Replicate real rows between three nodes on this machine, kill one, and watch"
-            + " it catch up.")
+        "Replicate sample data between three local nodes, kill one, and watch it catch up.")
 final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--input",
       paramLabel = "FILE",
       description =
-          "Rows to replicate: CSV with a header, or NDJSON (this machine's services"
-              + " and packages).")
+          "Data to replicate, as CSV with a header or as NDJSON (default: this machine's service and package lists).")
   private @Nullable Path input;
 
-  @Option(names = "--keep", description = "Leave the nodes running, and print what to try.")
+  @Option(names = "--keep", description = "Leave the nodes running and print example commands.")
   private boolean keep;
 
   @Spec private CommandSpec spec;
@@ -65,7 +63,7 @@ final class DemoCommand implements Callable<Integer> {
       return demo.run(start, spec.commandLine().getOut());
     } catch (ClientException | NodeFailed failure) {
       if (cluster.isClosed()) {
-        return false; // We were told to end; that the nodes are gone is no news.
+        return false; // The nodes stopped because this process is shutting down.
       }
       if (failure instanceof ClientException) {
         cluster.nodes().forEach(NodeProcess::requireRunning);
@@ -82,13 +80,13 @@ final class DemoCommand implements Callable<Integer> {
     out.print(
         """
 
-        The nodes run on, in %s. Try:
+        The nodes are still running, with their data in %s. Try:
             %s query --columns 'SELECT * FROM "%s" LIMIT 5'
             %s exec "INSERT INTO probe (id, writer) VALUES (-1, 'me')"
             %s query "SELECT * FROM probe WHERE id = -1"
             %s query --watch "SELECT writer, count(*) FROM probe GROUP BY writer"
             %s cluster members
-        Stop them and remove all they wrote:
+        To stop them and delete their data:
             %s
         """
             .formatted(

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The node that `agent --dev` runs: on loopback, with all it has in one folder, and at addresses
-/// that every command knows, so that none has to be told.
+/// The configuration of the node that `agent --dev` runs. It listens on the loopback interface and
+/// stores everything in one directory, where other commands find it without options.
 final class DevNode {
   static final InetSocketAddress API_ADDRESS = loopback(8080);
   static final InetSocketAddress GOSSIP_ADDRESS = loopback(8787);
@@ -49,9 +49,9 @@ final class DevNode {
     return Files.isDirectory(folder.resolve(SCHEMA));
   }
 
-  /// Where the node that runs in `folder` serves HTTP, which it alone knows.
+  /// Asks the node that runs in `directory` for its HTTP address.
   ///
-  /// @throws CommandFailed if none does
+  /// @throws CommandFailed if no node runs there
   static ApiAddress api(Path folder) {
     var addresses = new ArrayList<String>();
     try (AdminClient node = AdminClient.connect(adminSocket(folder))) {
@@ -71,15 +71,15 @@ final class DevNode {
       return ApiAddress.parse(addresses.getFirst());
     } catch (ClientException _) {
       throw new CommandFailed(
-          "no node runs in this folder, or it is another user's: start it"
-              + " with `verdigris agent --dev`, or name one with --api-addr HOST:PORT");
+          "no node is running in this directory, or it belongs to another user; start one with `verdigris agent --dev`, or specify one with --api-addr HOST:PORT");
     }
   }
 
-  /// Makes the folder for the data and says how the node runs in it.
+  /// Creates the data directory and returns the node's configuration.
   ///
-  /// @param environment variables that have a prefix count, as for every node
-  /// @param options what the options of the command say instead
+  /// @param environment the environment variables; those with a configuration prefix apply as for
+  ///     any node
+  /// @param options overrides from the command line
   static Config config(
       Path folder, Map<String, String> environment, List<ConfigSource.Option> options)
       throws IOException {
@@ -92,7 +92,7 @@ final class DevNode {
     Map.of(
             "db.path",
             database(folder).toString(),
-            // The folder may be made later; then `reload` finds it.
+            // The directory may be created later, in which case `reload` finds it.
             "db.schema_paths",
             folder.resolve(SCHEMA).toString(),
             "api.bind_addr",
@@ -107,7 +107,8 @@ final class DevNode {
     return ConfigSource.withoutFile(defaults, environment, options).read();
   }
 
-  /// Nobody has to know where a single node gossips: another port does as well.
+  /// Returns the default gossip address, or an ephemeral port if that is in use. A single node does
+  /// not need a fixed port.
   private static InetSocketAddress gossipAddress() {
     try (var _ = new DatagramSocket(GOSSIP_ADDRESS)) {
       return GOSSIP_ADDRESS;
@@ -116,7 +117,7 @@ final class DevNode {
     }
   }
 
-  /// @throws CommandFailed if nothing can listen at `address`: it is taken, or of another machine
+  /// @throws CommandFailed if `address` is in use or does not belong to this host
   static void requireFree(InetSocketAddress address) {
     try (var free = new ServerSocket()) {
       free.setReuseAddress(true);
@@ -127,7 +128,7 @@ final class DevNode {
               + AddressText.of(address)
               + ": "
               + problem.getMessage()
-              + "; choose another with --api-addr IP:PORT");
+              + "; choose a different address with --api-addr IP:PORT");
     }
   }
 

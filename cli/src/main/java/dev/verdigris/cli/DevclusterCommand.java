@@ -26,22 +26,19 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Runs a cluster on this machine until it is told to stop, by any signal that ends a process; then
-/// it exits with 0, and no node is left.
+/// Runs a local cluster until a termination signal arrives, then stops all nodes and exits with 0.
 @Command(
     name = "devcluster",
     description =
-        "Run a cluster to play with on this machine: the nodes of a topology file, in"
-            + " which each line A -> B says that A joins through B, or a random one. Ctrl-C"
-            + " stops all.")
+        "Run a local development cluster from a topology file or with a random topology. Press Ctrl-C to stop all nodes.")
 final class DevclusterCommand implements Callable<Integer> {
   private static final String STATE_VARIABLE = "CORRO_DEVCLUSTER_STATE_DIR";
   private static final String SCHEMA_VARIABLE = "CORRO_DEVCLUSTER_SCHEMA_DIR";
 
-  /// The only kind of topology that `corro-devcluster` has, whose name stands before the file.
+  /// The only topology type of `corro-devcluster`, whose command line has this word before the file.
   private static final Path SIMPLE = Path.of("simple");
 
-  /// What is drawn if no seed is given: short, as people type it again.
+  /// The upper bound of a generated seed. It is small because users retype the seed.
   private static final int SEEDS = 10_000;
 
   @Parameters(
@@ -49,9 +46,7 @@ final class DevclusterCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "TOPOLOGY",
       description =
-          "File with a"
-              + " line for each link: A -> B, or A -> B 50ms 1%% with the latency and loss between"
-              + " the two.")
+          "File with one link per line. A -> B makes node A join through node B, and A -> B 50ms 1%% also sets the latency and packet loss between them.")
   private @Nullable Path topologyFile;
 
   @Parameters(index = "1", arity = "0..1", hidden = true)
@@ -61,8 +56,7 @@ final class DevclusterCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       description =
-          "Instead of a file: as many nodes"
-              + " that join through each other at random, 1 to "
+          "Generate a random topology with N nodes instead of reading a file. N is from 1 to "
               + LocalCluster.NODES_MAX
               + ".")
   private @Nullable Integer nodes;
@@ -71,44 +65,39 @@ final class DevclusterCommand implements Callable<Integer> {
       names = "--seed",
       paramLabel = "N",
       description =
-          "Chooses through whom the nodes of"
-              + " --nodes join, and which packets are lost (a new one, which is printed).")
+          "Seed for the random topology and for packet loss (default: a random seed, which --nodes prints).")
   private @Nullable Long seed;
 
   @Option(
       names = "--latency",
       paramLabel = "TIME",
       description =
-          "How late packets between nodes"
-              + " arrive, one way, such as 50ms, where the file does not say it (0ms).")
+          "One-way latency, such as 50ms, for links that do not specify one (default: 0ms).")
   private String latency = "0ms";
 
   @Option(
       names = "--loss",
-      paramLabel = "SHARE",
+      paramLabel = "PERCENT",
       description =
-          "How many packets between nodes"
-              + " are lost, such as 1%%, where the file does not say it (0%%).")
+          "Packet loss, such as 1%%, for links that do not specify it (default: 0%%).")
   private String loss = "0%";
 
   @Option(
       names = {"-d", "--statedir"},
       paramLabel = "DIR",
       description =
-          "Folder for all that"
-              + " the nodes keep, which they find again next time ($"
+          "Directory that keeps the nodes' data between runs (default: $"
               + STATE_VARIABLE
-              + ", or a temporary one).")
+              + ", or a temporary directory).")
   private @Nullable Path stateFolder;
 
   @Option(
       names = {"-s", "--schemadir"},
       paramLabel = "DIR",
       description =
-          "Folder with the"
-              + " schema files of all nodes ($"
+          "Directory with the schema files for all nodes (default: $"
               + SCHEMA_VARIABLE
-              + "). Without it, tables that clients make are on all nodes.")
+              + "). Without it, tables created with DDL are replicated to all nodes.")
   private @Nullable Path schemaFolder;
 
   @Spec private CommandSpec spec;
@@ -123,11 +112,11 @@ final class DevclusterCommand implements Callable<Integer> {
     Path state = or(stateFolder, STATE_VARIABLE);
     Path schema = or(schemaFolder, SCHEMA_VARIABLE);
     if (schema != null && !Files.exists(schema)) {
-      throw new CommandFailed("there is no schema folder " + schema);
+      throw new CommandFailed("the schema directory " + schema + " does not exist");
     }
     PrintWriter out = spec.commandLine().getOut();
     if (nodes != null) {
-      out.print("Drawn with --seed " + chance + ":\n");
+      out.print("Generated with --seed " + chance + ":\n");
       topology
           .joins()
           .forEach(
@@ -156,7 +145,7 @@ final class DevclusterCommand implements Callable<Integer> {
 
   private Topology topology(long chance) throws IOException {
     if (fileBehindKind != null && !SIMPLE.equals(topologyFile)) {
-      throw misused("One topology file, not two");
+      throw misused("Specify only one topology file");
     }
     Path file = fileBehindKind == null ? topologyFile : fileBehindKind;
     Link usual = usual();
@@ -164,10 +153,10 @@ final class DevclusterCommand implements Callable<Integer> {
       return TopologyFile.read(file, usual);
     }
     if (file != null || nodes == null) {
-      throw misused("Which nodes? Name a topology file, or give --nodes N");
+      throw misused("Specify either a topology file or --nodes N");
     }
     if (nodes < 1 || nodes > LocalCluster.NODES_MAX) {
-      throw misused("--nodes takes 1 to " + LocalCluster.NODES_MAX);
+      throw misused("--nodes must be between 1 and " + LocalCluster.NODES_MAX);
     }
     return RandomTopology.draw(nodes, chance, usual);
   }
@@ -184,7 +173,8 @@ final class DevclusterCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), problem);
   }
 
-  /// The JVM would report a signal as 128 and its number, also when all was closed in order.
+  /// Runs the cluster, and exits with 0 after a signal. The JVM would otherwise exit with 128 plus
+  /// the signal number, even after a clean shutdown.
   private static void runUntilStopped(Playground playground, boolean hasSchema)
       throws IOException, InterruptedException {
     var stop =
@@ -202,7 +192,7 @@ final class DevclusterCommand implements Callable<Integer> {
       try {
         Runtime.getRuntime().removeShutdownHook(stop);
       } catch (IllegalStateException _) {
-        // It is at work, and ends the process.
+        // The hook is already running and will end the process.
       }
     }
   }

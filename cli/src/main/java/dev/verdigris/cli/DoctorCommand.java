@@ -35,26 +35,25 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Looks at a node from all sides and says what is wrong.
+/// Diagnoses problems with a node's configuration, host, peers and database.
 @Command(
     name = "doctor",
     description =
-        "Look for what is wrong with a node and its host, and say"
-            + " where it comes from and what to do.")
+        "Diagnose problems with a node and its host, and suggest fixes.")
 final class DoctorCommand implements Callable<Integer> {
-  /// A database up to this size is checked row by row without being asked for.
+  /// Databases up to this size are checked row by row even without `--check-data`.
   private static final long CHECKED_BYTES_MAX = 256 << 20;
 
   private static final Duration WRITE_PATIENCE = Duration.ofSeconds(5);
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
 
-  @Option(names = "--json", description = "Print one JSON value instead of text.")
+  @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Option(
       names = "--check-data",
-      description = "Check the database row by row, as `db check`" + " does, also if it is large.")
+      description = "Check the database row by row, like `db check`, even if it is larger than 256 MiB.")
   private boolean checkData;
 
   @Spec private CommandSpec spec;
@@ -97,19 +96,18 @@ final class DoctorCommand implements Callable<Integer> {
         findings.add(
             new Finding(
                 Finding.Level.NOTICE,
-                "the configuration and the host were" + " not looked at",
-                "name the node's file with --config"));
+                "the configuration and the host were not checked",
+                "specify the node's configuration file with --config"));
         return null;
       }
       fault(
           String.valueOf(wrong.getMessage()).strip(),
-          "mend it and look again with"
-              + " `verdigris config check`; or name another file with --config");
+          "fix the configuration and verify it with `verdigris config check`, or specify a different file with --config");
       return null;
     }
   }
 
-  /// @return whether there is one
+  /// @return whether the node is reachable
   private boolean node(Target target) {
     try (AdminClient admin = target.admin()) {
       Answer stats = ask(admin, "\"Stats\"").getFirst();
@@ -133,12 +131,12 @@ final class DoctorCommand implements Callable<Integer> {
       fault(
           String.valueOf(silent.getMessage()),
           "start the node (`systemctl start verdigris`"
-              + " or `verdigris agent`); if it runs, ask as its user or as root");
+              + " or `verdigris agent`); if it is already running, run this command as the node's user or as root");
       return false;
     } catch (ConfigException _) {
-      return false; // it is a finding already
+      return false; // already reported as a finding
     } catch (Answer.NotSaid older) {
-      fault(String.valueOf(older.getMessage()), "run the `doctor` of the node's own release");
+      fault(String.valueOf(older.getMessage()), "run `verdigris doctor` from the same release as the node");
       return true;
     }
   }
@@ -159,7 +157,8 @@ final class DoctorCommand implements Callable<Integer> {
     return answers;
   }
 
-  /// Has its turn at the writer, and writes nothing.
+  /// Checks that the node accepts writes, with a transaction that acquires the writer but changes
+  /// nothing.
   private void write(Target target) {
     try {
       target.api().transact(List.of(Statement.of("SELECT 1 WHERE 0")), WRITE_PATIENCE);
@@ -169,22 +168,19 @@ final class DoctorCommand implements Callable<Integer> {
         findings.add(
             new Finding(
                 Finding.Level.NOTICE,
-                "whether the node takes writes was" + " not tried, as we may not write",
-                "put the token of a user with the role" + " write into " + Target.TOKEN_VARIABLE));
+                "the write check was skipped because this command has no write permission",
+                "set " + Target.TOKEN_VARIABLE + " to the token of a user with the write role"));
       } else if (refusal.status() == UNAUTHORIZED) {
         fault(
-            "the node's API does not take our token",
-            "this command read another"
-                + " configuration than the node: name it with --config, or run"
-                + " `verdigris reload` if the token has changed");
+            "the node's API rejected the token",
+            "this command and the node use different configurations; specify the node's file with --config, or run `verdigris reload` if the token has changed");
       } else {
         fault(
-            "the node takes no writes: " + refusal.getMessage(),
-            "see whether another"
-                + " program holds the database: `fuser -v` with its file names it");
+            "the node does not accept writes: " + refusal.getMessage(),
+            "check whether another program has locked the database, for example with `fuser -v` on the database file");
       }
     } catch (CommandFailed | ConfigException unknown) {
-      fault("the node's API is not known: " + unknown.getMessage(), "give --api-addr");
+      fault("cannot determine the node's API address: " + unknown.getMessage(), "specify the address with --api-addr");
     }
   }
 
@@ -192,7 +188,7 @@ final class DoctorCommand implements Callable<Integer> {
     if (!checkData && Files.size(database) > CHECKED_BYTES_MAX) {
       spec.commandLine()
           .getErr()
-          .println("The database is large: its rows are checked with" + " --check-data only.");
+          .println("Skipped the row-by-row check because the database is large. Use --check-data to run it.");
       return;
     }
     var progress = new StageProgress(spec.commandLine().getErr());
@@ -200,18 +196,17 @@ final class DoctorCommand implements Callable<Integer> {
       CheckReport report = DatabaseCheck.run(database, progress::at);
       if (!report.isClean()) {
         fault(
-            "the database contradicts itself in "
+            "the database is inconsistent (findings: "
                 + (report.findings().size() + report.notShown())
-                + " places, the first: "
+                + "); the first is: "
                 + report.findings().getFirst()
-                + ". Another program may have written into the file, past the node",
-            "`verdigris db check` shows them all; write through the node only, and"
-                + " begin anew from a peer or a backup (docs/backup.md)");
+                + ". Another program may have modified the file directly",
+            "list all findings with `verdigris db check`, rebuild the node from a peer or a backup (docs/backup.md), and write only through the node");
       }
     } catch (SqliteException | IllegalStateException unreadable) {
       fault(
           "the database cannot be read: " + unreadable.getMessage(),
-          "begin anew from a peer or a backup (docs/backup.md)");
+          "rebuild the node from a peer or a backup (docs/backup.md)");
     } finally {
       progress.end();
     }

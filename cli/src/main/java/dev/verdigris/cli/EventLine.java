@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Events of a live query as the HTTP API writes them: a line of JSON each.
+/// Formats a live query event as one line of JSON, in the format of the HTTP API.
 final class EventLine {
   private EventLine() {}
 

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// What people do with each command, as its help shows it. All of these can be pasted.
+/// The usage examples in each command's help. Every example can be pasted into a shell.
 final class Examples {
-  /// By the names of the command behind `verdigris`.
+  /// The examples by command path, without the leading `verdigris`.
   static final Map<String, List<String>> BY_COMMAND =
       Map.ofEntries(
           Map.entry(
@@ -98,7 +98,7 @@ final class Examples {
 
   private Examples() {}
 
-  /// Of the commands that `root` has.
+  /// Adds the examples to the help of each command that is registered with `root`.
   static CommandLine shownBy(CommandLine root) {
     BY_COMMAND.forEach(
         (names, lines) -> {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "exec",
     preprocessor = SqlArguments.class,
-    description = "Run statements that change rows, in one transaction.")
+    description = "Run SQL write statements in one transaction.")
 final class ExecCommand implements Callable<Integer> {
   @Mixin private StatementOptions statement;
 
@@ -29,13 +29,12 @@ final class ExecCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "How the rows of RETURNING are"
-              + " printed: list (cells separated by '|', the default), table, csv, json or ndjson.")
+          "Output format for RETURNING rows: list (values separated by '|', the default), table, csv, json or ndjson.")
   private Format format = Format.LIST;
 
   @Option(
       names = {"--columns", "--header"},
-      description = "Print the names of their columns first, in a list and in CSV.")
+      description = "Print a header with the column names in the list and csv formats.")
   private boolean columns;
 
   @Option(names = "--timer", description = "Print how long the transaction took.")
@@ -60,7 +59,7 @@ final class ExecCommand implements Callable<Integer> {
     } catch (ClientException refusal) {
       throw statement.explained(refusal);
     }
-    PrintWriter aside = format.takesSeveral() ? out : err; // a program reads the rows
+    PrintWriter aside = format.takesSeveral() ? out : err; // keeps machine-readable output clean
     for (int i = 0; i < result.rowsAffected().size(); i++) {
       Returned returned = result.returned().get(i);
       if (returned.columns().isEmpty()) {

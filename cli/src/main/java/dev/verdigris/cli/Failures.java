@@ -18,13 +18,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Turns what went wrong into a line on the standard error and an exit code.
+/// Converts an exception to a message on standard error and an exit code.
 final class Failures {
   private static final int UNAUTHORIZED = 401;
 
   private Failures() {}
 
-  /// A command line that makes no sense: 2.
+  /// Reports a usage error and returns exit code 2.
   static int ofUsage(ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
     PrintWriter err = command.getErr();
@@ -33,7 +33,7 @@ final class Failures {
         err,
         word == null
             ? String.valueOf(failure.getMessage())
-            : "There is no command '"
+            : "Unknown command '"
                 + command.getCommandSpec().qualifiedName()
                 + " "
                 + word
@@ -45,7 +45,7 @@ final class Failures {
     return ExitCode.USAGE;
   }
 
-  /// @return null if it is not the command that makes no sense
+  /// @return the unknown command name, or null if the error has a different cause
   private static @Nullable String unknownCommand(ParameterException failure) {
     if (!(failure instanceof UnmatchedArgumentException unmatched)
         || failure.getCommandLine().getSubcommands().isEmpty()) {
@@ -55,7 +55,8 @@ final class Failures {
     return first.startsWith("-") ? null : first;
   }
 
-  /// A command that failed: 1. Only a failure nobody thought of shows its stack.
+  /// Reports a failed command and returns exit code 1. Only unexpected exceptions print a stack
+  /// trace.
   static int ofCommand(Exception failure, CommandLine command, ParseResult parsed) {
     return ofCommand(failure, command.getOut(), command.getErr());
   }
@@ -69,12 +70,11 @@ final class Failures {
           say(
               err,
               absent.getMessage()
-                  + "; is the agent running? Give its address with"
-                  + " --api-addr");
+                  + "; check that the agent is running, or specify its address with --api-addr");
       case ClientException refused when refused.status() == UNAUTHORIZED ->
           say(
               err,
-              refused.getMessage() + ": put one that the node knows into " + Target.TOKEN_VARIABLE);
+              refused.getMessage() + "; set " + Target.TOKEN_VARIABLE + " to a valid token");
       case CommandFailed _,
           ClientException _,
           ConfigException _,

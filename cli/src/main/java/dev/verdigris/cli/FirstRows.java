@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The first rows of a query in the order that it asks for. The events of a live query do not carry
-/// it, so it is read anew.
+/// Reads the first rows of a query in its `ORDER BY` order. Live query events do not carry the
+/// order, so the query must be run again.
 interface FirstRows {
   /// @return at most `count` rows
-  /// @throws dev.verdigris.client.ClientException if they cannot be read
+  /// @throws dev.verdigris.client.ClientException if the query fails
   List<List<@Nullable Object>> read(int count);
 
-  /// @return null if the query asks for no order
+  /// @return the reader, or null if the query has no `ORDER BY`
   static @Nullable FirstRows of(VerdigrisClient api, Statement query) {
-    // Where the word means something else, the rows are read once too often.
+    // A false match, such as the word in a string literal, only causes unnecessary queries.
     boolean isOrdered =
         Pattern.compile("\\border\\b", Pattern.CASE_INSENSITIVE).matcher(query.sql()).find();
     return isOrdered ? count -> read(api, query, count) : null;
@@ -33,7 +33,7 @@ interface FirstRows {
           new RowSink() {
             @Override
             public void columns(List<String> names) {
-              // As the events name them.
+              // The events already provide the column names.
             }
 
             @Override
@@ -45,12 +45,12 @@ interface FirstRows {
             }
           });
     } catch (Enough _) {
-      // The node ends the query when we hang up.
+      // Closing the connection makes the node cancel the query.
     }
     return rows;
   }
 
-  /// Ends an answer of which no more is wanted.
+  /// Thrown to stop reading a result once enough rows have arrived.
   final class Enough extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -10,7 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// The commands and options as fish wants them told: a line for each, with when it may stand.
+/// Generates a completion script for fish, with one line for each command and option and the
+/// condition under which it applies.
 final class FishCompletion {
   private static final String SEEN = "__fish_seen_subcommand_from ";
 
@@ -27,7 +28,8 @@ final class FishCompletion {
     return completion.script.toString();
   }
 
-  /// @param here when all names that lead to this command have been given; empty at the root
+  /// @param condition the fish condition that is true once this command has been typed; empty for
+  ///     the root command
   private void add(CommandSpec command, String here) {
     List<CommandSpec> inner =
         command.subcommands().values().stream()

@@ -2,12 +2,11 @@ package dev.verdigris.cli;
 
 import picocli.CommandLine.Command;
 
-/// Whether a node is well: for whoever supervises it.
+/// Reports whether a node is healthy, for use by supervisors and monitoring.
 @Command(
     name = "health",
     description =
-        "Print whether a node is well and how far it is"
-            + " behind; fails if its disk does not take what is written.")
+        "Show a node's health and replication lag. Fails if the node cannot write to its disk.")
 final class HealthCommand extends AdminSocketCommand {
   HealthCommand() {
     super("\"Health\"");

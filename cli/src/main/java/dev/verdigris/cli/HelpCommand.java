@@ -9,10 +9,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `verdigris help db check` is `verdigris db check --help`.
-@Command(name = "help", description = "Show the help of a command.")
+/// Prints the help for a command. `verdigris help db check` is equivalent to `verdigris db check
+/// --help`.
+@Command(name = "help", description = "Show the help for a command.")
 final class HelpCommand implements Runnable {
-  /// What shells complete.
+  /// The command names that shell completion offers.
   static final class Names implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
@@ -23,7 +24,7 @@ final class HelpCommand implements Runnable {
   @Parameters(
       paramLabel = "COMMAND",
       completionCandidates = Names.class,
-      description = "Which one, such as: db check")
+      description = "The command, such as: db check")
   private List<String> names = List.of();
 
   @Spec private CommandSpec spec;
@@ -38,7 +39,7 @@ final class HelpCommand implements Runnable {
       if (next == null) {
         throw new ParameterException(
             command,
-            "There is no command '" + command.getCommandSpec().qualifiedName() + " " + name + "'");
+            "Unknown command '" + command.getCommandSpec().qualifiedName() + " " + name + "'");
       }
       command = next;
     }

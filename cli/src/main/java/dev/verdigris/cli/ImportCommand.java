@@ -20,26 +20,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Makes a node's database from one of Corrosion.
-@Command(name = "import", description = "Make a database from one, or a backup, of Corrosion 1.x.")
+/// Creates a node's database from a Corrosion database.
+@Command(name = "import", description = "Create a database from a Corrosion 1.x database or backup.")
 final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "FILE",
       required = true,
-      description = "Database or backup of Corrosion; it is only read.")
+      description = "Corrosion database or backup. It is not modified.")
   private Path from = Path.of("");
 
   @Option(
       names = "--to",
       paramLabel = "FILE",
-      description = "The new database (--db-path, or db.path); nothing may be there.")
+      description = "Database file to create, which must not exist (default: --db-path, or db.path).")
   private @Nullable Path to;
 
   @Option(
       names = "--actor-id",
       paramLabel = "UUID",
-      description = "Whose database it shall be (the source's, or a new one for a backup).")
+      description = "Actor ID of the new database (default: that of the source, or a new ID for a backup).")
   private @Nullable UUID actor;
 
   @Spec private CommandSpec spec;
@@ -89,17 +89,17 @@ final class ImportCommand implements Callable<Integer> {
         "Actor %s%s%n"
             .formatted(
                 report.actor().toUuidString(),
-                report.isNewActor() ? ", new: the source names none" : ""));
+                report.isNewActor() ? " (generated because the source has no actor ID)" : ""));
     for (ImportReport.Table table : report.tables()) {
       out.print(
           "Table %s: %,d rows, %,d tombstones%n"
               .formatted(table.name(), table.rows(), table.tombstones()));
     }
     out.print(
-        "%,d rows, %,d tombstones, %,d plain tables%n"
+        "%,d rows, %,d tombstones, %,d non-replicated tables%n"
             .formatted(report.rows(), report.tombstones(), report.plainTables()));
     out.print(
-        "%,d sites, %,d versions that stand in rows, %,d missing, %,d held in part%n"
+        "%,d sites, %,d versions with current data, %,d missing, %,d partial%n"
             .formatted(report.sites(), report.versions(), report.missing(), report.partials()));
     report.notes().forEach(note -> out.print("Note: " + note + "\n"));
     out.flush();

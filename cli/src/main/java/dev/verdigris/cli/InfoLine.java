@@ -2,8 +2,8 @@ package dev.verdigris.cli;
 
 import java.io.PrintWriter;
 
-/// A line of information among a command's output: the level in five columns, who speaks, what.
-/// Scripts written for Corrosion look for this form.
+/// Prints an informational line in the format that scripts written for Corrosion expect: the level
+/// padded to five columns, the source and the message.
 final class InfoLine {
   private InfoLine() {}
 

@@ -3,10 +3,9 @@ package dev.verdigris.cli;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Lets work that is interrupted with Ctrl-C, or by SIGTERM, end in order: the process waits for
-/// it.
+/// Delays process exit after Ctrl-C or SIGTERM until the current operation has stopped cleanly.
 final class Interruption implements AutoCloseable {
-  /// After this the process ends all the same.
+  /// After this many seconds, the process exits even if the operation is still running.
   private static final long SECONDS_MAX = 30;
 
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -15,7 +14,7 @@ final class Interruption implements AutoCloseable {
 
   private Interruption() {}
 
-  /// To be closed when the work has ended.
+  /// Installs the shutdown hook. Close the result when the operation has ended.
   static Interruption heeded() {
     var interruption = new Interruption();
     Runtime.getRuntime().addShutdownHook(interruption.hook);
@@ -26,14 +25,14 @@ final class Interruption implements AutoCloseable {
     isAsked = true;
     try {
       if (!ended.await(SECONDS_MAX, TimeUnit.SECONDS)) {
-        System.err.println("verdigris: gave up waiting for the work to end");
+        System.err.println("verdigris: timed out waiting for the operation to stop");
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Whether the work is to end.
+  /// Returns whether the operation should stop.
   boolean isAsked() {
     return isAsked;
   }
@@ -45,7 +44,7 @@ final class Interruption implements AutoCloseable {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException _) {
-        // The process is ending this instant.
+        // The process is already shutting down.
       }
     }
   }

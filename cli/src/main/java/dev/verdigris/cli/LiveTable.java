@@ -16,21 +16,23 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a live query on a terminal, drawn over those before.
+/// Displays the result of a live query in a terminal and redraws it in place.
 ///
-/// Events come on one thread and are drawn by another, which takes as many at once as came while it
-/// drew. Nothing else may be written to the terminal meanwhile; what was drawn last stays.
+/// Events arrive on one thread and another thread draws, so events that arrive during a redraw are
+/// combined into the next one. Nothing else may write to the terminal meanwhile. The last table
+/// stays on the screen.
 final class LiveTable implements Runnable {
-  /// Time between two drawings, for the eye.
+  /// The minimum time between redraws, which keeps the table readable.
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
 
-  /// Rows that take long to read are read less often: the node has other things to do.
+  /// The pause after a query, as a multiple of its duration. This limits the load that a slow query
+  /// puts on the node.
   private static final int PAUSE_PER_READING = 4;
 
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
-  /// Lines that are no rows: names, state, and the one of the cursor.
+  /// Lines that do not show rows: the header, the status line and the cursor line.
   private static final int OTHER_LINES = 3;
 
   private static final String NO_WRAPPING = "\u001b[?7l";
@@ -47,7 +49,7 @@ final class LiveTable implements Runnable {
   private List<List<@Nullable Object>> shown = List.of();
   private List<String> drawn = List.of();
 
-  /// @param ordered gives the rows in their order; null if they have none
+  /// @param ordered reads the rows in query order; null if the query is unordered
   LiveTable(PrintWriter out, Supplier<Terminal.Size> terminal, @Nullable FirstRows ordered) {
     this.out = out;
     this.terminal = terminal;
@@ -81,13 +83,13 @@ final class LiveTable implements Runnable {
     notifyAll();
   }
 
-  /// The terminal has another size now.
+  /// Requests a redraw because the terminal size changed.
   synchronized void resized() {
     changed = true;
     notifyAll();
   }
 
-  /// Draws whenever there is something new, until the thread is interrupted.
+  /// Redraws after every change until the thread is interrupted.
   @Override
   public void run() {
     try {
@@ -107,7 +109,7 @@ final class LiveTable implements Runnable {
     changed = false;
   }
 
-  /// @return how long to wait until the next time
+  /// @return how long to wait before the next redraw
   private Duration draw() {
     Terminal.Size size = terminal.get();
     int rowsMax = Math.max(1, size.lines() - OTHER_LINES);
@@ -126,12 +128,13 @@ final class LiveTable implements Runnable {
     return pause;
   }
 
-  /// How many lines a terminal makes of one when it has become narrower.
+  /// Returns how many screen lines `line` occupies, which exceeds one if the terminal has become
+  /// narrower.
   private static int height(String line, int columns) {
     return Math.max(1, Math.ceilDiv(TerminalText.width(line), columns));
   }
 
-  /// What was read last stays if it cannot be read now; then it is tried again.
+  /// Refreshes the displayed rows. If the query fails, the previous rows remain and it is retried.
   private Duration readRows(int count) {
     synchronized (this) {
       if (!rows.isComplete()) {

@@ -14,9 +14,9 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/// The `verdigris` command: parses the command line and hands over to one subcommand.
+/// The `verdigris` command, which parses the command line and runs one subcommand.
 ///
-/// The options here may stand before or after the subcommand.
+/// The options defined here may appear before or after the subcommand.
 @Command(
     name = "verdigris",
     description = "SQLite on every node, replicated by gossip.",
@@ -28,7 +28,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
       names = {"-c", "--config"},
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Configuration of the node (/etc/corrosion/config.toml).")
+      description = "Configuration file (default: /etc/corrosion/config.toml).")
   private @Nullable Path config;
 
   @Option(
@@ -36,37 +36,37 @@ public final class Main extends CommandGroup implements GlobalOptions {
       paramLabel = "HOST:PORT",
       scope = ScopeType.INHERIT,
       description =
-          "HTTP API of the node ($" + Target.API_VARIABLE + ", or the first of api.bind_addr).")
+          "Address of the node's HTTP API (default: $" + Target.API_VARIABLE + ", or the first address in api.bind_addr).")
   private @Nullable ApiAddress apiAddress;
 
   @Option(
       names = "--db-path",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Database of the node (db.path).")
+      description = "Path of the node's database (default: db.path).")
   private @Nullable Path databasePath;
 
   @Option(
       names = "--admin-path",
       paramLabel = "SOCKET",
       scope = ScopeType.INHERIT,
-      description = "Admin socket of the node ($" + Target.ADMIN_VARIABLE + ", or admin.uds_path).")
+      description = "Path of the node's admin socket (default: $" + Target.ADMIN_VARIABLE + ", or admin.uds_path).")
   private @Nullable Path adminPath;
 
   @Option(
       names = "--corrosion-compat",
       scope = ScopeType.INHERIT,
       description =
-          "Print what a"
-              + " command says where Corrosion does, among its output, and in Corrosion's name.")
+          "Format informational messages like Corrosion: on standard output, with a corrosion prefix.")
   private boolean asCorrosion;
 
   Main() {}
 
-  /// Runs one command and ends the process with its exit code.
+  /// Runs one command and exits with its exit code.
   public static void main(String[] args) {
     NodeStart node = AgentArguments.read(args);
-    // UTF-8 whatever the locale: what a query prints are the bytes that the database holds.
+    // Always write UTF-8, regardless of locale, so that a query prints the bytes that are stored in
+    // the database.
     var standardOutput = new StandardOutput();
     var out = new PrintWriter(new OutputStreamWriter(standardOutput, StandardCharsets.UTF_8));
     int exitCode = node == null ? commandLine(args).setOut(out).execute(args) : run(node, out);
@@ -75,8 +75,9 @@ public final class Main extends CommandGroup implements GlobalOptions {
       System.err.println("verdigris: cannot write the output: " + standardOutput.problem());
       exitCode = ExitCode.SOFTWARE;
     }
-    // `System.exit` asks for a logger, which loads the whole logging backend: a third of the
-    // time that a short command takes. A command that succeeds leaves no threads behind.
+    // `System.exit` requests a logger, and loading the logging backend accounts for a third of a
+    // short command's run time. A successful command leaves no threads running, so it can simply
+    // return.
     if (exitCode != 0) {
       System.exit(exitCode);
     }
@@ -84,7 +85,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   private static int run(NodeStart node, PrintWriter out) {
     var sqlite = SqlitePreloader.begin();
-    System.getLogger(Main.class.getName()); // begins the log
+    System.getLogger(Main.class.getName()); // initializes logging
     sqlite.mayLog();
     try {
       node.run(node.config(), out);
@@ -97,22 +98,22 @@ public final class Main extends CommandGroup implements GlobalOptions {
     }
   }
 
-  /// The whole command tree.
+  /// Returns the complete command tree.
   static CommandLine commandLine() {
     return commandLine(Commands.ALL.keySet());
   }
 
-  /// What reads these arguments; tests give it writers of their own.
+  /// Returns the parser for these arguments. Tests replace its output writers.
   static CommandLine commandLine(String[] arguments) {
     return commandLine(Commands.namedIn(arguments));
   }
 
-  /// Only these commands and what is below them.
+  /// Returns a parser with only the given top-level commands and their subcommands.
   private static CommandLine commandLine(Set<String> names) {
     var root = new CommandLine(new Main());
     names.forEach(name -> root.addSubcommand(new CommandLine(Commands.ALL.get(name))));
     return Examples.shownBy(Values.readBy(root))
-        .setExpandAtFiles(false) // `--param @name` is text
+        .setExpandAtFiles(false) // `--param @name` is a literal value
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Failures::ofUsage)
@@ -129,7 +130,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
     return asCorrosion;
   }
 
-  /// Takes the version from the jar's manifest; classes that run outside a jar have none.
+  /// Reads the version from the jar manifest. There is none when the classes are not packaged.
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
-/// A node that `verdigris agent` is to run.
+/// The settings with which `verdigris agent` starts a node.
 ///
-/// @param target with the options that stand before or after every command
-/// @param logLevel null if the configuration says it
+/// @param target the global options
+/// @param logLevel the log filter, or null to use the configured one
 record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
-  /// What the node is to be.
+  /// Loads the node's configuration and applies the command-line overrides.
   Config config() throws IOException {
     List<ConfigSource.Option> own =
         logLevel == null
@@ -33,9 +33,9 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
     return config;
   }
 
-  /// Runs it until it is told to stop, which ends the process.
+  /// Runs the node until it is stopped, which ends the process.
   ///
-  /// @throws AgentException if it cannot start, or has failed
+  /// @throws AgentException if the node cannot start or fails later
   void run(Config config, PrintWriter out)
       throws AgentException, IOException, InterruptedException {
     var manager = ServiceManager.awaits(System.getenv());
@@ -50,8 +50,8 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
     throw running.awaitFailure();
   }
 
-  /// Starts a node for development, which may gossip anywhere: elsewhere than `config` says if
-  /// another that began at the same moment has just taken that port.
+  /// Starts a development node. If another process took the gossip port after `config` was created,
+  /// retries once with a different port.
   Agent startAtFreePort(Config config, ServiceManager manager)
       throws AgentException, IOException, InterruptedException {
     try {
@@ -72,7 +72,7 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
     return cause != null;
   }
 
-  /// Starts it, and has it read its configuration again by SIGHUP.
+  /// Starts the node and registers SIGHUP to reload its configuration.
   static Agent start(Config config, ServiceManager manager)
       throws AgentException, InterruptedException {
     manager.starting("opening " + config.db().path());
@@ -81,14 +81,14 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
         Thread.ofVirtual()
             .name("hangup")
             .unstarted(
-                () -> // takes a while
+                () -> // slow, so it runs in parallel
                 Signals.register("HUP", () -> started.join().reload()));
-    if (!Terminal.isStandardInput()) { // the end of a terminal is to be the node's end
+    if (!Terminal.isStandardInput()) { // in a terminal, a hangup must stop the node
       hangup.start();
     }
     Agent agent = Agent.start(config);
     started.complete(agent);
-    hangup.join(); // who is told that the node is ready may signal at once
+    hangup.join(); // a supervisor may send SIGHUP as soon as the node is ready
     return agent;
   }
 
@@ -98,12 +98,12 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
     out.print(
         """
 
-        A node for development runs here; Ctrl-C stops it. From this folder:
+        A development node is running. Press Ctrl-C to stop it. From this directory, try:
             verdigris query%1$s "SELECT name FROM sqlite_schema"
             verdigris exec%1$s "INSERT INTO ..."
             verdigris query --watch%1$s "SELECT ..."
             verdigris cluster members
-        Other nodes join it at %2$s. Everything it keeps is in %3$s.
+        Other nodes join it at %2$s. Its data is in %3$s.
         """
             .formatted(
                 flag,
@@ -111,9 +111,7 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
                 DevNode.dataFolder(Path.of("")).toAbsolutePath()));
     if (!DevNode.hasSchema(Path.of(""))) {
       out.print(
-          "There is no ./schema: only tables created by a file in it, such as"
-              + " ./schema/tables.sql, are replicated. They are read at the start"
-              + " and by `verdigris reload`.\n");
+          "There is no ./schema directory. Only tables defined in a file there, such as ./schema/tables.sql, are replicated. The files are read at startup and by `verdigris reload`.\n");
     }
     out.flush();
   }

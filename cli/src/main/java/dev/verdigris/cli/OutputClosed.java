@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-/// Whoever read our output has gone, as `head` does; there is nobody to tell.
+/// Thrown when the reader of standard output has closed it, as `head` does. No error is reported.
 final class OutputClosed extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Values for the parameters of SQL. Those without a name count in the order of the command line,
-/// whichever option each comes with, so the parser hands them over one by one.
+/// The options that supply SQL parameter values. Positional values are bound in command-line order
+/// across all these options, so each value is recorded as soon as it is parsed.
 final class ParameterOptions {
   private final ParameterValues values = new ParameterValues();
 
@@ -33,7 +33,7 @@ final class ParameterOptions {
       names = "--param",
       paramLabel = "TEXT",
       arity = "1",
-      description = "Value of the next parameter, bound as TEXT; may be repeated.")
+      description = "Bind the next positional parameter to a TEXT value. Repeatable.")
   void text(List<String> all) {
     last(all, values::add);
   }
@@ -43,8 +43,7 @@ final class ParameterOptions {
       paramLabel = "JSON",
       arity = "1",
       description =
-          "Value of the"
-              + " next parameter: 5, 1.5, null, \"text\", or [0,255] for a BLOB; may be repeated.")
+          "Bind the next positional parameter to a JSON value: 5, 1.5, null, \"text\", or [0,255] for a BLOB. Repeatable.")
   void json(List<String> all) {
     last(all, text -> values.add(JsonValue.read(text)));
   }
@@ -53,7 +52,7 @@ final class ParameterOptions {
       names = "--param-blob",
       paramLabel = "HEX",
       arity = "1",
-      description = "Value of the" + " next parameter, bound as a BLOB: 00ff; may be repeated.")
+      description = "Bind the next positional parameter to a BLOB in hexadecimal, such as 00ff. Repeatable.")
   void blob(List<String> all) {
     last(all, text -> values.add(JsonValue.blob(text)));
   }
@@ -62,7 +61,7 @@ final class ParameterOptions {
       names = "--named",
       paramLabel = "NAME=TEXT",
       arity = "1",
-      description = "Value of the parameter :NAME, bound as TEXT; may be repeated.")
+      description = "Bind the parameter :NAME to a TEXT value. Repeatable.")
   void namedText(List<String> all) {
     last(all, assignment -> values.addNamed(assignment, text -> text));
   }
@@ -71,12 +70,14 @@ final class ParameterOptions {
       names = "--named-json",
       paramLabel = "NAME=JSON",
       arity = "1",
-      description = "Value of the parameter :NAME, as in --param-json; may be repeated.")
+      description = "Bind the parameter :NAME to a JSON value, as with --param-json. Repeatable.")
   void namedJson(List<String> all) {
     last(all, assignment -> values.addNamed(assignment, JsonValue::read));
   }
 
-  /// @param all that the option was given so far; the parser also begins with none
+  /// Passes the most recent value of an option to `consumer`.
+  ///
+  /// @param all the option's values so far; picocli first calls the setter with none
   private void last(@Nullable List<String> all, Consumer<String> taking) {
     if (all == null || all.isEmpty()) {
       return;

@@ -2,15 +2,15 @@ package dev.verdigris.cli;
 
 import picocli.CommandLine.Command;
 
-/// Corrosion's; a node of ours says where its own counters are.
+/// Exists for compatibility with Corrosion. The node responds by pointing to `cluster stats`.
 @Command(
     name = "plumtree",
     description =
-        "Counters of Corrosion's way to broadcast, which is not" + " ours: see `cluster stats`.")
+        "Unsupported Corrosion command. Use `cluster stats` instead.")
 final class PlumtreeCommand extends CommandGroup {
   PlumtreeCommand() {}
 
-  @Command(name = "stats", description = "Fails, and says where the counters are.")
+  @Command(name = "stats", description = "Always fails because Verdigris does not use Corrosion's Plumtree broadcast.")
   void stats() {
     ask("{\"Plumtree\":\"Stats\"}");
   }

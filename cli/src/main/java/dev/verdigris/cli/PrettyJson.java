@@ -12,19 +12,21 @@ import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.core.util.Separators;
 
-/// JSON for people: two spaces, one value per line, names in the order they came in; and for
-/// programs, on one line.
+/// Formats JSON, either indented by two spaces with one value per line or compactly on one line.
+/// Object fields keep their order.
 final class PrettyJson {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private PrettyJson() {}
 
-  /// @param value maps, lists, strings, numbers, booleans and null
+  /// Returns `value` as indented JSON.
+  ///
+  /// @param value a map, list, string, number, boolean or null
   static String of(@Nullable Object value) {
     return write(new Indented(), value);
   }
 
-  /// The same without any space.
+  /// Returns `value` as JSON without whitespace.
   static String line(@Nullable Object value) {
     return write(ObjectWriteContext.empty(), value);
   }

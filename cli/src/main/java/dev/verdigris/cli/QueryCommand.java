@@ -32,10 +32,10 @@ import picocli.CommandLine.Spec;
     preprocessor = SqlArguments.class,
     description = "Run a query and print its rows.")
 final class QueryCommand implements Callable<Integer> {
-  /// How often it is checked that somebody still reads what we print.
+  /// The number of rows between checks that standard output is still open.
   private static final int ROWS_PER_CHECK = 512;
 
-  /// What a node says of a statement that does more than read.
+  /// The error that a node returns for a statement that is not read-only.
   private static final String NO_QUERY = "statement is not readonly";
 
   @Mixin private StatementOptions statement;
@@ -44,13 +44,12 @@ final class QueryCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "How rows are printed:"
-              + " list (cells separated by '|', the default), table, csv, json or ndjson.")
+          "Output format: list (values separated by '|', the default), table, csv, json or ndjson.")
   private @Nullable Format chosenFormat;
 
   @Option(
       names = {"--columns", "--header"},
-      description = "Print the names of the columns first, in a list and in CSV.")
+      description = "Print a header with the column names in the list and csv formats.")
   private boolean columns;
 
   @Option(names = "--timer", description = "Print how long the query took.")
@@ -59,8 +58,7 @@ final class QueryCommand implements Callable<Integer> {
   @Option(
       names = "--watch",
       description =
-          "Go on until Ctrl-C: show the rows as they are at any"
-              + " time; without a terminal, print what changes as lines of JSON.")
+          "Subscribe to the query until Ctrl-C. In a terminal, show a live table; otherwise, print each change as a line of JSON.")
   private boolean watch;
 
   @Spec private CommandSpec spec;
@@ -89,9 +87,9 @@ final class QueryCommand implements Callable<Integer> {
           spec.commandLine(),
           "The SQL has "
               + queries.size()
-              + " statements, and "
+              + " statements, but the "
               + format
-              + " holds the rows of one: run them one by one");
+              + " format supports only one result; run the statements separately");
     }
     double seconds = print(queries, format, out);
     if (timer) {
@@ -103,7 +101,7 @@ final class QueryCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /// @return how long the queries took
+  /// @return the total duration of the queries in seconds
   private double print(List<Statement> queries, Format format, PrintWriter out) {
     VerdigrisClient api = GlobalOptions.of(spec).target().api();
     double seconds = 0;
@@ -113,8 +111,8 @@ final class QueryCommand implements Callable<Integer> {
         seconds += api.query(query, statement.timeout(), new Reader(rows, out, new AtomicLong()));
       } catch (ClientException refusal) {
         if (NO_QUERY.equals(refusal.getMessage())) {
-          // No more than it takes: it refuses VACUUM and others as well.
-          throw new CommandFailed(NO_QUERY + ": `verdigris exec` runs INSERT, UPDATE and DELETE");
+          // List only these statements, because `exec` also rejects some, such as VACUUM.
+          throw new CommandFailed(NO_QUERY + "; use `verdigris exec` for INSERT, UPDATE and DELETE");
         }
         throw statement.explained(refusal);
       }
@@ -126,17 +124,17 @@ final class QueryCommand implements Callable<Integer> {
   private void watch(PrintWriter out) throws IOException {
     if (timer || statement.timeout() != null) {
       throw new ParameterException(
-          spec.commandLine(), "--watch has no end: it takes no --timer and no --timeout");
+          spec.commandLine(), "--watch cannot be combined with --timer or --timeout");
     }
     if (chosenFormat != null && chosenFormat != Format.LIST) {
       throw new ParameterException(
           spec.commandLine(),
-          "--watch has its own forms, a table or lines of JSON: it takes no --format");
+          "--watch cannot be combined with --format; it prints a live table or lines of JSON");
     }
     List<Statement> queries = statement.statements();
     if (queries.size() > 1) {
       throw new ParameterException(
-          spec.commandLine(), "--watch takes one query, not " + queries.size());
+          spec.commandLine(), "--watch requires exactly one query, not " + queries.size());
     }
     Statement query = queries.getFirst();
     VerdigrisClient api = GlobalOptions.of(spec).target().api();
@@ -147,7 +145,7 @@ final class QueryCommand implements Callable<Integer> {
       return;
     }
     var table = new LiveTable(out, Terminal::size, FirstRows.of(api, query));
-    // Begins to log, which must be over before there is another thread that does.
+    // This initializes logging, which must finish before another thread logs.
     Signals.register("WINCH", table::resized);
     StreamOptions options =
         StreamOptions.DEFAULT.interruptions(table::interrupted).resumptions(table::resumed);
@@ -159,12 +157,12 @@ final class QueryCommand implements Callable<Integer> {
 
   private static void print(String line, PrintWriter out) {
     out.print(line + "\n");
-    if (out.checkError()) { // flushes
+    if (out.checkError()) { // also flushes
       throw new OutputClosed();
     }
   }
 
-  /// Hands rows on for as long as somebody reads what is printed.
+  /// Forwards rows to a sink until standard output is closed.
   private record Reader(RowSink sink, PrintWriter out, AtomicLong rows) implements RowSink {
     @Override
     public void columns(List<String> names) {

@@ -6,8 +6,8 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import org.slf4j.Logger;
 
-/// Keeps the logging backend silent until a node sets it up: a command's output is for its user,
-/// and without this the backend would print all it hears.
+/// Disables logging until a node configures it. By default, the logging backend would mix every log
+/// message into a command's output.
 public final class QuietLogging extends ContextAwareBase implements Configurator {
   /// Called by the service loader.
   public QuietLogging() {}

@@ -7,17 +7,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Has a node read its schema files again.
+/// Makes a running node reload its configuration and schema files.
 @Command(
     name = "reload",
-    description = "Have a running node read its configuration and its schema" + " files again.")
+    description = "Reload a running node's configuration and schema files.")
 final class ReloadCommand implements Callable<Integer> {
   @Option(
       names = "--allow-destructive",
       description =
-          "Also remove and change columns, change keys, and drop every replicated table that no"
-              + " file names. Without it such a schema is refused, and the message says what would"
-              + " be lost.")
+          "Allow schema changes that remove or alter columns, change primary keys, or drop replicated tables that no schema file defines. Without this option, such changes are rejected with a list of what would be lost.")
   private boolean allowDestructive;
 
   @Spec private CommandSpec spec;

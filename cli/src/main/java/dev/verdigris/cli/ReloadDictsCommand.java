@@ -2,11 +2,11 @@ package dev.verdigris.cli;
 
 import picocli.CommandLine.Command;
 
-/// Corrosion's; there is nothing to reload here.
+/// Exists for compatibility with Corrosion. Verdigris has no compression dictionaries to reload.
 @Command(
     name = "reload-dicts",
     description =
-        "For scripts written for Corrosion: a node of" + " ours compresses without dictionaries.")
+        "Do nothing (accepted for Corrosion compatibility). Verdigris does not use compression dictionaries.")
 final class ReloadDictsCommand extends AdminSocketCommand {
   ReloadDictsCommand() {
     super("\"ReloadDicts\"");

@@ -10,14 +10,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Puts a whole cluster back to a backup, node by node.
+/// Resets a node to a backup as part of a new cluster. Running it on every node rolls back the whole
+/// cluster.
 @Command(
     name = "reseed",
     description =
-        "Have a stopped node begin a new cluster with the rows of a"
-            + " backup. Run it on each node, with the same backup, to put all of them back.")
+        "Reset a stopped node to a backup as part of a new cluster. To roll back a whole cluster, run this on every node with the same backup.")
 final class ReseedCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "PATH", description = "The backup; it is only read.")
+  @Parameters(paramLabel = "PATH", description = "Backup file. It is not modified.")
   private Path backup = Path.of("");
 
   @Spec private CommandSpec spec;

@@ -18,23 +18,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Puts a backup in the place of a stopped node's database.
-@Command(name = "restore", description = "Put a backup in the place of a stopped node's database.")
+/// Replaces a stopped node's database with a backup.
+@Command(name = "restore", description = "Replace a stopped node's database with a backup.")
 final class RestoreCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "PATH", description = "The backup; it is only read.")
+  @Parameters(paramLabel = "PATH", description = "Backup file. It is not modified.")
   private Path backup = Path.of("");
 
   @Option(
       names = "--self-actor-id",
       description =
-          "Go on as the actor that the node is, with all"
-              + " that it has written, instead of as a new one.")
+          "Keep the node's current actor ID and everything it has written, instead of generating a new ID.")
   private boolean asItself;
 
   @Option(
       names = "--actor-id",
       paramLabel = "UUID",
-      description = "Go on as this actor. Wins over --self-actor-id.")
+      description = "Use this actor ID. Takes precedence over --self-actor-id.")
   private @Nullable UUID actor;
 
   @Spec private CommandSpec spec;
@@ -77,7 +76,7 @@ final class RestoreCommand implements Callable<Integer> {
   private static BackupProgress heeding(Interruption interruption, StageProgress progress) {
     return (stage, done) -> {
       if (interruption.isAsked()) {
-        throw new BackupRefused("interrupted; the database is what it was");
+        throw new BackupRefused("interrupted; the database is unchanged");
       }
       progress.at(stage, done);
     };

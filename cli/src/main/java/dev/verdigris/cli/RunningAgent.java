@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.ExitCode;
 
-/// Ties a node to the life of the process: whatever ends the process closes the node first.
+/// Ties a node to the lifetime of the process, so that the node is closed before the process exits.
 final class RunningAgent {
-  /// After this long a node that does not close is left to the operating system.
+  /// If the node does not close within this time, the process exits anyway.
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(45);
 
   private final Agent agent;
@@ -29,25 +29,26 @@ final class RunningAgent {
     manager.ready(agent::statusLine);
   }
 
-  /// Returns why the node failed, when it has; the process is to end with an error then.
+  /// Waits until the node fails and returns the cause. The process then exits with an error code.
   AgentException awaitFailure() throws InterruptedException {
     agent.awaitFailure();
     exitCode.set(ExitCode.SOFTWARE);
     return new AgentException(String.valueOf(agent.failure()));
   }
 
-  /// The JVM would report a signal as 128 and its number, also when all was closed in order.
+  /// Closes the node and halts with its exit code. The JVM would otherwise exit with 128 plus the
+  /// signal number, even after a clean shutdown.
   private void closeAndHalt() {
     Signals.nextForces();
     String failure = agent.failure();
-    manager.stopping(failure == null ? "ending what is under way" : "failed: " + failure);
+    manager.stopping(failure == null ? "finishing requests in progress" : "failed: " + failure);
     var closing = new Thread(agent::close, "close");
     closing.setDaemon(true);
     closing.start();
     try {
       if (!closing.join(CLOSE_TIMEOUT)) {
         System.err.println(
-            "verdigris: the node did not close within " + CLOSE_TIMEOUT.toSeconds() + " s");
+            "verdigris: the node did not shut down within " + CLOSE_TIMEOUT.toSeconds() + " s");
         exitCode.set(ExitCode.SOFTWARE);
       }
     } catch (InterruptedException _) {
@@ -57,7 +58,7 @@ final class RunningAgent {
     Runtime.getRuntime().halt(exitCode.get());
   }
 
-  /// Ends the process when `input` does.
+  /// Exits the process when `input` reaches end of file.
   static void stopAtEndOf(InputStream input) {
     Thread.ofPlatform()
         .name("until-eof")
@@ -67,7 +68,7 @@ final class RunningAgent {
               try {
                 input.transferTo(OutputStream.nullOutputStream());
               } catch (IOException _) {
-                // An input that broke has ended as well.
+                // Treat a read error as end of file.
               }
               System.exit(ExitCode.OK);
             });

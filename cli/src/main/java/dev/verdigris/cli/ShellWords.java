@@ -3,9 +3,8 @@ package dev.verdigris.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits a command line into words as a POSIX shell does, and does nothing else that a shell does.
-///
-/// Sources: POSIX.1-2017, Shell Command Language, 2.2 Quoting.
+/// Splits a command line into words using the quoting rules of a POSIX shell (POSIX.1-2017, Shell
+/// Command Language, 2.2). It performs no expansion or substitution.
 final class ShellWords {
   private static final String ESCAPED_IN_QUOTES = "\"\\$`\n";
   private static final char NONE = 0;
@@ -50,7 +49,7 @@ final class ShellWords {
       }
     }
     if (quote != NONE) {
-      throw new IllegalArgumentException("The quote " + quote + " is not closed in: " + line);
+      throw new IllegalArgumentException("Unclosed quote " + quote + " in: " + line);
     }
     if (inWord) {
       words.add(word.toString());

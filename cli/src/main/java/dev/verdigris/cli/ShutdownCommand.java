@@ -13,12 +13,12 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// Ends a node in order, as SIGTERM does, and waits for its end.
+/// Shuts a node down gracefully, like SIGTERM, and waits for its process to exit.
 @Command(
     name = "shutdown",
-    description = "Have the node end what is under way, leave the cluster" + " and stop.")
+    description = "Shut the node down gracefully: finish requests in progress, leave the cluster and exit.")
 final class ShutdownCommand implements Callable<Integer> {
-  /// Longer than a node takes that has to give up on its clients.
+  /// Longer than the time a node waits for its clients before it disconnects them.
   private static final int SECONDS_MAX = 60;
 
   @Spec private CommandSpec spec;
@@ -43,16 +43,15 @@ final class ShutdownCommand implements Callable<Integer> {
       }
     } catch (TimeoutException _) {
       throw new CommandFailed(
-          "the node has not ended within "
+          "the node did not exit within "
               + SECONDS_MAX
-              + " s: its log"
-              + " says what it waits for");
+              + " s; check its log to see what it is waiting for");
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     }
   }
 
-  /// Takes the process out of what the node says of itself.
+  /// Extracts the process ID from the node's status response.
   private static final class Pid implements AdminClient.Replies {
     private Optional<ProcessHandle> process = Optional.empty();
 

@@ -17,107 +17,98 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Runs a simulated cluster and prints its figures.
+/// Runs a simulated cluster and prints its statistics.
 @Command(
     name = "sim",
     description =
-        "Simulate a cluster of the nodes that run in production, in virtual time, and"
-            + " print how fast and at what price changes reach all of them. The same options"
-            + " and seed give the same figures on every machine.")
+        "Simulate a cluster in virtual time with the production protocol code, and report replication latency and traffic. The same options and seed give the same results on every machine.")
 final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
       description =
-          "The question: steady, how soon everything is everywhere; glomers, the"
-              + " broadcast challenge of Gossip Glomers; crash, of a fifth of the nodes at"
-              + " once; detection of crashes; false-alarms about starved and healthy nodes;"
-              + " storm, of crashes and 10000-row transactions (steady). It sets what"
-              + " the other options do not.")
+          "Scenario, which sets the defaults of the other options: steady (replication latency under constant load, the default), glomers (the Gossip Glomers broadcast challenge), crash (20%% of the nodes crash at once), detection (time to detect crashes), false-alarms (false failure detection of CPU-starved and healthy nodes) or storm (crashes and 10000-row transactions).")
   private Scenario scenario = Scenario.STEADY;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "How many, 2 to 10000 (800).")
+  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes, from 2 to 10000 (default: 800).")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--map",
       paramLabel = "MAP",
       description =
-          "How far they are apart: geo19, nineteen regions of a global network;"
-              + " lan, one data centre; glomers, 100 ms between any two (geo19).")
+          "Latency model: geo19 (19 regions of a global network, the default), lan (one data center) or glomers (100 ms between any two nodes).")
   private FleetConfig.@Nullable Map map;
 
   @Option(
       names = "--protocol",
       paramLabel = "P",
       description =
-          "How they tell each other: ours; our-broadcast, without the rest of the"
-              + " node, for very many nodes; or, to compare, models of Corrosion's"
-              + " plain-gossip and plain-plumtree (ours).")
+          "Protocol: ours (the complete Verdigris protocol, the default), our-broadcast (only its broadcast layer, for very large clusters), or plain-gossip or plain-plumtree (models of Corrosion's protocols, for comparison).")
   private FleetConfig.Protocol protocol = FleetConfig.Protocol.OURS;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Where all chance comes from (1).")
+      description = "Random seed (default: 1).")
   private long seed;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Transactions per second of all nodes together (200).")
+      description = "Transactions per second across all nodes (default: 200).")
   private @Nullable Double rate;
 
   @Option(
       names = "--messages",
       paramLabel = "N",
-      description = "How many transactions are measured (one per node).")
+      description = "Number of transactions to measure (default: one per node).")
   private @Nullable Integer messages;
 
-  @Option(names = "--rows", paramLabel = "N", description = "Rows of each transaction (1).")
+  @Option(names = "--rows", paramLabel = "N", description = "Rows per transaction (default: 1).")
   private @Nullable Integer rows;
 
   @Option(
       names = "--duration",
       paramLabel = "SECONDS",
-      description = "Let the measured part last so long at least (0).")
+      description = "Minimum duration of the measurement (default: 0).")
   private @Nullable Integer seconds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "Let the same go on for so long before it is measured (5).")
+      description = "Duration of the warm-up before the measurement (default: 5).")
   private @Nullable Integer warmUpSeconds;
 
   @Option(
       names = "--loss",
-      paramLabel = "SHARE",
-      description = "Share of packets that are lost, 0 to 1 (0).")
+      paramLabel = "FRACTION",
+      description = "Fraction of packets that are lost, from 0 to 1 (default: 0).")
   private @Nullable Double loss;
 
   @Option(
       names = "--crash",
-      paramLabel = "SHARE",
-      description = "Share of the nodes that crash at once (0).")
+      paramLabel = "FRACTION",
+      description = "Fraction of nodes that crash at once (default: 0).")
   private @Nullable Double crash;
 
   @Option(
       names = "--rejoin",
-      paramLabel = "SHARE",
-      description = "Share of the crashed that come back at once, 5 s later (0).")
+      paramLabel = "FRACTION",
+      description = "Fraction of the crashed nodes that restart together 5 s later (default: 0).")
   private @Nullable Double rejoin;
 
   @Option(
       names = "--flap",
       paramLabel = "N",
-      description = "How many nodes crash and come back all the time (0).")
+      description = "Number of nodes that crash and restart repeatedly (default: 0).")
   private @Nullable Integer flap;
 
   @Option(
       names = "--starve",
-      paramLabel = "SHARE",
-      description = "Share of the nodes that get processor time only now and then (0).")
+      paramLabel = "FRACTION",
+      description = "Fraction of nodes that get CPU time only intermittently (default: 0).")
   private @Nullable Double starve;
 
   @Option(
@@ -125,14 +116,13 @@ final class SimCommand implements Callable<Integer> {
       paramLabel = "FAULT",
       split = ",",
       description =
-          "What else goes wrong from time to time: ${COMPLETION-CANDIDATES}."
-              + " Those that are about rows are for tests.")
+          "Additional faults to inject: ${COMPLETION-CANDIDATES}. The faults that affect rows are intended for tests.")
   private Set<Fault> faults = Set.of();
 
-  @Option(names = "--json", description = "Print the figures as JSON.")
+  @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
-  @Option(names = "--histogram", description = "Draw the latencies.")
+  @Option(names = "--histogram", description = "Print latency histograms.")
   private boolean histogram;
 
   @Spec private CommandSpec spec;

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The figures of a simulation, for people and for programs.
+/// Formats simulation results as a table, as histograms or as JSON.
 final class SimOutput {
   private static final int HISTOGRAM_STEPS = 24;
   private static final int HISTOGRAM_WIDTH = 50;
@@ -31,12 +31,12 @@ final class SimOutput {
                 share(config.trouble().loss()),
                 report.seed()));
     text.append(
-        "%d transactions of %d rows, %.4g a second\n"
+        "%d transactions of %d rows, %.4g per second\n"
             .formatted(config.load().messages(), config.load().rows(), config.load().rate()));
-    row(text, "delivered to the living", share(report.delivered()));
+    row(text, "delivered to live nodes", share(report.delivered()));
     row(text, "each node, commit to applied", millis(report.perNode()));
     row(text, "all nodes, commit to applied", millis(report.allNodes()));
-    row(text, "copies beyond the first, per node", "%.2f".formatted(report.extraCopies()));
+    row(text, "duplicate copies per node", "%.2f".formatted(report.extraCopies()));
     row(text, "payload sends per delivery", "%.2f".formatted(report.sendsPerDelivery()));
     row(text, "long-haul share of payload sends", share(report.longHaulShare()));
     traffic(text, report);
@@ -52,7 +52,7 @@ final class SimOutput {
     row(
         text,
         "speed",
-        "%.1f virtual s in %.1f s of processor time, %.3g x"
+        "%.1f virtual s in %.1f s of CPU time, %.3g x"
             .formatted(
                 report.virtual().toMillis() / MILLIS_PER_SECOND,
                 report.took().toMillis() / MILLIS_PER_SECOND,
@@ -75,7 +75,7 @@ final class SimOutput {
     if (report.config().load().messages() > 0) {
       row(
           text,
-          "messages per transaction, all but swim",
+          "messages per transaction, without SWIM",
           "%.1f".formatted((double) messagesButSwim(report) / report.config().load().messages()));
     }
   }
@@ -99,22 +99,22 @@ final class SimOutput {
     if (report.config().trouble().starved() > 0) {
       row(
           text,
-          "false deaths of nodes that run well",
+          "false deaths of healthy nodes",
           "%d, verdicts: %d"
               .formatted(
                   report.members().falseDownsOfWell(), report.members().falseVerdictsOnWell()));
     }
   }
 
-  /// What the same run gives without its trouble, or with plain SWIM.
+  /// Formats the results of the baseline, which is the same run without faults or with plain SWIM.
   static String compared(FleetReport run, FleetReport against) {
     var text = new StringBuilder();
     boolean plain = !run.config().node().equals(against.config().node());
-    text.append(plain ? "against plain SWIM\n" : "against the same without trouble\n");
+    text.append(plain ? "compared with plain SWIM\n" : "compared with the same run without faults\n");
     row(
         text,
         "traffic",
-        "%.2f x, then %d KiB"
+        "%.2f x the baseline of %d KiB"
             .formatted((double) bytes(run) / Math.max(1, bytes(against)), bytes(against) >> 10));
     if (plain) {
       members(text, against);
@@ -129,7 +129,7 @@ final class SimOutput {
     return report.traffic().values().stream().mapToLong(Traffic.Amount::bytes).sum();
   }
 
-  /// How many transactions reached a node, and all nodes, within each step of time.
+  /// Formats histograms of the time that transactions took to reach each node and all nodes.
   static String histogram(FleetReport report) {
     return bars("each node, ms", report.perNode()) + bars("all nodes, ms", report.allNodes());
   }
@@ -151,7 +151,8 @@ final class SimOutput {
     return text.toString();
   }
 
-  /// @param against what it is compared with, which stands in it under that name; or null
+  /// @param baseline the run to compare with, which is included as the `against` field; null for
+  ///     none
   static Map<String, Object> json(FleetReport report, @Nullable FleetReport against) {
     Map<String, Object> json = json(report);
     if (against != null) {

@@ -11,17 +11,17 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Tells SQL that begins with a comment, `-- like this`, from an option, and puts the SQL behind
-/// all options and a `--`, where the parser looks for none.
+/// Distinguishes SQL that starts with a comment (`-- like this`) from an option. It moves the SQL
+/// after all options and a `--` separator, so that picocli treats it as an operand.
 final class SqlArguments implements IParameterPreprocessor {
   private static final String END_OF_OPTIONS = "--";
 
   SqlArguments() {}
 
-  /// @param arguments those of the command, the first on top
-  /// @return false, as the parser is to go on with what is there now
+  /// @param arguments the command's arguments, with the first on top of the stack
+  /// @return false, so that picocli goes on to parse the rearranged arguments
   @Override
-  @SuppressWarnings("JdkObsolete") // picocli's own type
+  @SuppressWarnings("JdkObsolete") // required by picocli's interface
   public boolean preprocess(
       Stack<String> arguments, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
     var others = new ArrayList<String>();
@@ -49,13 +49,13 @@ final class SqlArguments implements IParameterPreprocessor {
       }
     }
     if (operands.size() > 1 && !unknown.isEmpty()) {
-      // One of the operands is its value.
+      // One of the operands is probably the value of the unknown option.
       throw new UnmatchedArgumentException(command.commandLine(), unknown);
     }
     if (operands.size() > 1) {
       throw new ParameterException(
           command.commandLine(),
-          "The SQL must be one argument, not " + operands.size() + ": put it in quotes");
+          "The SQL must be one argument, not " + operands.size() + "; enclose it in quotes");
     }
     if (!operands.isEmpty()) {
       others.add(END_OF_OPTIONS);
@@ -66,7 +66,7 @@ final class SqlArguments implements IParameterPreprocessor {
     return false;
   }
 
-  /// The parser would take `-x` for an operand, that is for the SQL.
+  /// Rejects an unknown short option such as `-x`, which picocli would otherwise treat as the SQL.
   private static void requireKnown(String argument, CommandSpec command) {
     if (argument.length() > 1
         && argument.startsWith("-")
@@ -81,8 +81,8 @@ final class SqlArguments implements IParameterPreprocessor {
         && command.findOption(argument.replaceFirst("=.*", "")) == null;
   }
 
-  /// An option has a name without blanks and, if it has a value, a `=` behind it. A comment that
-  /// stands before a statement ends with its line.
+  /// Returns whether an argument that starts with `--` is SQL. An option name contains no
+  /// whitespace, whereas a comment before a statement contains at least a line break.
   private static boolean isSql(String argument, CommandSpec command) {
     if (!argument.startsWith("--")) {
       return false;

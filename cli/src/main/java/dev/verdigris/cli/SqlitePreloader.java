@@ -7,18 +7,20 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// Loads SQLite on a thread of its own while a node's log begins and its configuration is read.
+/// Loads SQLite on a background thread while the node initializes logging and reads its
+/// configuration.
 ///
-/// Where the temporary folder does not do, the node itself loads it from beside its database.
+/// If the library cannot be loaded from the temporary directory, the node later loads it from the
+/// database directory.
 ///
-/// @param log open once there is one: who asks for a logger while the first is made logs into the
-///     void
+/// @param loggingReady released once logging is initialized. A logger requested during
+///     initialization would discard its messages
 record SqlitePreloader(Thread thread, CountDownLatch log) {
   static SqlitePreloader begin() {
     var log = new CountDownLatch(1);
     return new SqlitePreloader(
         Thread.ofPlatform()
-            .name("sqlite-ahead")
+            .name("sqlite-preload")
             .daemon()
             .start(
                 () -> {
@@ -28,7 +30,7 @@ record SqlitePreloader(Thread thread, CountDownLatch log) {
                     UnpackFolder.find(List.of(UnpackFolder.temporary()));
                     SqliteLibrary.load();
                   } catch (IOException | SqliteUnavailableException _) {
-                    // Said when the node opens its database, if that cannot load it either.
+                    // The node reports the error if loading fails again when it opens the database.
                   } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                   }
@@ -40,7 +42,8 @@ record SqlitePreloader(Thread thread, CountDownLatch log) {
     log.countDown();
   }
 
-  /// Waits for it, so that a process which ends at once leaves no files behind.
+  /// Waits for the background thread, so that a process that exits immediately leaves no temporary
+  /// files.
   void await() {
     try {
       thread.join();

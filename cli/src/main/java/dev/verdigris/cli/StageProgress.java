@@ -3,8 +3,8 @@ package dev.verdigris.cli;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 
-/// Shows on the standard error how far long work has come, once a second: on a terminal in one
-/// line, elsewhere not at all.
+/// Shows the progress of a long operation on one line of standard error, updated once per second. It
+/// prints nothing if standard error is not a terminal.
 final class StageProgress {
   private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final String TO_LINE_START = "\r\u001b[K";
@@ -28,7 +28,7 @@ final class StageProgress {
     }
   }
 
-  /// Takes the line away.
+  /// Clears the progress line.
   void end() {
     if (isShown) {
       err.print(TO_LINE_START);

@@ -6,15 +6,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The standard output, which remembers why it failed: a [java.io.PrintWriter] does not tell.
+/// A standard output stream that records why a write failed, which [java.io.PrintWriter] does not
+/// expose.
 final class StandardOutput extends OutputStream {
   private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile @Nullable String problem;
 
   StandardOutput() {}
 
-  /// Why something was not written, such as a full disk; null if all was, or if the reader has
-  /// gone, who then knows.
+  /// Returns the reason for a failed write, such as a full disk. Returns null if all writes
+  /// succeeded or the reader closed the pipe.
   @Nullable String problem() {
     return problem;
   }

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// The statements of `query` and `exec`.
+/// The options that supply the SQL statements for `query` and `exec`.
 final class StatementOptions {
   private static final String STANDARD_INPUT = "-";
   private static final String INTERRUPTED = "interrupted";
@@ -30,7 +30,7 @@ final class StatementOptions {
       paramLabel = "SQL",
       arity = "0..1",
       description =
-          "SQL, in quotes. If it is -, " + "or not there, it is read from the standard input.")
+          "SQL to run, in quotes. If omitted or -, the SQL is read from standard input.")
   private @Nullable String sql;
 
   @Option(names = "--file", paramLabel = "FILE", description = "Read the SQL from this file.")
@@ -38,7 +38,7 @@ final class StatementOptions {
 
   @Mixin private ParameterOptions parameters;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long the node may take.")
+  @Option(names = "--timeout", paramLabel = "SECONDS", description = "Cancel the statement or transaction after this time.")
   private @Nullable Long timeoutSeconds;
 
   @Spec(Spec.Target.MIXEE)
@@ -46,12 +46,12 @@ final class StatementOptions {
 
   StatementOptions() {}
 
-  /// Whether nothing says where the SQL is, nor what its parameters are.
+  /// Returns whether the command line specifies neither SQL nor parameters.
   boolean isLeftOpen() {
     return sql == null && file == null && parameters.areNone();
   }
 
-  /// At least one. To be asked for once: the standard input has an end.
+  /// Returns one or more statements. Call this only once, because it may consume standard input.
   List<Statement> statements() throws IOException {
     String text = text();
     List<StatementText> statements = StatementText.split(text);
@@ -60,7 +60,7 @@ final class StatementOptions {
           file != null
               ? "there is no SQL in " + file
               : sql == null || sql.equals(STANDARD_INPUT)
-                  ? "there is no SQL on the standard input"
+                  ? "there is no SQL on standard input"
                   : "the SQL is empty");
     }
     try {
@@ -74,13 +74,13 @@ final class StatementOptions {
     if (file != null) {
       if (sql != null) {
         throw new ParameterException(
-            command.commandLine(), "Give the SQL or a --file with it, not both");
+            command.commandLine(), "Specify the SQL either as an argument or with --file, not both");
       }
       return file.toString().equals(STANDARD_INPUT) ? piped() : TextFile.read(file);
     }
     if (sql == null && Terminal.isStandardInput()) {
       throw new ParameterException(
-          command.commandLine(), "Which SQL? Give it in quotes, or" + " pipe it in");
+          command.commandLine(), "Missing SQL; pass it as a quoted argument or on standard input");
     }
     return sql == null || sql.equals(STANDARD_INPUT) ? piped() : sql;
   }
@@ -89,15 +89,17 @@ final class StatementOptions {
     byte[] bytes = System.in.readNBytes(TextFile.BYTES_MAX + 1);
     if (bytes.length > TextFile.BYTES_MAX) {
       throw new CommandFailed(
-          "the standard input has more than "
+          "the SQL on standard input exceeds the limit of "
               + TextFile.BYTES_MAX / (1024 * 1024)
-              + " MiB: that is no statement");
+              + " MiB");
     }
     return TextFile.decode(bytes, "the standard input");
   }
 
-  /// `BEGIN` and `COMMIT` around all others say what holds anyway. Dumps of SQLite have a
-  /// `PRAGMA` before them, and say where `AUTOINCREMENT` goes on, which nodes know by themselves.
+  /// Removes statements that are redundant here, so that an SQLite dump can be loaded. An enclosing
+  /// `BEGIN` and `COMMIT`, which may follow leading `PRAGMA` statements, is removed because all
+  /// statements run in one transaction anyway. Writes to `sqlite_sequence` are removed because nodes
+  /// generate keys themselves.
   private static List<StatementText> withoutFrame(List<StatementText> statements) {
     var left = new ArrayList<>(statements);
     left.removeIf(statement -> OF_SEQUENCES.matcher(statement.text()).lookingAt());
@@ -117,12 +119,13 @@ final class StatementOptions {
   @Nullable Duration timeout() {
     if (timeoutSeconds != null && timeoutSeconds < 0) {
       throw new ParameterException(
-          command.commandLine(), "--timeout takes no negative number of seconds");
+          command.commandLine(), "--timeout must not be negative");
     }
     return timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
   }
 
-  /// A node that ends a statement at its time limit says `interrupted`, and not why.
+  /// Adds an explanation to the bare `interrupted` error that a node returns when a statement times
+  /// out.
   RuntimeException explained(ClientException failure) {
     if (!INTERRUPTED.equals(failure.getMessage())) {
       return failure;
@@ -130,7 +133,7 @@ final class StatementOptions {
     return new CommandFailed(
         INTERRUPTED
             + (timeoutSeconds == null
-                ? ", as after 60 seconds: --timeout gives it longer"
-                : ": it was not done within --timeout, " + timeoutSeconds + " s"));
+                ? ", probably by the default timeout of 60 s; use --timeout to allow more time"
+                : ": the statement exceeded the --timeout of " + timeoutSeconds + " s"));
   }
 }

@@ -2,8 +2,8 @@ package dev.verdigris.cli;
 
 import picocli.CommandLine.Command;
 
-/// Who and where a node is, and how it does.
-@Command(name = "status", description = "Print who and where a node is, and how it does.")
+/// Prints a node's identity, addresses and state.
+@Command(name = "status", description = "Show a node's identity, addresses and state.")
 final class StatusCommand extends AdminSocketCommand {
   StatusCommand() {
     super("\"Status\"");

@@ -4,27 +4,27 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// The live queries of a node.
-@Command(name = "subs", description = "Ask a node about its live queries.")
+/// The `subs` command, which inspects a node's live queries.
+@Command(name = "subs", description = "Inspect a node's live queries.")
 final class SubsCommand extends CommandGroup {
   SubsCommand() {}
 
-  @Command(name = "list", description = "Print the live queries, and what each costs.")
+  @Command(name = "list", description = "List the live queries and their cost.")
   void list() {
     ask("{\"Subs\":\"List\"}");
   }
 
-  @Command(name = "info", description = "Print what is known of one live query.")
+  @Command(name = "info", description = "Show the details of one live query.")
   void info(
       @Option(
               names = "--hash",
               paramLabel = "HASH",
-              description = "Of its text, as `list` prints it.")
+              description = "Hash of the query text, as shown by `subs list`.")
           @Nullable String hash,
       @Option(
               names = "--id",
               paramLabel = "UUID",
-              description = "Its id. The hash wins if both are given.")
+              description = "ID of the live query. Ignored if --hash is given.")
           @Nullable String id) {
     ask(
         "{\"Subs\":{\"Info\":{\"hash\":"

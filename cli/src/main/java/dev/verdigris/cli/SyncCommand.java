@@ -5,14 +5,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// What a node holds of every actor, and what it lacks.
+/// The `sync` command, which reports and repairs a node's record of the versions it has and is
+/// missing.
 @Command(
     name = "sync",
-    description = "Ask a node what it holds of every other's versions, and what it lacks.")
+    description = "Inspect which versions a node has and which it is missing.")
 final class SyncCommand extends CommandGroup {
   SyncCommand() {}
 
-  @Command(name = "generate", description = "Print heads, gaps and partial versions.")
+  @Command(name = "generate", description = "Print the sync state: the latest version of each actor, gaps and partial versions.")
   void generate() {
     ask("{\"Sync\":\"Generate\"}");
   }
@@ -20,8 +21,7 @@ final class SyncCommand extends CommandGroup {
   @Command(
       name = "lag",
       description = {
-        "Print how many versions the node knows of and does not hold, and for how long; then the",
-        "same of each actor that it is behind."
+        "Show how many known versions the node is missing and for how long, in total and per actor."
       })
   void lag() {
     ask("{\"Sync\":\"Lag\"}");
@@ -30,7 +30,7 @@ final class SyncCommand extends CommandGroup {
   @Command(
       name = "check-bookie-consistency",
       description = {
-        "Compare the versions that the node's protocols know of with those in its database."
+        "Check that the node's in-memory version vector matches the one in its database."
       })
   void checkBooks() {
     ask("{\"Sync\":\"CheckBookieConsistency\"}");
@@ -39,7 +39,7 @@ final class SyncCommand extends CommandGroup {
   @Command(
       name = "reconcile-gaps",
       description = {
-        "Have the node's protocols take over what the database says of versions and gaps."
+        "Reload the in-memory version vector and its gaps from the database."
       })
   void reconcileGaps() {
     ask("{\"Sync\":\"ReconcileGaps\"}");
@@ -47,14 +47,14 @@ final class SyncCommand extends CommandGroup {
 
   @Command(
       name = "process-buffered-changes",
-      description = {"Merge a version that has come whole and waits, or say what it waits for."})
+      description = {"Apply a fully received version that is still buffered, or report why it cannot be applied."})
   void processBuffered(
-      @Parameters(paramLabel = "ACTOR", description = "Who wrote it.") ActorId actor,
-      @Parameters(paramLabel = "VERSION", description = "From 1.") long version,
+      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.") ActorId actor,
+      @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.") long version,
       @Option(
               names = "--chunk-size",
               paramLabel = "N",
-              description = "For scripts written for Corrosion: a version is merged at once.")
+              description = "Ignored (accepted for Corrosion compatibility). A version is applied in one step.")
           int size) {
     ask("{\"Sync\":{\"ProcessBufferedChanges\":" + ActorCommand.json(actor, version) + "}}");
   }

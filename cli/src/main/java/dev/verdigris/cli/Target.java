@@ -15,64 +15,62 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The node that a command is about: from the options, `--config` among them, else from the
-/// environment, else from its configuration, else the node that `agent --dev` runs in the current
-/// folder. Nothing is read before it is needed.
+/// Resolves the node that a command operates on. The sources, in order of precedence, are the
+/// options (including `--config`), the environment, the default configuration file, and a node that
+/// `agent --dev` runs in the working directory. Each source is read only when needed.
 ///
-/// @param configFile and all that follow: null if the option was not given
+/// @param configFile the `--config` option. This and the following components are null if the option
+///     was not given
 record Target(
     CliEnvironment around,
     @Nullable Path configFile,
     @Nullable ApiAddress apiAddress,
     @Nullable Path databasePath,
     @Nullable Path adminPath) {
-  /// Name the node to talk to; a node that is started does not look at them.
+  /// This variable and the next select the node to connect to. A starting node ignores them.
   static final String API_VARIABLE = "VERDIGRIS_API_ADDR";
 
   static final String ADMIN_VARIABLE = "VERDIGRIS_ADMIN_PATH";
 
-  /// What we show its API.
+  /// The variable that holds the API token.
   static final String TOKEN_VARIABLE = "VERDIGRIS_API_TOKEN";
 
   boolean namesConfig() {
     return configFile != null;
   }
 
-  /// Whether the node is named by its socket alone, as one whose configuration is elsewhere.
+  /// Returns whether only the node's admin socket was specified, and there is no configuration file
+  /// to read.
   boolean namesNodeOnly() {
     return configFile == null
         && !Files.exists(around.defaultConfig())
         && (adminPath != null || variable(ADMIN_VARIABLE) != null);
   }
 
-  /// The configuration of a node that is to run, with what the other options replace.
+  /// Returns the configuration for starting a node, with the command-line overrides applied.
   ///
-  /// @throws ConfigException if there is none
+  /// @throws ConfigException if there is no configuration file
   Config config() {
     return config(List.of());
   }
 
-  /// @param more options, which only one command has
+  /// @param extraOptions overrides from command-specific options
   Config config(List<Option> more) {
     if (configFile == null && !Files.exists(around.defaultConfig())) {
       throw new ConfigException(
-          "there is no "
-              + around.defaultConfig()
-              + ": name the"
-              + " configuration with --config, or run a node without one, to try it, with"
-              + " `verdigris agent --dev`");
+          "the configuration file " + around.defaultConfig() + " does not exist; specify one with --config, or run a development node with `verdigris agent --dev`");
     }
     return read(options(more));
   }
 
-  /// For development, in the current folder.
+  /// Returns the configuration of a development node in the working directory.
   Config devConfig(List<Option> more) throws IOException {
     return DevNode.config(around.folder(), around.environment(), options(more));
   }
 
-  /// Of the node that commands talk to, which may be one that `agent --dev` runs.
+  /// Returns the configuration of the node to connect to, which may be a development node.
   ///
-  /// @throws ConfigException if there is none
+  /// @throws ConfigException if there is no configuration
   Config configOfNode() throws IOException {
     return configFile == null
             && !Files.exists(around.defaultConfig())
@@ -87,7 +85,7 @@ record Target(
         .read();
   }
 
-  /// What the options say, whatever the configuration has.
+  /// Returns the settings that command-line options override.
   private List<Option> options(List<Option> more) {
     var options = new ArrayList<>(more);
     if (databasePath != null) {
@@ -103,7 +101,7 @@ record Target(
     return options;
   }
 
-  /// @throws CommandFailed if nothing says where the API is
+  /// @throws CommandFailed if the API address cannot be determined
   VerdigrisClient api() {
     ApiAddress named = apiAddress == null ? apiOfEnvironment() : apiAddress;
     if (named != null) {
@@ -114,23 +112,22 @@ record Target(
         return client(DevNode.api(around.folder()).toListenAt(), token(null));
       }
       throw new CommandFailed(
-          "which node? There is no "
-              + around.defaultConfig()
-              + "; give --api-addr HOST:PORT or --config FILE");
+          "no node specified and " + around.defaultConfig() + " does not exist; use --api-addr HOST:PORT or --config FILE");
     }
     Config.Api api = read(List.of()).api();
     return client(api.bindAddrs().getFirst(), token(api));
   }
 
-  /// What we show the API; null if nothing.
+  /// Returns the API token, or null if there is none.
   @Nullable String token() {
     Config config = configIfReadable();
     return token(config == null ? null : config.api());
   }
 
-  /// The one of the environment, unless a configuration was named that has its own.
+  /// Returns the token from the environment, unless `--config` specifies a file that has its own.
+  /// Without the variable, returns the configured token.
   ///
-  /// @param api of the node, if it is known; it has only hashes of users' tokens
+  /// @param api the node's API settings, if known. They contain only hashes of per-user tokens
   private @Nullable String token(Config.@Nullable Api api) {
     String configured = api == null ? null : api.bearerToken();
     String given = around.environment().get(TOKEN_VARIABLE);
@@ -138,7 +135,7 @@ record Target(
     return given == null || given.isBlank() || isOurs ? configured : given.strip();
   }
 
-  /// The API of `config` as it is reached from this machine.
+  /// Returns a client for a node on this host that is bound to `bound`.
   static VerdigrisClient client(InetSocketAddress bound, @Nullable String token) {
     InetAddress address = bound.getAddress();
     var reached =
@@ -148,7 +145,7 @@ record Target(
     return new VerdigrisClient(ApiAddress.of(reached).node(), token);
   }
 
-  /// The node's database file.
+  /// Returns the path of the node's database file.
   Path database() {
     if (databasePath != null) {
       return databasePath;
@@ -161,7 +158,7 @@ record Target(
     return read(List.of()).db().path();
   }
 
-  /// The folder with the results of the node's live queries.
+  /// Returns the directory that stores the results of the node's live queries.
   Path subscriptions() {
     boolean isConfigured = configFile != null || Files.exists(around.defaultConfig());
     return isConfigured
@@ -198,8 +195,8 @@ record Target(
     }
   }
 
-  /// @return null also if it is there and empty, or if a configuration was named, which is the
-  ///     node that is meant then
+  /// @return the value; null if the variable is unset or blank, or if `--config` was given, which
+  ///     takes precedence
   private @Nullable String variable(String name) {
     if (configFile != null) {
       return null;
@@ -208,7 +205,8 @@ record Target(
     return value == null || value.isBlank() ? null : value;
   }
 
-  /// A configuration that was named must be readable; the one that stands in for it need not be.
+  /// Returns the configuration, or null if the default file is missing or invalid. A file specified
+  /// with `--config` must be valid.
   private @Nullable Config configIfReadable() {
     if (configFile != null) {
       return read(List.of());

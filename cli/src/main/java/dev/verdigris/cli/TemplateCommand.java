@@ -21,22 +21,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Makes files of templates and of the rows of a node.
-@Command(name = "template", description = "Keep files as the rows are, from templates.")
+/// Renders files from templates that query a node.
+@Command(name = "template", description = "Render files from templates and update them when the data changes.")
 final class TemplateCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SRC:DST[:CMD]",
       arity = "0..*",
       description =
-          "The template, the"
-              + " file it becomes, and what to run when that file has changed. A ':' in a name is"
-              + " written '\\:'.")
+          "Template file, output file, and an optional command to run when the output changes. Write a ':' in a file name as '\\:'.")
   private List<String> words = List.of();
 
   @Option(
       names = {"-o", "--once"},
       description =
-          "Write the files and end, instead of" + " keeping them as the rows are until Ctrl-C.")
+          "Render the files once and exit instead of running until Ctrl-C.")
   private boolean once;
 
   @Option(
@@ -44,21 +42,21 @@ final class TemplateCommand implements Callable<Integer> {
       paramLabel = "MILLIS",
       defaultValue = "100",
       description =
-          "How long nothing must have changed until a file is written" + " (${DEFAULT-VALUE}).")
+          "Render only after the data has been unchanged for this long (default: ${DEFAULT-VALUE}).")
   private int leastMillis;
 
   @Option(
       names = "--delay-most",
       paramLabel = "MILLIS",
       defaultValue = "2000",
-      description = "After which it is written although changes go on" + " (${DEFAULT-VALUE}).")
+      description = "Render after this long even if the data keeps changing (default: ${DEFAULT-VALUE}).")
   private int mostMillis;
 
   @Option(
       names = "--command-timeout",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "After which CMD is ended (${DEFAULT-VALUE}).")
+      description = "Terminate CMD after this time (default: ${DEFAULT-VALUE}).")
   private int commandSeconds;
 
   @Spec private CommandSpec spec;
@@ -95,7 +93,7 @@ final class TemplateCommand implements Callable<Integer> {
 
   @Command(
       name = "status",
-      description = "Print how the templates of the node's configuration" + " are.")
+      description = "Show the status of the templates in the node's configuration.")
   void status() {
     AdminOutput.ask(spec, "{\"Templates\":\"Status\"}");
   }
@@ -116,15 +114,15 @@ final class TemplateCommand implements Callable<Integer> {
 
   private List<Template> templates() {
     if (words.isEmpty() && !GlobalOptions.of(spec).isCorrosionCompat()) {
-      throw new ParameterException(spec.commandLine(), "Which template? Give SRC:DST");
+      throw new ParameterException(spec.commandLine(), "Missing template; specify SRC:DST");
     }
     if (commandSeconds <= 0) {
       throw new ParameterException(
-          spec.commandLine(), "--command-timeout takes a number of seconds above 0");
+          spec.commandLine(), "--command-timeout must be greater than 0");
     }
     if (leastMillis < 0 || mostMillis < leastMillis) {
       throw new ParameterException(
-          spec.commandLine(), "--delay-least takes 0 or more, and --delay-most as much at least");
+          spec.commandLine(), "--delay-least must not be negative or greater than --delay-most");
     }
     var templates = new ArrayList<Template>();
     var targets = new HashSet<>();

@@ -7,7 +7,7 @@ import dev.verdigris.templates.TemplateListener;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/// Says in a line each what becomes of templates. For several threads.
+/// Prints one line for each template event. This class is thread-safe.
 final class TemplateLines implements TemplateListener {
   private final PrintWriter out;
   private final PrintWriter err;
@@ -27,7 +27,7 @@ final class TemplateLines implements TemplateListener {
         template.target()
             + (rendering.isWritten()
                 ? " written, " + rendering.bytes() + " bytes"
-                : " is as it was"));
+                : " is unchanged"));
     out.flush();
     CommandEnd command = rendering.command();
     if (!command.isWell()) {
@@ -37,7 +37,7 @@ final class TemplateLines implements TemplateListener {
 
   @Override
   public void failed(Template template, String reason, Duration retryIn) {
-    complain(reason + "; next try in " + Math.max(1, retryIn.toSeconds()) + " s");
+    complain(reason + "; retrying in " + Math.max(1, retryIn.toSeconds()) + " s");
   }
 
   @Override

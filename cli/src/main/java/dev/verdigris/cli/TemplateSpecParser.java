@@ -4,13 +4,14 @@ import dev.verdigris.templates.Template;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads `SRC:DST` and `SRC:DST:CMD`. All behind the second colon is the command, with its colons.
+/// Parses `SRC:DST` and `SRC:DST:CMD`. Everything after the second colon is the command, which may
+/// itself contain colons.
 final class TemplateSpecParser {
   private static final String COLON = "(?<!\\\\):";
 
   private TemplateSpecParser() {}
 
-  /// @throws IllegalArgumentException if a file is missing, or a quote of the command not closed
+  /// @throws IllegalArgumentException if a file name is missing or the command has an unclosed quote
   static Template parse(String word) {
     String[] parts = word.split(COLON, 3);
     if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Whether somebody watches, and how much they see.
+/// Detects whether the standard streams are terminals, and the terminal's size.
 final class Terminal {
   private Terminal() {}
 
-  /// What a terminal shows at once.
+  /// The size of a terminal in characters.
   record Size(int lines, int columns) {
     static final Size DEFAULT = new Size(24, 80);
   }
@@ -26,7 +26,7 @@ final class Terminal {
     return Descriptor.ERROR.isTerminal();
   }
 
-  /// How much fits on it.
+  /// Returns the size of the controlling terminal, or 80 by 24 if it is unknown.
   static Size size() {
     try {
       Process stty =

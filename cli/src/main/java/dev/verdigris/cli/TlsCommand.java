@@ -24,10 +24,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/// Makes the keys and certificates of a cluster.
+/// The `tls` command, which generates the keys and certificates of a cluster.
 @Command(
     name = "tls",
-    description = "Make keys and certificates for a cluster.",
+    description = "Generate and manage TLS keys and certificates.",
     subcommands = {
       TlsCommand.Ca.class,
       TlsCommand.Server.class,
@@ -40,15 +40,14 @@ final class TlsCommand extends CommandGroup {
   @Command(
       name = "renew",
       description =
-          "Replace server_cert.pem and client_cert.pem, whichever"
-              + " are there, by new ones for the same names, and their keys.")
+          "Renew server_cert.pem and client_cert.pem, whichever exist, with new keys and the same names.")
   void renew(
       @Mixin Signing signing,
       @Option(
               names = "--out",
-              paramLabel = "FOLDER",
+              paramLabel = "DIR",
               defaultValue = ".",
-              description = "Where they are (the current folder).")
+              description = "Directory that contains the certificates (default: the current directory).")
           Path folder)
       throws TlsException {
     CertificateAuthority authority = signing.authority();
@@ -69,29 +68,28 @@ final class TlsCommand extends CommandGroup {
     }
     if (!any) {
       throw new CommandFailed(
-          "there is no server_cert.pem and no client_cert.pem in "
+          "found neither server_cert.pem nor client_cert.pem in "
               + folder.toAbsolutePath().normalize()
-              + "; name another folder with --out");
+              + "; specify a different directory with --out");
     }
   }
 
   @Command(
       name = "revoke",
       description =
-          "Add certificates to the list of those that nodes"
-              + " refuse, or make it anew without any.")
+          "Add certificates to the revocation list (CRL). Without arguments, create or renew the list.")
   void revoke(
       @Mixin Signing signing,
       @Option(
               names = "--crl",
               paramLabel = "FILE",
               defaultValue = "crl.pem",
-              description = "The list, which crl_file names on the nodes" + " (${DEFAULT-VALUE}).")
+              description = "Revocation list file, for the nodes' crl_file setting (default: ${DEFAULT-VALUE}).")
           Path file,
       @Parameters(
               paramLabel = "CERTIFICATE",
               arity = "0..*",
-              description = "Files with" + " certificates of the authority.")
+              description = "Certificate files to revoke, which this CA must have issued.")
           @Nullable List<Path> certificates)
       throws TlsException {
     X509CRL former =
@@ -104,40 +102,39 @@ final class TlsCommand extends CommandGroup {
     CertificateFiles.writeRevocations(file, list);
     out()
         .print(
-            "Wrote " + file + ", to be renewed until " + list.getNextUpdate().toInstant() + ".\n");
+            "Wrote " + file + ", which must be renewed by " + list.getNextUpdate().toInstant() + ".\n");
     out().flush();
   }
 
-  @Command(name = "ca", description = "The authority that all nodes of a cluster trust.")
+  @Command(name = "ca", description = "Manage the certificate authority (CA) that all nodes of a cluster trust.")
   static final class Ca extends CommandGroup {
     Ca() {}
 
     @Command(
         name = "generate",
-        description = "Write ca_cert.pem for every node, and ca_key.pem for none of them.")
+        description = "Generate ca_cert.pem, which every node needs, and ca_key.pem, which must not be copied to nodes.")
     void generate(@Mixin Destination destination) throws TlsException {
       save(this, CertificateAuthority.create(Instant.now()).credentials(), "ca", destination);
     }
   }
 
-  @Command(name = "server", description = "The certificate that a node shows those who dial it.")
+  @Command(name = "server", description = "Manage the certificate that a node presents for incoming connections.")
   static final class Server extends CommandGroup {
     Server() {}
 
-    @Command(name = "generate", description = "Write server_cert.pem and server_key.pem.")
+    @Command(name = "generate", description = "Generate server_cert.pem and server_key.pem.")
     void generate(
         @Parameters(
                 paramLabel = "IP",
                 arity = "1..*",
                 converter = IpConverter.class,
-                description = "Every address that peers dial the node at.")
+                description = "Every IP address at which peers connect to the node.")
             List<InetAddress> addresses,
         @Option(
                 names = "--dns",
                 paramLabel = "NAME",
                 description =
-                    "A name that clients of"
-                        + " PostgreSQL connect to; may be repeated. Peers do not look at it.")
+                    "Host name that PostgreSQL clients connect to. Peers ignore it. Repeatable.")
             @Nullable List<String> names,
         @Mixin Signing signing,
         @Mixin Destination destination)
@@ -155,19 +152,17 @@ final class TlsCommand extends CommandGroup {
   @Command(
       name = "client",
       description =
-          "The certificate that a node shows those it dials, or a"
-              + " user in the place of a password.")
+          "Manage the certificate that a node presents for outgoing connections, or that a user presents instead of a password.")
   static final class Client extends CommandGroup {
     Client() {}
 
-    @Command(name = "generate", description = "Write client_cert.pem and client_key.pem.")
+    @Command(name = "generate", description = "Generate client_cert.pem and client_key.pem.")
     void generate(
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
                 description =
-                    "Whose it is, as in"
-                        + " certificates of a user in [[access.users]]. Without it, a node's.")
+                    "Certificate name, as listed in a user's `certificates` in [[access.users]]. Omit it for a node certificate.")
             @Nullable String name,
         @Mixin Signing signing,
         @Mixin Destination destination)
@@ -188,14 +183,14 @@ final class TlsCommand extends CommandGroup {
         names = "--ca-key",
         paramLabel = "FILE",
         defaultValue = "ca_key.pem",
-        description = "Key of the authority (${DEFAULT-VALUE}).")
+        description = "CA private key (default: ${DEFAULT-VALUE}).")
     private Path key = Path.of("ca_key.pem");
 
     @Option(
         names = "--ca-cert",
         paramLabel = "FILE",
         defaultValue = "ca_cert.pem",
-        description = "Certificate of the authority (${DEFAULT-VALUE}).")
+        description = "CA certificate (default: ${DEFAULT-VALUE}).")
     private Path certificate = Path.of("ca_cert.pem");
 
     @Option(
@@ -203,7 +198,7 @@ final class TlsCommand extends CommandGroup {
         paramLabel = "DAYS",
         defaultValue = "365",
         description =
-            "How long it is valid (${DEFAULT-VALUE}), but no longer than the" + " authority's.")
+            "Validity period, limited by that of the CA certificate (default: ${DEFAULT-VALUE}).")
     private int days = 365;
 
     Signing() {}
@@ -219,12 +214,12 @@ final class TlsCommand extends CommandGroup {
   static final class Destination {
     @Option(
         names = "--out",
-        paramLabel = "FOLDER",
+        paramLabel = "DIR",
         defaultValue = ".",
-        description = "Where to write (the current folder).")
+        description = "Output directory (default: the current directory).")
     private Path folder = Path.of(".");
 
-    @Option(names = "--force", description = "Replace files that exist.")
+    @Option(names = "--force", description = "Overwrite existing files.")
     private boolean force;
 
     Destination() {}
@@ -252,7 +247,7 @@ final class TlsCommand extends CommandGroup {
       credentials.save(certificate, key, destination.force ? Existing.REPLACE : Existing.REFUSE);
     } catch (TlsException refused) {
       if (refused.code() == TlsException.Code.EXISTS) {
-        throw new CommandFailed(refused.getMessage() + "; replace it with --force");
+        throw new CommandFailed(refused.getMessage() + "; use --force to overwrite it");
       }
       throw refused;
     }
@@ -266,7 +261,7 @@ final class TlsCommand extends CommandGroup {
                 + ".\n"
                 + "Wrote "
                 + key
-                + ", readable by you alone.\n");
+                + ", readable only by you.\n");
     command.out().flush();
   }
 }

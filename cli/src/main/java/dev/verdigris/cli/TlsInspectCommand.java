@@ -23,17 +23,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// What certificates, revocation lists and keys say.
+/// Prints the contents of certificates, revocation lists and keys.
 @Command(
     name = "inspect",
     description =
-        "Print whom certificates are for, who signed them, and"
-            + " until when they hold; what revocation lists say; and whether keys need a password.")
+        "Show the subject, issuer and validity of certificates, a summary of revocation lists, and whether keys are encrypted.")
 final class TlsInspectCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "1..*",
-      description = "Certificates," + " revocation lists or keys, PEM or DER.")
+      description = "Certificates, revocation lists or keys in PEM or DER format.")
   private List<Path> files = List.of();
 
   @Spec private CommandSpec spec;
@@ -63,7 +62,7 @@ final class TlsInspectCommand implements Callable<Integer> {
               file
                   + "\n  private key: "
                   + (CertificateFiles.isKeyEncrypted(file)
-                      ? "encrypted; key_password-file names the file with its password"
+                      ? "encrypted; set key_password-file to a file that contains the password"
                       : "not encrypted")
                   + "\n");
     }
@@ -81,11 +80,11 @@ final class TlsInspectCommand implements Callable<Integer> {
             + "  revoked:     "
             + (revoked == null ? 0 : revoked.size())
             + "\n"
-            + "  made at:     "
+            + "  issued at:   "
             + list.content().getThisUpdate().toInstant()
             + "\n"
-            + "  next until:  "
-            + (renewal == null ? "not said" : renewal + left(renewal))
+            + "  next update: "
+            + (renewal == null ? "not specified" : renewal + left(renewal))
             + "\n");
   }
 

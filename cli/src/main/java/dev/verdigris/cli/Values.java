@@ -7,9 +7,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Reads the values of options, and says what is wrong with one without the words of Java.
+/// Registers the converters for option values. Their error messages avoid Java terminology.
 final class Values {
-  private static final String WHOLE = "a whole number, or is too large";
+  private static final String WHOLE = "an integer, or is too large";
 
   private Values() {}
 
@@ -21,7 +21,7 @@ final class Values {
         .registerConverter(Integer.class, converter(Integer::valueOf, WHOLE))
         .registerConverter(Double.class, converter(Double::valueOf, "a number"))
         .registerConverter(UUID.class, converter(UUID::fromString, "a UUID"))
-        .registerConverter(ActorId.class, converter(ActorId::parse, "the id of an actor"))
+        .registerConverter(ActorId.class, converter(ActorId::parse, "an actor ID"))
         .registerConverter(ApiAddress.class, Values::address);
   }
 

@@ -1,12 +1,9 @@
-/// The `verdigris` command and its subcommands: options, output, exit codes.
+/// The entry point of the `verdigris` command: the global options, the list of subcommands, help,
+/// shell completion and error reporting. Start with `Main`, then read the class of a subcommand.
 ///
-/// - Not here: finding a JDK and the AOT cache (`build/launcher`); HTTP (`verdigris.client`); the
-///   node itself (`verdigris.agent`).
-/// - Imports: agent, cli.demo, cli.devcluster, cli.input, cli.nodes, cli.prompt, cli.sql, client,
-///   config, consul, logs, net.tls, node, sim, sql, templates. Imported by: nobody.
-/// - Thread: the main thread; a process runs one command.
-/// - Start at: `Main.main`, then the class of the subcommand.
-/// - Sources: POSIX.1-2024, XBD 12 (utility conventions), for options and operands.
+/// A process runs one command on its main thread. Options and operands follow the utility
+/// conventions of POSIX.1-2024, XBD 12. The launcher script, `build/launcher`, locates the JDK and
+/// the AOT cache.
 @NullMarked
 package dev.verdigris.cli;
 

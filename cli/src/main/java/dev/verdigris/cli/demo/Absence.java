@@ -2,11 +2,11 @@ package dev.verdigris.cli.demo;
 
 import java.time.Duration;
 
-/// What a node missed while it was dead, and how it made up for it.
+/// Describes what a node missed while it was down, and how long it took to recover.
 ///
-/// @param node its name
-/// @param missed what the others did meanwhile
-/// @param versions it had to fetch, of all actors
-/// @param start from the start of its process until it served
-/// @param catchUp from then until it held all that the others held
+/// @param node the node's name
+/// @param missed the writes on the other nodes during the outage
+/// @param versions the number of versions that the node had to fetch, across all actors
+/// @param start the time from starting its process until it served requests
+/// @param catchUp the further time until it had all versions
 record Absence(String node, Work missed, long versions, Duration start, Duration catchUp) {}

@@ -16,20 +16,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The acts of the demo, in order, on a cluster that was prepared for it.
+/// Runs the phases of the demo on a prepared cluster.
 public final class Demo {
   public static final int NODES = 3;
 
-  /// How much is done.
+  /// The size of the workload.
   ///
-  /// @param changesPerNode transactions on each of the three
-  /// @param changesWhileAway transactions on each of the other two while one is dead
-  /// @param idleProbes rows written to measure while nothing else goes on
+  /// @param changesPerNode the number of transactions on each of the three nodes
+  /// @param changesDuringOutage the number of transactions on each remaining node while one is down
+  /// @param idleProbes the number of rows written to measure latency on the idle cluster
   public record Size(int changesPerNode, int changesWhileAway, int idleProbes) {
     public static final Size DEFAULT = new Size(400, 150, 120);
   }
 
-  /// Nodes that do not agree after this long never will.
+  /// Nodes that have not converged after this time are assumed to have diverged.
   private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration AGREE_PAUSE = Duration.ofMillis(20);
@@ -50,17 +50,17 @@ public final class Demo {
     this.progress = progress;
   }
 
-  /// The schema of the cluster that the demo plays on.
+  /// Returns the schema of the demo cluster.
   public static String schema(List<Table> tables) {
     return Stream.concat(tables.stream(), Stream.of(LatencyProbe.TABLE, Workload.NUMBERS))
         .map(Table::createSql)
         .collect(Collectors.joining("\n"));
   }
 
-  /// Plays all acts and prints what was found.
+  /// Runs all phases and prints the report.
   ///
-  /// @param startNanos when the whole began, on the clock of [System#nanoTime]
-  /// @return whether all nodes hold the same in the end
+  /// @param startNanos the [System#nanoTime] at which the demo started
+  /// @return whether all nodes converged
   public boolean run(long startNanos, PrintWriter out) throws IOException, InterruptedException {
     Report report = play(startNanos);
     report.print(out);
@@ -113,7 +113,7 @@ public final class Demo {
         since(startNanos));
   }
 
-  /// Works and measures at once.
+  /// Runs the workload while measuring replication latency.
   private Busy keepBusy(List<NodeProcess> nodes, LatencyProbe probe) throws InterruptedException {
     var over = new AtomicBoolean();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -141,7 +141,7 @@ public final class Demo {
     List<NodeProcess> others = cluster.nodes().stream().filter(node -> node != victim).toList();
     Progress.Step writing =
         progress.step(
-            "writing while " + victim.name() + " is dead",
+            "writing while " + victim.name() + " is down",
             1 + (long) size.changesWhileAway() * others.size());
     Work missed = workload.changeWithLargeTransaction(others, size.changesWhileAway(), writing);
     writing.finish();
@@ -168,7 +168,8 @@ public final class Demo {
     return node.isComplete() && node.versionsBehind(goal) == 0;
   }
 
-  /// Returns when all of `nodes` hold the same versions; if they never do, the report will tell.
+  /// Waits until all of `nodes` have the same versions. A timeout is not an error here, because the
+  /// report shows the difference.
   private static void awaitSameBooks(List<NodeProcess> nodes) throws InterruptedException {
     Waiting.until(
         () -> {

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Times from a commit to its being visible elsewhere.
+/// Measured times from a commit until it is visible on another node.
 ///
-/// @param sorted ascending
-/// @param resolution how far apart the looks were that found them, on average
+/// @param sorted the samples in ascending order
+/// @param resolution the average polling interval
 record Latencies(List<Duration> sorted, Duration resolution) {
   Latencies {
     sorted = sorted.stream().sorted().toList();
   }
 
-  /// @param share from 0 to 1
+  /// @param fraction the quantile, from 0 to 1
   Duration quantile(double share) {
     if (sorted.isEmpty()) {
       return Duration.ZERO;
@@ -30,7 +30,7 @@ record Latencies(List<Duration> sorted, Duration resolution) {
     return sorted.size();
   }
 
-  /// Collects; not shared between threads.
+  /// Collects samples. This class is not thread-safe.
   static final class Recorder {
     private final List<Duration> all = new ArrayList<>();
     private Duration looking = Duration.ZERO;

@@ -14,12 +14,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Measures from commit to visible: writes a row on one node after the other, and looks for it in
-/// the databases of all others until it is there.
+/// Measures the time from commit to visibility. It writes a row on each node in turn and polls all
+/// other nodes until the row appears.
 ///
-/// The clock starts when the writer has its answer, and stops when a reader that began looking
-/// before the write has an answer that holds the row. What is measured is therefore late by up to
-/// one look, and never early; a row that was seen before the writer had its answer counts as zero.
+/// The interval starts when the writer receives its response, and ends when a reader, which started
+/// polling before the write, receives the row. A sample therefore overestimates by up to one polling
+/// interval and never underestimates. A row that is seen before the writer's response counts as
+/// zero.
 final class LatencyProbe {
   static final Table TABLE =
       new Table(
@@ -28,13 +29,13 @@ final class LatencyProbe {
           List.of(new Column("id", "INTEGER", true), new Column("writer", "TEXT", false)),
           List.of());
 
-  /// A row that is not seen after this long has been lost.
+  /// A row that is not visible after this time is considered lost.
   private static final Duration SEEN_TIMEOUT = Duration.ofMinutes(1);
 
-  /// Between two looks at a node, so that looking does not keep the node from working.
+  /// The delay between polls, which keeps polling from overloading the node.
   private static final Duration LOOK_PAUSE = Duration.ofMillis(1);
 
-  /// A reader's finding, on the clock of [System#nanoTime].
+  /// The result of polling one node. `seenNanos` is a [System#nanoTime] value.
   private record Sighting(long seenNanos, long looks, Duration looking) {}
 
   private final List<NodeProcess> nodes;
@@ -44,7 +45,7 @@ final class LatencyProbe {
     this.nodes = List.copyOf(nodes);
   }
 
-  /// Probes until `enough`.
+  /// Takes samples until `isDone` returns true.
   Latencies measure(BooleanSupplier enough) throws InterruptedException {
     var recorder = new Latencies.Recorder();
     while (!enough.getAsBoolean()) {
@@ -97,7 +98,7 @@ final class LatencyProbe {
       if (now - start > SEEN_TIMEOUT.toNanos()) {
         throw new NodeFailed(
             node.name()
-                + " has not shown a row that was committed "
+                + " has not received a row that was committed "
                 + SEEN_TIMEOUT.toSeconds()
                 + " s ago");
       }
@@ -110,7 +111,7 @@ final class LatencyProbe {
 
     @Override
     public void columns(List<String> names) {
-      // There is one.
+      // The column name is not needed.
     }
 
     @Override

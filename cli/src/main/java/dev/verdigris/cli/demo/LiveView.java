@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A live query on one node while all write: how many rows each of them has added.
+/// A live query on one node that counts the rows each node has written.
 final class LiveView implements AutoCloseable {
   private static final Statement QUERY =
       Statement.of("SELECT writer, count(*) FROM probe GROUP BY writer ORDER BY writer");
@@ -33,18 +33,18 @@ final class LiveView implements AutoCloseable {
     changes += event instanceof LiveEvent.Change ? 1 : 0;
   }
 
-  /// How many changes of the result have been told.
+  /// Returns the number of change events received.
   synchronized long changes() {
     return changes;
   }
 
-  /// The result as it was told, such as `node 1: 40, node 2: 39`.
+  /// Returns the current result, such as `node 1: 40, node 2: 39`.
   @Override
   public synchronized String toString() {
     return text(rows.rows().stream());
   }
 
-  /// Whether it is what the query gives when it is asked anew.
+  /// Returns whether the live result equals the result of running the query again.
   boolean isRight() {
     var fresh = new ArrayList<List<@Nullable Object>>();
     node.client()
@@ -54,7 +54,7 @@ final class LiveView implements AutoCloseable {
             new RowSink() {
               @Override
               public void columns(List<String> names) {
-                // As asked for.
+                // The column names are not needed.
               }
 
               @Override

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/// Says which step is under way: a bar that fills on a terminal, else a line per step that is done.
+/// Reports the current step: as a progress bar in a terminal, and otherwise as one line per
+/// completed step.
 public final class Progress {
   private static final int BAR_WIDTH = 24;
   private static final int TITLE_WIDTH = 38;
@@ -18,25 +19,25 @@ public final class Progress {
   private final boolean terminal;
   private volatile Supplier<String> beside = () -> "";
 
-  /// @param terminal whether a line can be drawn over
+  /// @param terminal whether the output is a terminal, where a line can be redrawn
   public Progress(PrintWriter out, boolean terminal) {
     this.out = out;
     this.terminal = terminal;
   }
 
-  /// What a terminal shows beside the bar.
+  /// Sets the text that is shown next to the progress bar.
   void beside(Supplier<String> text) {
     beside = text;
   }
 
-  /// @param total how far [Step#advance] will count; 0 if that is not known
+  /// @param total the count that [Step#advance] reaches at completion; 0 if unknown
   Step step(String title, long total) {
     var step = new Step(title, total);
     step.draw();
     return step;
   }
 
-  /// May be advanced by several threads.
+  /// One step of the demo. Several threads may advance it.
   final class Step {
     private final String title;
     private final long total;
@@ -78,7 +79,7 @@ public final class Progress {
       out.flush();
     }
 
-    /// Ends the step.
+    /// Completes the step and prints its duration.
     synchronized void finish() {
       double seconds = (System.nanoTime() - started) / 1e9;
       out.print(

@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// What the demo found.
+/// The results of the demo.
 ///
-/// @param sources where the rows came from
-/// @param loaded on the first node
-/// @param changed on all nodes at once
-/// @param busy latencies while loading and changing
-/// @param idle latencies while nothing else went on
+/// @param sources the origins of the rows
+/// @param loaded the initial load on the first node
+/// @param changed the concurrent changes on all nodes
+/// @param busy the latencies during the load and the changes
+/// @param idle the latencies on the idle cluster
 /// @param live the live query on the last node
-/// @param nodes one each, in order
+/// @param nodes the results per node, in order
 record Report(
     List<String> sources,
     Work loaded,
@@ -25,8 +25,8 @@ record Report(
     Absence absence,
     List<PerNode> nodes,
     Duration took) {
-  /// @param result as it was told last
-  /// @param isRight whether the query gave the same when it was asked anew
+  /// @param result the final result of the live query
+  /// @param isCorrect whether running the query again gave the same result
   record Live(long changes, String result, boolean isRight) {}
 
   record PerNode(String name, Traffic traffic, ContentDigest digest) {}
@@ -52,7 +52,7 @@ record Report(
         "samples");
     latencies(out, "while busy", busy);
     latencies(out, "when idle", idle);
-    line(out, "", "(from the writer's answer; looked every " + millis(idle.resolution()) + ")");
+    line(out, "", "(measured from the writer's response; polled every " + millis(idle.resolution()) + ")");
     out.println();
     line(
         out,
@@ -71,13 +71,13 @@ record Report(
             + work(missed)
             + ", "
             + count(Workload.LARGE_TRANSACTION_ROWS)
-            + " of them at once");
+            + " of them in one transaction");
     line(
         out,
         "caught up",
         String.format(
             Locale.ROOT,
-            "%.2f s after it served again; its start took %.2f s",
+            "%.2f s after it was ready; startup took %.2f s",
             seconds(absence.catchUp()),
             seconds(absence.start())));
     out.println();
@@ -103,8 +103,8 @@ record Report(
     out.println();
     out.printf(
         Locale.ROOT,
-        "%s %.1f s in all.%n",
-        isEqual() ? "All nodes hold the same." : "The nodes differ: this is a bug in verdigris.",
+        "%s Total time: %.1f s.%n",
+        isEqual() ? "All nodes converged." : "The nodes differ: this is a bug in verdigris.",
         seconds(took));
     out.flush();
   }

@@ -8,11 +8,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a few things at once and waits for all.
+/// Runs tasks concurrently and waits for all of them.
 final class Tasks {
   private Tasks() {}
 
-  /// @throws RuntimeException what the first task that failed threw; by then all have ended
+  /// @throws RuntimeException the exception of the first failed task, after all tasks have ended
   static <T extends @Nullable Object> List<T> all(List<Callable<T>> tasks)
       throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -24,7 +24,7 @@ final class Tasks {
     }
   }
 
-  /// Waits for one.
+  /// Waits for one task and returns its result.
   static <T extends @Nullable Object> T result(Future<T> task) throws InterruptedException {
     try {
       return task.get();

@@ -2,7 +2,7 @@ package dev.verdigris.cli.demo;
 
 import dev.verdigris.cli.nodes.NodeStatus;
 
-/// What a node did with other nodes' changesets.
+/// Counts the changesets from other nodes that a node relayed or received more than once.
 record Traffic(long relayed, long duplicates) {
   static final Traffic NONE = new Traffic(0, 0);
 

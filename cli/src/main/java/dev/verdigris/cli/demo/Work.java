@@ -2,15 +2,15 @@ package dev.verdigris.cli.demo;
 
 import java.time.Duration;
 
-/// What a part of the workload did.
+/// Statistics for one phase of the workload.
 ///
-/// @param rows that were inserted, updated or deleted
+/// @param rows the number of rows inserted, updated or deleted
 record Work(long transactions, long rows, Duration took) {
   double transactionsPerSecond() {
     return transactions / Math.max(1e-9, took.toNanos() / 1e9);
   }
 
-  /// Both, done after each other or side by side.
+  /// Adds the counts of `other` and keeps the duration of this phase.
   Work plus(Work other) {
     return new Work(transactions + other.transactions, rows + other.rows, took);
   }

@@ -12,10 +12,9 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
-/// What the nodes are given to do, over their HTTP APIs. The choice of rows is the same in every
-/// run.
+/// The writes that the demo sends to the nodes' HTTP APIs. Every run selects the same rows.
 final class Workload {
-  /// Holds the large transaction.
+  /// The table that the large transaction writes to.
   static final Table NUMBERS =
       new Table(
           "numbers",
@@ -25,13 +24,13 @@ final class Workload {
 
   static final int LARGE_TRANSACTION_ROWS = 10_000;
 
-  /// Rows of one transaction after the other when loading: mostly small ones.
+  /// The sizes of successive transactions during the initial load. Most are small.
   private static final int[] BATCH_ROWS = {1, 1, 1, 10, 1, 1, 1, 100};
 
-  /// A table of many rows is loaded in about as many transactions as this.
+  /// The approximate number of transactions in which a large table is loaded.
   private static final int LOAD_TRANSACTIONS = 1_600;
 
-  /// One in so many changes is a deletion.
+  /// On average, one in this many changes is a deletion.
   private static final int CHANGES_PER_DELETION = 10;
 
   private static final String LARGE_TRANSACTION =
@@ -73,8 +72,8 @@ final class Workload {
     return new Work(transactions, rows(), since(start));
   }
 
-  /// Updates and deletes rows on all nodes at once; they will hit the same rows now and then. A
-  /// row that was deleted comes back when it is updated.
+  /// Updates and deletes rows on all nodes concurrently, which occasionally causes conflicts.
+  /// Updating a deleted row inserts it again.
   Work change(List<NodeProcess> nodes, int transactionsPerNode, Progress.Step progress)
       throws InterruptedException {
     long start = System.nanoTime();
@@ -87,7 +86,8 @@ final class Workload {
     return sum(Tasks.all(writers)).in(since(start));
   }
 
-  /// The same, and one transaction of [#LARGE_TRANSACTION_ROWS] rows on the first node.
+  /// Like `change`, but first runs one transaction of [#LARGE_TRANSACTION_ROWS] rows on the first
+  /// node.
   Work changeWithLargeTransaction(
       List<NodeProcess> nodes, int transactionsPerNode, Progress.Step progress)
       throws InterruptedException {

@@ -1,12 +1,7 @@
-/// The demo: a cluster on this machine replicates real rows, loses a node, and proves that it
-/// agrees.
+/// The `demo` command: a local cluster replicates sample data, loses and recovers a node, and
+/// verifies that all nodes converge. Start with `Demo`, then read `Workload` and `LatencyProbe`.
 ///
-/// - Not here: starting and stopping nodes (`verdigris.cli.nodes`); reading input
-///   (`verdigris.cli.input`).
-/// - Imports: cli.input, cli.nodes, client. Imported by: cli.
-/// - Thread: the main thread; each phase has its own virtual threads and ends with them.
-/// - Start at: `Demo.run`, then `Workload` and `LatencyProbe`.
-/// - Sources: none.
+/// The demo runs on the main thread. Each phase starts its own virtual threads and waits for them.
 @NullMarked
 package dev.verdigris.cli.demo;
 

@@ -7,9 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// How people write what lies between two nodes: `50ms`, `1%`, or both.
+/// Parses the properties of a link between two nodes: a latency such as `50ms`, a loss rate such as
+/// `1%`, or both.
 public final class LinkSpecParser {
-  /// Where answers take longer, nodes give up dialling each other.
+  /// With a higher latency, connection attempts between nodes time out.
   private static final Duration DELAY_MAX = Duration.ofMillis(500);
 
   private static final Pattern DELAY = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s)");
@@ -17,10 +18,10 @@ public final class LinkSpecParser {
 
   private LinkSpecParser() {}
 
-  /// @param words separated by spaces, in any order
-  /// @param usual what holds for that of which they say nothing
-  /// @return null if they mean nothing
-  /// @throws IllegalArgumentException if they mean too much
+  /// @param words the properties, separated by spaces, in any order
+  /// @param defaults supplies the properties that `words` omits
+  /// @return the link, or null if the syntax is invalid
+  /// @throws IllegalArgumentException if a value is out of range
   static @Nullable Link parse(String words, Link usual) {
     Duration delay = null;
     Double loss = null;
@@ -36,13 +37,13 @@ public final class LinkSpecParser {
     return new Link(delay == null ? usual.delay() : delay, loss == null ? usual.loss() : loss);
   }
 
-  /// How late packets arrive, one way: `50ms` or `0.2s`.
+  /// Parses a one-way latency, such as `50ms` or `0.2s`.
   ///
-  /// @throws IllegalArgumentException if `word` means something else, or too much
+  /// @throws IllegalArgumentException if `word` is invalid or exceeds the limit
   public static Duration delay(String word) {
     Matcher parts = DELAY.matcher(word);
     if (!parts.matches()) {
-      throw new IllegalArgumentException("'" + word + "' is no latency such as 50ms or 0.2s");
+      throw new IllegalArgumentException("'" + word + "' is not a latency such as 50ms or 0.2s");
     }
     BigDecimal number = new BigDecimal(parts.group(1));
     Duration delay =
@@ -51,25 +52,25 @@ public final class LinkSpecParser {
       throw new IllegalArgumentException(
           "a latency of "
               + word
-              + " is too much: it may be "
+              + " exceeds the limit of "
               + DELAY_MAX.toMillis()
-              + "ms, one way");
+              + "ms one way");
     }
     return delay;
   }
 
-  /// The share of packets that are lost: `1%`.
+  /// Parses a packet loss rate, such as `1%`, and returns it as a fraction.
   ///
-  /// @throws IllegalArgumentException if `word` means something else, or all packets
+  /// @throws IllegalArgumentException if `word` is invalid or not less than 100%
   public static double loss(String word) {
     Matcher number = LOSS.matcher(word);
     if (!number.matches()) {
-      throw new IllegalArgumentException("'" + word + "' is no loss such as 1%");
+      throw new IllegalArgumentException("'" + word + "' is not a loss rate such as 1%");
     }
     double loss = new BigDecimal(number.group(1)).scaleByPowerOfTen(-2).doubleValue();
     if (loss >= 1) {
       throw new IllegalArgumentException(
-          "a loss of " + word + " is no link: it must be less" + " than 100%");
+          "a loss of " + word + " is too high; it must be less than 100%");
     }
     return loss;
   }

@@ -12,30 +12,30 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Prints what nodes log, each line behind the name of its node.
+/// Prints the logs of all nodes, with each line prefixed by the node's name.
 ///
-/// It reads their files, so that a node never waits for a terminal that has been paused. Of many
-/// nodes it leaves out who has seen whom come or go, which each says of each.
+/// It tails the log files, so that a paused terminal never blocks a node. In a large cluster it
+/// omits membership events, because every node logs them for every other node.
 final class LogStream implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /// What is read of a file at once. A longer line comes in pieces.
+  /// The size of the read buffer. Longer lines are split.
   private static final int PART_BYTES = 64 * 1024;
 
   private static final int TALKATIVE_NODES_MAX = 8;
   private static final String OF_MEMBERS = " INFO  cluster: member ";
 
-  /// Those of ANSI terminals, without black, red and white: cyan, yellow, green, magenta, blue,
-  /// and the bright ones.
+  /// ANSI color codes, excluding black, red and white: cyan, yellow, green, magenta and blue, then
+  /// their bright variants.
   private static final int[] COLOURS = {36, 33, 32, 35, 34, 96, 93, 92, 95, 94};
 
   private final List<Tail> tails = new ArrayList<>();
   private final PrintWriter out;
-  private boolean isClosed; // guarded by this, as the tails
+  private boolean isClosed; // guarded by `this`, like `tails`
 
-  /// What was logged until now is left out.
+  /// Starts tailing at the current end of each log.
   ///
-  /// @param coloured whether names have colours
+  /// @param colored whether to color the node names
   LogStream(List<NodeProcess> nodes, PrintWriter out, boolean coloured) throws IOException {
     this.out = out;
     int width = nodes.stream().mapToInt(node -> node.name().length()).max().orElse(0);
@@ -60,7 +60,8 @@ final class LogStream implements AutoCloseable {
         wait(PAUSE.toMillis());
       }
     } catch (InterruptedException _) {
-      // Nobody does that: a file that is read meanwhile would be closed, and read again.
+      // Nothing interrupts this thread. An interrupt during a read would close the file and cause
+      // lines to be read again.
     }
   }
 
@@ -69,7 +70,7 @@ final class LogStream implements AutoCloseable {
     out.flush();
   }
 
-  /// Prints what is left.
+  /// Stops tailing and prints the remaining lines.
   @Override
   public synchronized void close() {
     isClosed = true;
@@ -100,7 +101,7 @@ final class LogStream implements AutoCloseable {
           read = channel.read(part, position);
         }
       } catch (IOException _) {
-        // There is none yet, or none any more.
+        // The file does not exist yet or was removed.
       }
     }
 

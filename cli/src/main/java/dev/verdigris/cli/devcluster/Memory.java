@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Whether this machine has room for the nodes. One that has not would begin to end processes, and
-/// not ours alone.
+/// Checks that the host has enough memory for the nodes. Otherwise the kernel's out-of-memory killer
+/// could end unrelated processes.
 public final class Memory {
-  /// Of a node with little data. What nodes share counts once for each.
+  /// The memory use of a node with little data. Shared pages are counted for every node.
   private static final int NODE_MIB = 150;
 
   private static final Path KERNEL = Path.of("/proc/meminfo");
@@ -19,7 +19,7 @@ public final class Memory {
 
   private Memory() {}
 
-  /// @throws TopologyException if there is not enough; the message says how many have room
+  /// @throws TopologyException if there is not enough memory; the message states how many nodes fit
   public static void require(int nodes) throws IOException {
     require(nodes, freeMib());
   }
@@ -28,16 +28,16 @@ public final class Memory {
     if ((long) nodes * NODE_MIB > freeMib) {
       throw new TopologyException(
           nodes
-              + " nodes take some "
+              + " nodes need about "
               + nodes * NODE_MIB
-              + " MB of memory, and "
+              + " MB of memory, but only "
               + freeMib
-              + " are free here: that is enough for "
+              + " MB is available, which is enough for "
               + freeMib / NODE_MIB);
     }
   }
 
-  /// What the kernel could give to new processes; a container has no more than its limit.
+  /// Returns the memory available to new processes, capped by the container's limit.
   private static long freeMib() throws IOException {
     long all =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;

@@ -14,12 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs a cluster for people: says what is where, shows what the nodes log, and reports those that
-/// end.
+/// Runs a development cluster interactively: prints the nodes' addresses, streams their logs and
+/// reports nodes that exit.
 public final class Playground implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /// After this long people are told what there is, even if not all nodes see each other.
+  /// After this time, the summary is printed even if some nodes have not discovered each other.
   private static final Duration JOIN_PATIENCE = Duration.ofSeconds(20);
 
   private final LocalCluster cluster;
@@ -27,10 +27,10 @@ public final class Playground implements AutoCloseable {
   private final Screen screen;
   private final LogStream logs;
 
-  /// Where people read, and what they would type.
+  /// The output streams and display settings.
   ///
-  /// @param program what starts this program
-  /// @param isColoured whether names of nodes have colours
+  /// @param program the command that runs this program, for use in examples
+  /// @param isColored whether to color the node names
   public record Screen(PrintWriter out, PrintWriter err, String program, boolean isColoured) {}
 
   public Playground(LocalCluster cluster, Topology topology, Screen screen) throws IOException {
@@ -40,10 +40,10 @@ public final class Playground implements AutoCloseable {
     logs = new LogStream(cluster.nodes(), screen.out(), screen.isColoured());
   }
 
-  /// Returns when this is closed, or when nobody reads what is printed any more.
+  /// Runs until this object or its output is closed.
   ///
-  /// @param hasSchema whether there are schema files; else clients make the tables
-  /// @throws NodeFailed if a node does not come up, or if none is left
+  /// @param hasSchema whether there are schema files; otherwise clients create tables with DDL
+  /// @throws NodeFailed if a node fails to start or all nodes have exited
   public void run(boolean hasSchema) throws IOException, InterruptedException {
     try {
       cluster.launch();
@@ -71,7 +71,8 @@ public final class Playground implements AutoCloseable {
     watch();
   }
 
-  /// Ctrl-C reaches the nodes as soon as us: that they end then is no news.
+  /// Waits briefly to see whether the cluster is being closed. Ctrl-C signals the nodes and this
+  /// process together, and a node that exits for that reason must not be reported.
   private boolean isClosedSoon() throws InterruptedException {
     return Waiting.until(cluster::isClosed, PAUSE, PAUSE);
   }
@@ -80,7 +81,7 @@ public final class Playground implements AutoCloseable {
     try {
       return members.stream().allMatch(node -> node.peers() >= members.size() - 1);
     } catch (ClientException _) {
-      return false; // One has ended, which is reported soon.
+      return false; // A node has exited, which is reported later.
     }
   }
 
@@ -90,8 +91,8 @@ public final class Playground implements AutoCloseable {
     NodeFiles files = first.getFirst().files();
     int width = nodes.stream().mapToInt(node -> node.name().length()).max().orElse(0);
     var text = new StringBuilder("\n");
-    text.append(nodes.size() == 1 ? "A node runs" : nodes.size() + " nodes run")
-        .append(joined ? "" : "; not all of them see each other yet")
+    text.append(nodes.size() == 1 ? "1 node is running" : nodes.size() + " nodes are running")
+        .append(joined ? "" : ", but some have not discovered each other yet")
         .append(". Ctrl-C stops ")
         .append(nodes.size() == 1 ? "it.\n" : "them.\n");
     for (NodeProcess node : nodes) {
@@ -105,7 +106,7 @@ public final class Playground implements AutoCloseable {
           .append('\n');
     }
     if (clusters.size() > 1) {
-      text.append("Nothing joins these, so they are clusters of their own:\n");
+      text.append("These groups are not linked, so they form separate clusters:\n");
       clusters.forEach(
           members ->
               text.append("    ")
@@ -114,7 +115,7 @@ public final class Playground implements AutoCloseable {
     }
     text.append(
         """
-        Each folder has the configuration of its node (%s), its admin socket (%s), log (%s)
+        Each directory contains the node's configuration (%s), admin socket (%s), log (%s)
         and database (%s). Try:
             %s
             %s cluster members --config %s
@@ -137,13 +138,13 @@ public final class Playground implements AutoCloseable {
     screen.out().flush();
   }
 
-  /// As a shell takes it.
+  /// Quotes a path for a shell if necessary.
   private static String pasted(Path file) {
     String path = file.toString();
     return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
   }
 
-  /// Reports nodes that end, until none is left.
+  /// Reports nodes that exit, until none is left.
   private void watch() throws InterruptedException {
     var running = new ArrayList<>(cluster.nodes());
     while (!screen.out().checkError()) {
@@ -156,20 +157,20 @@ public final class Playground implements AutoCloseable {
             .err()
             .println(
                 "verdigris: "
-                    + node.failed("ended").getMessage()
-                    + "\nStart it again with: "
+                    + node.failed("exited").getMessage()
+                    + "\nRestart it with: "
                     + screen.program()
                     + " agent --config "
                     + pasted(node.files().config()));
       }
       running.removeAll(ended);
       if (running.isEmpty()) {
-        throw new NodeFailed("no node is left");
+        throw new NodeFailed("all nodes have exited");
       }
     }
   }
 
-  /// Ends all nodes, and prints what they log until then.
+  /// Stops all nodes and prints their remaining log output.
   @Override
   public void close() {
     cluster.close();

@@ -8,13 +8,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/// Draws connected topologies.
+/// Generates random connected topologies.
 public final class RandomTopology {
   private RandomTopology() {}
 
-  /// Each node but the first joins through one or two of those before it.
+  /// Generates a topology in which every node except the first joins through one or two earlier
+  /// nodes.
   ///
-  /// @param seed the same one draws the same topology
+  /// @param seed the random seed; the same seed gives the same topology
   public static Topology draw(int nodes, long seed, Link usual) {
     var random = new SplittableRandom(seed);
     var joins = new LinkedHashMap<String, Set<String>>();

@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds something to try: a row for a table that the nodes have.
+/// Builds an example command that writes a row to one of the cluster's tables and reads it back.
 final class SampleStatement {
-  /// For a table of the schema that takes any values, with columns in double quotes only, so that
-  /// a shell can have it in single ones.
+  /// Finds a table that accepts arbitrary values and builds an `INSERT` for it. The statement
+  /// contains only double quotes, so it can be single-quoted in a shell.
   private static final String SAMPLE =
       """
       SELECT t.name, 'INSERT INTO "' || t.name || '" ('
@@ -27,11 +27,11 @@ final class SampleStatement {
 
   private SampleStatement() {}
 
-  /// One line for a shell: writes a row on a node, and reads it on another.
+  /// Returns a shell command that writes a row on one node and reads it on another.
   ///
-  /// @param program what starts this program
-  /// @param hasSchema whether there are schema files; else clients make the tables
-  /// @param isFar whether the row may take longer than the second command takes to start
+  /// @param program the command that runs this program
+  /// @param hasSchema whether there are schema files; otherwise clients create tables with DDL
+  /// @param needsDelay whether replication may take longer than the second command takes to start
   static String writeAndRead(
       String program, NodeProcess writer, NodeProcess reader, boolean hasSchema, boolean isFar) {
     String write =
@@ -57,7 +57,7 @@ final class SampleStatement {
             isFar ? "sleep 2 && " : "");
   }
 
-  /// @return the table and the statement; nothing if no table is simple enough
+  /// @return the table name and the statement; empty if no table is simple enough
   private static List<@Nullable Object> sample(NodeProcess node) {
     var found = new ArrayList<@Nullable Object>();
     try {
@@ -68,7 +68,7 @@ final class SampleStatement {
               new RowSink() {
                 @Override
                 public void columns(List<String> names) {
-                  // As asked for.
+                  // The column names are not needed.
                 }
 
                 @Override
@@ -77,7 +77,7 @@ final class SampleStatement {
                 }
               });
     } catch (ClientException _) {
-      // It has other troubles, which it logs.
+      // The node logs the cause. Continue without a sample table.
     }
     return found;
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.devcluster;
 
-/// No topology can be made of this. The message names the file and the line, and says what is
+/// Thrown when a topology is invalid. The message gives the file and line and describes what is
 /// allowed.
 public final class TopologyException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -16,10 +16,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads topologies, a link on each line: `A -> B` says that A joins the cluster through B, and
-/// `A -> B 50ms 1%` what lies between the two. Behind `#` stands what is for people.
+/// Parses a topology file, which has one link per line. `A -> B` means that A joins the cluster
+/// through B, and `A -> B 50ms 1%` also sets the link's latency and packet loss. `#` starts a
+/// comment.
 ///
-/// `corro-devcluster` reads the same files. It ignores what stands behind the second name.
+/// `corro-devcluster` reads the same files, but ignores everything after the second name.
 public final class TopologyFile {
   private static final String NAME = "([A-Za-z0-9](?:[A-Za-z0-9_-]*[A-Za-z0-9])?)";
   private static final Pattern LINE = Pattern.compile(NAME + " *-> *" + NAME + "(?: +(.+))?");
@@ -29,8 +30,8 @@ public final class TopologyFile {
 
   private TopologyFile() {}
 
-  /// @param usual what lies between nodes of which the file does not say it
-  /// @throws TopologyException if a line is not as above, or there are too many nodes
+  /// @param defaultLink the properties of links for which the file specifies none
+  /// @throws TopologyException if a line is invalid or there are too many nodes
   public static Topology read(Path file, Link usual) throws TextFileException {
     return parse(TextFile.read(file), file.toString(), usual);
   }
@@ -40,14 +41,14 @@ public final class TopologyFile {
     int number = 0;
     for (String line : text.lines().toList()) {
       number++;
-      // Any kind of space: some are copied from pages.
+      // Accept any Unicode whitespace, because lines may be copied from web pages.
       String link = line.replaceFirst("#.*", "").replaceAll("(?U)\\s+", " ").strip();
       if (!link.isEmpty()) {
         read.add(link, file + " line " + number, usual);
       }
     }
     if (read.joins.isEmpty()) {
-      throw new TopologyException(file + " names no nodes: write a line such as A -> B");
+      throw new TopologyException(file + " defines no nodes; add a line such as A -> B");
     }
     return new Topology(read.joins, read.links, usual);
   }
@@ -63,7 +64,7 @@ public final class TopologyFile {
     joins.computeIfAbsent(through, _ -> new LinkedHashSet<>());
     if (joins.size() > LocalCluster.NODES_MAX) {
       throw new TopologyException(
-          where + ": there are more than " + LocalCluster.NODES_MAX + " nodes, which is the limit");
+          where + ": the topology exceeds the limit of " + LocalCluster.NODES_MAX + " nodes");
     }
     if (parts.group(3) != null) {
       Link link = link(parts.group(3), where, usual);
@@ -74,8 +75,7 @@ public final class TopologyFile {
       if (before != null && !before.equals(link)) {
         throw new TopologyException(
             where
-                + ": an earlier line says something else of the"
-                + " link between "
+                + ": an earlier line specifies different properties for the link between "
                 + node
                 + " and "
                 + through);
@@ -96,8 +96,6 @@ public final class TopologyFile {
         where
             + ": '"
             + line
-            + "' is no link. Write A -> B, with names"
-            + " of letters, digits, - and _; behind it may stand a latency such as 50ms and a"
-            + " loss such as 1%, and anything behind a #");
+            + "' is not a valid link. Write A -> B, optionally followed by a latency such as 50ms, a loss rate such as 1% and a # comment. Names may contain letters, digits, - and _");
   }
 }

@@ -1,11 +1,8 @@
-/// Clusters to play with: the topology that somebody wrote down or chance has drawn, the nodes'
-/// logs as one stream, and what to try.
+/// The `devcluster` command, which runs a local cluster from a topology file or a random topology
+/// and merges the nodes' logs. Start with `DevclusterRunner`, then read `TopologyFile`. The file
+/// format is that of `corro-devcluster`.
 ///
-/// - Not here: the nodes, their files and what lies between them (`verdigris.cli.nodes`).
-/// - Imports: cli.nodes, client, config. Imported by: cli.
-/// - Thread: the main thread; `LogStream` has one of its own.
-/// - Start at: `Playground.run`, then `TopologyFile`.
-/// - Sources: the form of topology files is that of `corro-devcluster`.
+/// Everything runs on the main thread except `LogStream`, which has its own.
 @NullMarked
 package dev.verdigris.cli.devcluster;
 

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A value that a node gave on its admin socket, read by the names on the way into it.
+/// A JSON value from the admin socket, with accessors that follow a path of field names.
 ///
-/// @param json maps, lists, strings, numbers, booleans and null
+/// @param json a map, list, string, number, boolean or null
 public record Answer(@Nullable Object json) {
-  /// A node of another release does not say this.
+  /// Thrown when a field is missing, which means that the node runs a different release.
   public static final class NotSaid extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     NotSaid(String name) {
-      super("the node does not tell `" + name + "`: it is of another release", null, false, false);
+      super("the node's response has no `" + name + "` field because it runs a different release", null, false, false);
     }
   }
 
@@ -28,7 +28,7 @@ public record Answer(@Nullable Object json) {
     return new Answer(value);
   }
 
-  /// Whether it says something of what not every node has.
+  /// Returns whether an optional field is present and not null.
   boolean has(String name) {
     return json instanceof Map<?, ?> map && map.get(name) != null;
   }
@@ -59,7 +59,7 @@ public record Answer(@Nullable Object json) {
         : List.of();
   }
 
-  /// How many entries a map has.
+  /// Returns the number of entries in the object at the given path.
   int size(String... names) {
     return at(names).json() instanceof Map<?, ?> map ? map.size() : 0;
   }

@@ -2,11 +2,11 @@ package dev.verdigris.cli.doctor;
 
 import java.util.List;
 
-/// Whether a node that backs itself up still does.
+/// Checks that a node's scheduled backups succeed.
 public final class Backups {
   private Backups() {}
 
-  /// @param stats of `"Stats"`
+  /// @param stats the response to `"Stats"`
   public static List<Finding> examine(Answer stats) {
     if (!stats.has("backup")) {
       return List.of();
@@ -19,12 +19,12 @@ public final class Backups {
     return isFailing
         ? List.of(
             Finding.fault(
-                "the node cannot back itself up: "
+                "the scheduled backup failed: "
                     + backup.text("failed_reason")
                     + (backup.has("made_at")
-                        ? "; the latest backup is of " + backup.text("made_at")
-                        : "; it knows of no earlier backup"),
-                "see to the place that [backup] names; it is tried again by itself"))
+                        ? "; the last successful backup was at " + backup.text("made_at")
+                        : "; no earlier backup is known"),
+                "check the destination configured in [backup]; the node retries automatically"))
         : List.of();
   }
 }

@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the files show that the configuration names for TLS.
+/// Checks the TLS files that the configuration refers to.
 public final class Certificates {
   private static final Duration LEFT_MIN = Duration.ofDays(30);
 
@@ -49,9 +49,8 @@ public final class Certificates {
       for (String objection : CertificateValidator.ofPeers(identity, dialled)) {
         findings.add(
             Finding.fault(
-                "peers will refuse " + objection,
-                "make a certificate"
-                    + " that names this address: `verdigris tls server generate "
+                "peers will reject " + objection,
+                "generate a certificate for this address: `verdigris tls server generate "
                     + dialled.getHostAddress()
                     + "`"));
       }
@@ -77,8 +76,7 @@ public final class Certificates {
     findings.add(
         Finding.fault(
             section + ": " + problem.getMessage(),
-            "put right what it names, or make certificates anew with `verdigris tls`; a running"
-                + " node takes them up"));
+            "fix the reported problem, or generate new certificates with `verdigris tls`; a running node reloads them automatically"));
   }
 
   private void lists(Revocations revocations) {
@@ -88,13 +86,10 @@ public final class Certificates {
             Finding.fault(
                 "the revocation list in "
                     + list.file()
-                    + " was to be"
-                    + " renewed until "
+                    + " was due for renewal at "
                     + list.renewal()
-                    + ": whoever was revoked since is let"
-                    + " in",
-                "put the authority's latest list in its place: a running node"
-                    + " takes it up (docs/operations.md)"));
+                    + ", so certificates revoked since it was issued are still accepted",
+                "replace it with the CA's latest list; a running node reloads it automatically (docs/operations.md)"));
       }
     }
   }
@@ -105,17 +100,16 @@ public final class Certificates {
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
     String renew =
-        "make a new one with `verdigris tls` and put it in its place: a running node"
-            + " takes it up (docs/operations.md)";
+        "generate a new certificate with `verdigris tls` and replace the file; a running node reloads it automatically (docs/operations.md)";
     if (from.isAfter(now)) {
       findings.add(
           Finding.fault(
-              whose + " is valid only from " + from + " on",
-              "set the clock of this host right, or wait"));
+              whose + " is not valid until " + from,
+              "correct this host's clock, or wait until the certificate is valid"));
     } else if (until.isBefore(now)) {
       findings.add(
           Finding.fault(
-              whose + " has expired at " + until + ": new connections are refused", renew));
+              whose + " expired at " + until + ", so new connections are rejected", renew));
     } else if (until.isBefore(now.plus(LEFT_MIN))) {
       findings.add(Finding.notice(whose + " expires at " + until, renew));
     }

@@ -3,24 +3,24 @@ package dev.verdigris.cli.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How the node's database, schema and live queries do.
+/// Checks a node's database, schema and live queries.
 public final class Data {
-  /// A write-ahead log above this is read slowly and takes room.
+  /// A larger write-ahead log slows down reads and wastes disk space.
   private static final long WAL_BYTES_MAX = 1L << 30;
 
-  /// Free pages above this are worth their while, if they are half of the file.
+  /// Free space is worth reclaiming if it exceeds this size and half of the file.
   private static final long FREE_BYTES_MAX = 1L << 30;
 
-  /// Of a second; above it live queries keep a processor busy.
+  /// Evaluation time in milliseconds per second above which a live query is reported as expensive.
   private static final double QUERY_MS_PER_SECOND_MAX = 200;
 
   private final List<Finding> findings = new ArrayList<>();
 
   private Data() {}
 
-  /// @param store of `"Stats"`
-  /// @param schema of `{"Schema":"State"}`
-  /// @param queries of `{"Subs":"List"}`
+  /// @param store the `store` field of the response to `"Stats"`
+  /// @param schema the response to `{"Schema":"State"}`
+  /// @param queries the response to `{"Subs":"List"}`
   public static List<Finding> examine(Answer store, Answer schema, List<Answer> queries) {
     var data = new Data();
     data.store(store);
@@ -29,25 +29,22 @@ public final class Data {
     return data.findings;
   }
 
-  /// Rows for which a promise of the schema does not hold.
+  /// Reports rows that violate a schema constraint.
   ///
-  /// @param status of `"Status"`
+  /// @param status the response to `"Status"`
   public static List<Finding> conflicts(Answer status) {
     return status.has("conflicts")
         ? List.of(
             Finding.notice(
-                Finding.count(status.number("conflicts"), "row waits", "rows wait")
-                    + " in conflict: before nodes heard of each other, they wrote a unique"
-                    + " value twice, or deleted a row to which others refer",
-                "`verdigris db conflicts` lists them; of two rows with one value, change or delete"
-                    + " one; where a row is missing, insert it, or change those that refer to"
-                    + " it"))
+                Finding.count(status.number("conflicts"), "row is", "rows are")
+                    + " in conflict: concurrent writes on different nodes duplicated a unique value or deleted a referenced row",
+                "list them with `verdigris db conflicts`; for a duplicate value, change or delete one of the rows; for a missing row, insert it or update the rows that reference it"))
         : List.of();
   }
 
-  /// A file that is mostly empty, as after much was deleted.
+  /// Reports a database file that is mostly free space, as after a large deletion.
   ///
-  /// @param status of `"Status"`
+  /// @param status the response to `"Status"`
   public static List<Finding> emptiness(Answer status) {
     long free = status.has("database_free_bytes") ? status.number("database_free_bytes") : 0;
     long all = status.number("database_bytes");
@@ -58,47 +55,44 @@ public final class Data {
                 (free >> 20)
                     + " of the "
                     + (all >> 20)
-                    + " MiB of the database's file are free,"
-                    + " since much was deleted",
-                "leave them to what is written next, or have"
-                    + " the disk get them back: `verdigris db vacuum`"));
+                    + " MiB in the database file are unused because data was deleted",
+                "let future writes reuse the space, or release it with `verdigris db vacuum`"));
   }
 
   private void store(Answer store) {
     if (!store.text("health").equals("well")) {
       findings.add(
           Finding.fault(
-              "the node cannot write since "
+              "the node has been unable to write since "
                   + store.text("unwell_since")
                   + ": "
                   + store.text("unwell_reason"),
-              "free some room or repair the disk; the node goes on by itself"));
+              "free disk space or repair the disk; the node recovers automatically"));
     }
     long wal = store.number("wal_bytes");
     if (wal > WAL_BYTES_MAX) {
       boolean hindered = store.number("long_readers") > 0;
       findings.add(
           Finding.fault(
-              "the write-ahead log has "
+              "the write-ahead log has grown to "
                   + (wal >> 20)
                   + " MiB"
                   + (hindered
-                      ? ", since "
+                      ? " because of "
                           + store.number("long_readers")
-                          + " queries have been reading for long"
+                          + " long-running queries"
                       : ""),
               hindered
-                  ? "the log of the node names them; end them or make them shorter"
-                  : "close programs that have the database file open, then `verdigris db"
+                  ? "find the queries in the node's log, then cancel or shorten them"
+                  : "close programs that have the database file open, then run `verdigris db"
                       + " checkpoint`"));
     }
     if (store.number("readers_ended") > 0) {
       findings.add(
           Finding.notice(
               store.number("readers_ended")
-                  + " queries were ended since"
-                  + " they kept the write-ahead log from being emptied",
-              "read large results in parts, or raise perf.wal_threshold_mb"));
+                  + " queries were cancelled because they prevented a checkpoint of the write-ahead log",
+              "read large results in pages, or raise perf.wal_threshold_mb"));
     }
   }
 
@@ -107,31 +101,30 @@ public final class Data {
       Answer refused = schema.at("refused");
       findings.add(
           Finding.fault(
-              "the schema files are refused: "
+              "the schema files were rejected: "
                   + refused.text("problem")
                   + (refused.at("file").isNull()
                       ? ""
                       : " (" + refused.text("file") + ":" + refused.text("line") + ")"),
-              "mend the statement and run `verdigris reload`"));
+              "fix the statement and run `verdigris reload`"));
     }
     for (Answer absent : schema.list("absent")) {
       findings.add(
           Finding.notice(
-              "other nodes write "
+              "other nodes write to "
                   + (absent.flag("whole_table")
-                      ? "a table " + absent.text("table")
+                      ? "table " + absent.text("table")
                       : absent.text("table") + " with columns " + absent.text("columns"))
-                  + " that the schema here does not have; "
+                  + ", which this node's schema does not define; "
                   + absent.number("cells")
-                  + " values are kept for it",
-              "give all nodes the same schema files and run" + " `verdigris reload`"));
+                  + " values are in shadow storage",
+              "deploy the same schema files to all nodes and run `verdigris reload`"));
     }
     if (schema.size("parked") > 0) {
       findings.add(
           Finding.fault(
-              "changes of others cannot be merged and wait: " + schema.text("parked"),
-              "the reason says what stands in the way; give all"
-                  + " nodes the same schema, then `verdigris reload`"));
+              "changes from other nodes are parked because they cannot be applied: " + schema.text("parked"),
+              "address the reported cause; deploy the same schema to all nodes, then run `verdigris reload`"));
     }
   }
 
@@ -139,14 +132,13 @@ public final class Data {
     if (query.real("ms_per_sec_cost") > QUERY_MS_PER_SECOND_MAX) {
       findings.add(
           Finding.notice(
-              "a live query takes "
+              "a live query uses "
                   + Math.round(query.real("ms_per_sec_cost"))
-                  + " ms of every second: "
+                  + " ms of evaluation time per second: "
                   + query.text("sql"),
-              "`verdigris subs info --id "
+              "run `verdigris subs info --id "
                   + query.text("id")
-                  + "` says why; an index or a"
-                  + " simpler query helps"));
+                  + "` to see why, then add an index or simplify the query"));
     }
   }
 }

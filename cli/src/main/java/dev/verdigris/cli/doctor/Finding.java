@@ -1,14 +1,14 @@
 package dev.verdigris.cli.doctor;
 
-/// Something that is wrong, or will be.
+/// A current or impending problem that `doctor` found.
 ///
-/// @param problem what it is and where it comes from
-/// @param fix what to do
+/// @param problem the problem and its cause
+/// @param fix the suggested remedy
 public record Finding(Level level, String problem, String fix) {
   public enum Level {
-    /// Does harm now.
+    /// The problem is causing harm now.
     FAULT,
-    /// May be meant, or will do harm.
+    /// The condition may be intentional, or may cause harm later.
     NOTICE
   }
 

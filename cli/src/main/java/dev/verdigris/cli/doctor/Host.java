@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What the configuration and its host show, whether or not a node runs.
+/// Checks the configuration and the host. These checks do not need a running node.
 public final class Host {
-  /// QUIC sends packets of 1,200 bytes from the start; IPv6 and UDP take 48 more.
+  /// QUIC requires 1,200-byte packets, and the IPv6 and UDP headers add 48 bytes.
   private static final int MTU_MIN = 1_248;
 
   private final Config config;
@@ -42,28 +42,28 @@ public final class Host {
   private void disk(Path database) {
     Path folder = database.toAbsolutePath().getParent();
     if (folder == null || !Files.isDirectory(folder)) {
-      return; // the node makes it
+      return; // the node creates it
     }
     if (!Files.isWritable(folder) || Files.exists(database) && !Files.isWritable(database)) {
       findings.add(
           Finding.fault(
-              database + " cannot be written by this user",
+              database + " is not writable by this user",
               "run the node, and this command, as the user that owns " + folder));
     }
     room(DiskSpace.of(folder.toFile()), folder).ifPresent(findings::add);
   }
 
   static Optional<Finding> room(DiskSpace room, Path folder) {
-    String left = (room.freeBytes() >> 20) + " MiB are free on the disk of " + folder;
+    String left = (room.freeBytes() >> 20) + " MiB is free on the disk that holds " + folder;
     if (room.isAlmostGone()) {
       return Optional.of(
           Finding.fault(
-              left + ": writes fail when it is full",
-              "free some room or enlarge the disk; the node goes on by itself"));
+              left + "; writes fail when the disk is full",
+              "free disk space or enlarge the disk; the node recovers automatically"));
     }
     return room.isNearlyFull()
         ? Optional.of(
-            Finding.notice(left + ", less than a twentieth", "enlarge the disk before it is full"))
+            Finding.notice(left + ", which is less than 5 %", "enlarge the disk before it is full"))
         : Optional.empty();
   }
 
@@ -71,19 +71,18 @@ public final class Host {
     if (paths.isEmpty() && config.db().ddl() != Ddl.CLUSTER) {
       findings.add(
           Finding.notice(
-              "no table is replicated: db.schema_paths is empty, and"
-                  + " clients make none by db.ddl",
-              "name a folder with files that create the" + " tables, or set db.ddl = \"cluster\""));
+              "no table is replicated: db.schema_paths is empty and db.ddl is not \"cluster\"",
+              "set db.schema_paths to a directory of schema files, or set db.ddl = \"cluster\""));
     }
     for (Path path : paths) {
       if (!Files.isReadable(path)) {
         findings.add(
             Finding.fault(
-                "db.schema_paths names "
+                "db.schema_paths lists "
                     + path
                     + ", which "
-                    + (Files.exists(path) ? "this user cannot read" : "is not there"),
-                "make it readable for the node's user, then `verdigris reload`"));
+                    + (Files.exists(path) ? "this user cannot read" : "does not exist"),
+                "make it readable by the node's user, then run `verdigris reload`"));
       }
     }
   }
@@ -96,7 +95,7 @@ public final class Host {
                 findings.add(
                     Finding.notice(
                         oddity,
-                        "change the configuration; `verdigris config check` looks at it alone")));
+                        "change the configuration and verify it with `verdigris config check`")));
   }
 
   private void exposure() {
@@ -104,15 +103,13 @@ public final class Host {
         && !config.gossip().bindAddr().getAddress().isLoopbackAddress()) {
       findings.add(
           Finding.notice(
-              "gossip.plaintext is true beyond loopback: anybody on the"
-                  + " network can join the cluster and read what nodes say",
-              "make certificates with `verdigris tls` and set gossip.tls"));
+              "gossip.plaintext is true on a non-loopback address, so anyone on the network can join the cluster and read its traffic",
+              "generate certificates with `verdigris tls` and set gossip.tls"));
     }
     if (config.gossip().tls() != null && config.gossip().tls().insecure()) {
       findings.add(
           Finding.notice(
-              "gossip.tls.insecure is true: this node believes whoever"
-                  + " answers that it is a peer",
+              "gossip.tls.insecure is true, so this node does not verify the certificates of the peers it connects to",
               "set gossip.tls.ca_file instead"));
     }
   }
@@ -123,8 +120,8 @@ public final class Host {
     if (!peers.isEmpty() && peers.stream().allMatch(own::equals)) {
       findings.add(
           Finding.fault(
-              "gossip.bootstrap names only this node itself, " + own,
-              "name some of the other nodes"));
+              "gossip.bootstrap lists only this node's own address, " + own,
+              "add the addresses of other nodes"));
     }
   }
 
@@ -143,11 +140,11 @@ public final class Host {
     } catch (IOException unseen) {
       findings.add(
           Finding.notice(
-              "the interface of "
+              "the network interface for "
                   + bound.getHostAddress()
-                  + " cannot be looked at: "
+                  + " cannot be inspected: "
                   + unseen.getMessage(),
-              "look at it with `ip link`"));
+              "inspect it with `ip link`"));
     }
   }
 
@@ -157,8 +154,8 @@ public final class Host {
           Finding.fault(
               "gossip.bind_addr is "
                   + bound.getHostAddress()
-                  + ", which no interface of this host has",
-              "take one of those that `ip address` shows, or 0.0.0.0"));
+                  + ", which is not assigned to any interface on this host",
+              "use an address that `ip address` lists, or 0.0.0.0"));
     } else {
       mtu(of.getName(), of.getMTU()).ifPresent(findings::add);
     }
@@ -170,12 +167,11 @@ public final class Host {
         : Optional.of(
             Finding.fault(
                 name
-                    + " carries packets of "
+                    + " has an MTU of "
                     + bytes
-                    + " bytes, and"
-                    + " peers cannot connect below "
+                    + " bytes, but peer connections require at least "
                     + MTU_MIN,
-                "raise it: `ip link set " + name + " mtu 1500`, and on tunnels the path as well"));
+                "raise the MTU with `ip link set " + name + " mtu 1500`; for a tunnel, also raise the MTU of the underlying path"));
   }
 
   private static String text(InetSocketAddress address) {

@@ -5,19 +5,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// How many files and connections the system lets a node have.
+/// Checks a node's limit on open files and connections.
 public final class OpenFiles {
   private static final int MIN = 4_096;
   private static final String LIMIT = "Max open files";
 
   private OpenFiles() {}
 
-  /// @param pid of the node on this host
+  /// @param pid the process ID of the node on this host
   public static List<Finding> examine(long pid) {
     try {
       return of(Files.readString(Path.of("/proc/" + pid + "/limits")));
     } catch (IOException _) {
-      return List.of(); // another system than Linux, or another user's process
+      return List.of(); // not Linux, or another user's process
     }
   }
 
@@ -30,9 +30,9 @@ public final class OpenFiles {
         .map(
             soft ->
                 Finding.notice(
-                    "the node may have only " + soft + " files and" + " connections open at a time",
+                    "the node is limited to " + soft + " open files and connections",
                     "set LimitNOFILE=65536 in its systemd"
-                        + " unit, or `ulimit -n 65536` before it starts"))
+                        + " unit, or run `ulimit -n 65536` before starting it"))
         .toList();
   }
 }

@@ -3,23 +3,23 @@ package dev.verdigris.cli.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How a node stands among the others.
+/// Checks a node's connections, membership, clock and replication lag.
 public final class Peers {
-  /// What is missing for less is on its way.
+  /// Versions that have been missing for a shorter time are probably still in transit.
   private static final double BEHIND_SECONDS_MIN = 10;
 
   private static final long UNREACHED_SECONDS_MIN = 10;
 
-  /// How many of a kind are named one by one.
+  /// The maximum number of peers that are reported individually for each kind of finding.
   private static final int NAMED_MAX = 10;
 
   private final List<Finding> findings = new ArrayList<>();
 
   private Peers() {}
 
-  /// @param stats of `"Stats"`
-  /// @param lags of `{"Cluster":"Lag"}`: the node's own, then one of each member
-  /// @param unreached of `{"Cluster":"Unreached"}`
+  /// @param stats the response to `"Stats"`
+  /// @param lags the response to `{"Cluster":"Lag"}`: this node's lag, followed by each member's
+  /// @param unreached the response to `{"Cluster":"Unreached"}`
   public static List<Finding> examine(Answer stats, List<Answer> lags, List<Answer> unreached) {
     var peers = new Peers();
     peers.connections(stats, unreached);
@@ -40,15 +40,11 @@ public final class Peers {
       if (peer.number("seconds") >= UNREACHED_SECONDS_MIN) {
         findings.add(
             Finding.fault(
-                "cannot reach "
-                    + peer.text("addr")
-                    + " for "
+                peer.text("addr") + " has been unreachable for "
                     + peer.number("seconds")
                     + " s: "
                     + peer.text("why"),
-                "see that the node"
-                    + " runs there, that UDP is let through in both directions, and that both"
-                    + " have certificates of one authority"));
+                "check that the peer is running, that UDP is allowed in both directions, and that both nodes have certificates from the same CA"));
       }
     }
     if (stats.number("peers") == 0
@@ -56,8 +52,8 @@ public final class Peers {
         && stats.number("membership", "down") == 0) {
       findings.add(
           Finding.notice(
-              "the node is alone, and knows of nobody else",
-              "if it belongs to a cluster, name some of its nodes in gossip.bootstrap"));
+              "the node has no known peers",
+              "if it belongs to a cluster, list some of the other nodes in gossip.bootstrap"));
     }
   }
 
@@ -66,54 +62,49 @@ public final class Peers {
       findings.add(
           Finding.fault(
               Finding.count(members.number("other_cluster"), "packet", "packets")
-                  + " came from nodes with another cluster id or"
-                  + " gossip.member_id, which are not heard",
-              "if they belong together, compare `verdigris status` on both and move one with"
+                  + " arrived from nodes with a different cluster ID or gossip.member_id; such nodes are ignored",
+              "if they should be in the same cluster, compare `verdigris status` on both and move one with"
                   + " `verdigris cluster set-id`"));
     }
-    long down = members.number("missed"); // who leaves says goodbye
+    long down = members.number("missed"); // excludes members that left gracefully
     boolean hearsNobody = down > 0 && members.number("alive") == 0;
     if (hearsNobody) {
       findings.add(
           Finding.fault(
-              "this node hears nobody: "
+              "this node is isolated: "
                   + Finding.count(down, "member is down", "members are down"),
-              "if they run, see"
-                  + " to its network and certificates, and ask `verdigris doctor` on one"
-                  + " of them"));
+              "if they are running, check this node's network and certificates, and run `verdigris doctor` on one of them"));
     } else if (down > 0) {
       findings.add(
           Finding.notice(
               Finding.count(down, "member is down", "members are down"),
-              "`verdigris cluster membership-states` names them; who is gone for good is"
-                  + " forgotten after a while"));
+              "list them with `verdigris cluster membership-states`; members that stay down are eventually removed"));
     }
     if (members.number("news_held_back") > 0) {
       findings.add(
           Finding.fault(
-              "a member comes and goes all the time",
-              "`verdigris cluster membership-states`, asked twice, shows whose `ts` changes:"
-                  + " look at its log, memory and network"));
+              "a member is flapping: it repeatedly leaves and rejoins",
+              "run `verdigris cluster membership-states` twice to find the member whose `ts` changes, then check its log, memory and network"));
     }
     if (members.number("health") >= 3 && !hearsNobody) {
       findings.add(
           Finding.fault(
-              "this node is too slow for its peers: it answers them late",
-              "see what else uses its processors, and whether it swaps"));
+              "this node responds too slowly to its peers",
+              "check the host for CPU contention and swapping"));
     }
     if (members.number("pauses") > 0) {
       findings.add(
           Finding.notice(
-              "the process has stood still "
+              "the process was paused "
                   + Finding.count(members.number("pauses"), "time", "times")
-                  + " for so long that peers may have taken it for dead",
-              "look for swapping, a suspended virtual machine, or a heap that is too small"));
+                  + " for so long that peers may have declared it down",
+              "check for swapping, a suspended virtual machine, or a heap that is too small"));
     }
     if (members.number("members_refused") > 0) {
       findings.add(
           Finding.fault(
-              "there are more members than a node can know",
-              "part the cluster with `verdigris cluster set-id`"));
+              "the cluster exceeds the per-node member limit",
+              "split the cluster with `verdigris cluster set-id`"));
     }
   }
 
@@ -125,19 +116,16 @@ public final class Peers {
                   + (clocks.flag("ours_unset")
                       ? "it was never set"
                       : "most other nodes agree on another time"),
-              "set it right and keep it so with NTP (`timedatectl`); what was written"
-                  + " meanwhile may win over newer values"));
+              "synchronize the clock with NTP (`timedatectl`); writes made with the wrong clock may win over newer values"));
     } else if (clocks.number("ahead") + clocks.number("behind") > 0) {
       findings.add(
           Finding.fault(
-              "the clocks of "
+              "peer clocks differ from this node's by more than 10 s: "
                   + clocks.number("ahead")
-                  + " nodes are"
-                  + " ahead of this one's and of "
+                  + " ahead, "
                   + clocks.number("behind")
-                  + " behind, by more"
-                  + " than ten seconds",
-              "the log names them: set them right with NTP"));
+                  + " behind",
+              "find the peers in this node's log and synchronize their clocks with NTP"));
     }
   }
 
@@ -147,15 +135,14 @@ public final class Peers {
           Finding.fault(
               "this node is behind: "
                   + own.number("versions")
-                  + " versions of "
+                  + " versions from "
                   + own.number("actors")
-                  + " others are missing, for "
+                  + " actors have been missing for "
                   + Math.round(own.real("seconds"))
                   + " s",
               peers == 0
-                  ? "it hears nobody: see to its connections first"
-                  : "`verdigris sync lag` shows whether it catches up; if not, the nodes"
-                      + " that have these versions are gone or cannot be reached"));
+                  ? "the node has no peers; fix its connectivity first"
+                  : "check with `verdigris sync lag` whether it is catching up; if not, the nodes that have these versions are down or unreachable"));
     }
   }
 
@@ -163,12 +150,12 @@ public final class Peers {
     findings.add(
         Finding.notice(
             peer.text("addr")
-                + " is behind this node by "
+                + " is "
                 + peer.number("versions")
-                + " versions, for "
+                + " versions behind this node and has been lagging for "
                 + Math.round(peer.real("seconds"))
                 + " s",
-            "run `verdigris doctor` there"));
+            "run `verdigris doctor` on that node"));
   }
 
   private void losses(Answer stats) {
@@ -176,18 +163,16 @@ public final class Peers {
     if (lost > 0) {
       findings.add(
           Finding.notice(
-              "more came or was to be sent than the node could take: "
+              "the node was overloaded: "
                   + lost
-                  + " messages were dropped, and syncs have brought what was in them",
-              "if the number goes on rising, give the node more processor time, or write"
-                  + " less at once"));
+                  + " messages were dropped; sync recovers their changes",
+              "if the count keeps rising, give the node more CPU or reduce write bursts"));
     }
     if (stats.number("intake", "actors_refused") > 0) {
       findings.add(
           Finding.fault(
-              "more actors have written than a node keeps books of",
-              "docs/operations.md says how many; find out what makes new actors all the"
-                  + " time"));
+              "the number of actors exceeds the limit that a node can track",
+              "find out what keeps creating new actor IDs; see docs/operations.md for the limit"));
     }
   }
 }

@@ -2,11 +2,11 @@ package dev.verdigris.cli.doctor;
 
 import java.util.List;
 
-/// Whether the files that a node keeps from templates are as the rows are.
+/// Checks that the files which a node renders from templates are up to date.
 public final class Templates {
   private Templates() {}
 
-  /// @param status of `{"Templates":"Status"}`
+  /// @param status the response to `{"Templates":"Status"}`
   public static List<Finding> examine(Answer status) {
     return status.list().stream()
         .filter(template -> template.has("problem"))
@@ -15,9 +15,9 @@ public final class Templates {
                 Finding.fault(
                     "the file "
                         + template.text("target")
-                        + " is not kept from its template: "
+                        + " cannot be updated from its template: "
                         + template.text("problem"),
-                    "mend what it names; it is tried again by itself"))
+                    "fix the reported problem; the node retries automatically"))
         .toList();
   }
 }

@@ -1,11 +1,9 @@
-/// What is wrong with a node, why, and what to do: rules over what its host shows and what it says
-/// of itself.
+/// The `doctor` command and its diagnostic rules. Each rule inspects the host or a response from the
+/// node's admin socket, and returns findings with a suggested fix. Start with `HostChecks`,
+/// `PeerChecks` and `DataChecks`.
 ///
-/// - Not here: the `doctor` command (`verdigris.cli`); what the node says (`verdigris.agent`).
-/// - Imports: config, net.tls. Imported by: cli.
-/// - Thread: any; a rule only reads.
-/// - Start at: `Host`, `Peers`, `Data`.
-/// - Sources: `docs/troubleshooting.md`.
+/// The rules change nothing and can run on any thread. `docs/troubleshooting.md` describes the
+/// findings.
 @NullMarked
 package dev.verdigris.cli.doctor;
 

@@ -5,21 +5,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 
-/// Makes column names out of what a file calls its columns.
+/// Converts the field names of an input file to valid, unique column names.
 final class ColumnNames {
-  /// SQLite allows 2,000; far fewer keep a row within one message.
+  /// SQLite allows 2,000 columns, but a lower limit keeps a row within one message.
   static final int COLUMNS_MAX = 200;
 
-  /// The key that a file without one is given. No column of the file keeps this name.
+  /// The name of the generated primary key column. A field with this name is renamed.
   static final String KEY = "entry";
 
   private ColumnNames() {}
 
-  /// One name each, all different to SQLite, which ignores the case of ASCII letters.
+  /// Returns a column name for each field. The names are unique even when compared
+  /// case-insensitively, as SQLite does.
   static List<String> of(List<String> wanted) {
     if (wanted.size() > COLUMNS_MAX) {
       throw new InputException(
-          "there are " + wanted.size() + " columns; at most " + COLUMNS_MAX + " are read");
+          "the input has " + wanted.size() + " columns, but the limit is " + COLUMNS_MAX);
     }
     var taken = new TreeSet<String>();
     taken.add(KEY);

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CSV with a header, as [CsvShape] finds it. Every value is text, as CSV has no types; the number
-/// of the record is the key. What spreadsheets leave behind is passed over: empty records, and
-/// columns at the right without a name or a value.
+/// Parses CSV with a header, in the layout that [CsvDialect] detects. Every value is text, and the
+/// record number is the primary key. Spreadsheet artifacts are skipped: empty records, and trailing
+/// columns that have no name or values.
 final class Csv {
   private Csv() {}
 
@@ -31,7 +31,7 @@ final class Csv {
       throw new UncheckedIOException("reading from memory", unexpected);
     }
     if (records.isEmpty()) {
-      throw new InputException(source + " is empty; its first line must name the columns");
+      throw new InputException(source + " is empty; its first line must contain the column names");
     }
     Table table = table(records, source);
     return shape.headerLine() == 1 ? table : table.readAs("header in line " + shape.headerLine());
@@ -53,7 +53,7 @@ final class Csv {
                 + record.getStartingLineNumber()
                 + " has "
                 + record.getFieldCount()
-                + " fields, and the header in line "
+                + " fields, but the header in line "
                 + records.getFirst().getStartingLineNumber()
                 + " has "
                 + header.size());
@@ -66,7 +66,7 @@ final class Csv {
     return new Table("input", source, ColumnNames.numbered(columns), rows);
   }
 
-  /// The number of fields up to the last that holds something.
+  /// Returns the number of fields up to and including the last non-blank one.
   private static int filled(CsvRecord record) {
     int count = record.getFieldCount();
     while (count > 0 && record.getField(count - 1).isBlank()) {

@@ -12,14 +12,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// How a CSV file is laid out, found in its first records: spreadsheets separate fields with what
-/// the country's decimal comma leaves, and people write titles above the header.
+/// The separator and header position of a CSV file, detected from its first records. Spreadsheets
+/// choose the separator by locale, and users often put a title above the header.
 ///
-/// @param headerLine which names the columns, from 1
+/// @param headerLine the 1-based number of the line that contains the column names
 record CsvShape(String separator, long headerLine) {
   private static final int SAMPLE_RECORDS = 200;
 
-  /// In the order of preference where all agree: a comma also stands in texts and numbers.
+  /// In order of preference when several fit equally well. The comma is last because it also occurs
+  /// in text and numbers.
   private static final List<String> SEPARATORS = List.of("\t", ";", "|", ",");
 
   static CsvShape of(String text) {
@@ -31,7 +32,7 @@ record CsvShape(String separator, long headerLine) {
                 Comparator.comparingDouble(Sample::agreement)
                     .thenComparingInt(sample -> -SEPARATORS.indexOf(sample.separator())))
             .orElseGet(() -> Sample.of(text, ","));
-    // Who types a table puts a blank behind each separator.
+    // Handwritten files often have a space after each separator.
     Sample typed = Sample.of(text, best.separator() + " ");
     boolean isTyped =
         best.columns() > 1
@@ -40,7 +41,7 @@ record CsvShape(String separator, long headerLine) {
     return new CsvShape((isTyped ? typed : best).separator(), best.headerLine());
   }
 
-  /// All records with `separator`, however many fields they have, without empty lines.
+  /// Returns a reader that skips empty lines and accepts records with any number of fields.
   static CsvReader<CsvRecord> reader(String text, String separator) {
     return CsvReader.builder()
         .fieldSeparator(separator)
@@ -54,7 +55,7 @@ record CsvShape(String separator, long headerLine) {
     return record.getFields().stream().allMatch(String::isBlank);
   }
 
-  /// What the first records look like with one separator.
+  /// The first records of the file, parsed with one candidate separator.
   private record Sample(String separator, List<CsvRecord> records) {
     static Sample of(String text, String separator) {
       var records = new ArrayList<CsvRecord>();
@@ -64,14 +65,14 @@ record CsvShape(String separator, long headerLine) {
             .limit(SAMPLE_RECORDS)
             .forEach(records::add);
       } catch (CsvParseException _) {
-        // It will be said when the file is read, if this is the separator.
+        // If this separator is chosen, the error is reported when the file is read.
       } catch (IOException unexpected) {
         throw new UncheckedIOException("reading from memory", unexpected);
       }
       return new Sample(separator, records);
     }
 
-    /// How many fields most records have.
+    /// Returns the most common number of fields per record.
     int columns() {
       return byFields().entrySet().stream()
           .max(
@@ -81,7 +82,7 @@ record CsvShape(String separator, long headerLine) {
           .orElse(1);
     }
 
-    /// The share of the records that have as many.
+    /// Returns the fraction of records that have the most common number of fields.
     double agreement() {
       return byFields().getOrDefault(columns(), 0) / (double) records.size();
     }
@@ -92,7 +93,8 @@ record CsvShape(String separator, long headerLine) {
       return count;
     }
 
-    /// The first record that has something in half of the columns, and not in the first alone.
+    /// Returns the line of the first record that fills at least half of the columns, and not only
+    /// the first column.
     long headerLine() {
       int columns = columns();
       return records.stream()

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.input;
 
-/// Input that cannot be used. The message names the file, the line where there is one, and what was
+/// Thrown when input is unusable. The message gives the file, the line if applicable, and what was
 /// expected.
 public final class InputException extends RuntimeException {
   private static final long serialVersionUID = 1;

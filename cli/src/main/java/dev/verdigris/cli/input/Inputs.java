@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Finds and reads input. Everything is held in memory, so that it can be updated later; hence the
-/// limits.
+/// Locates and reads the demo's input. The size is limited because all rows stay in memory for later
+/// updates.
 public final class Inputs {
-  /// More rows than this are refused: a demo would not be over in a minute.
+  /// Larger inputs are rejected because the demo would take more than a minute.
   public static final int ROWS_MAX = 200_000;
 
   private static final Path SERVICES = Path.of("/etc/services");
@@ -18,9 +18,9 @@ public final class Inputs {
 
   private Inputs() {}
 
-  /// What the machine has of its own: its services and, where there is dpkg, its packages.
+  /// Returns this machine's services database and, if dpkg is installed, its package list.
   ///
-  /// @throws InputException if it has neither
+  /// @throws InputException if neither exists
   public static List<Table> ofThisMachine() {
     var tables = new ArrayList<Table>();
     if (Files.isReadable(SERVICES)) {
@@ -36,12 +36,13 @@ public final class Inputs {
               + SERVICES
               + " nor "
               + DPKG_STATUS
-              + "; give a CSV or NDJSON file with --input");
+              + "; specify a CSV or NDJSON file with --input");
     }
     return tables;
   }
 
-  /// Reads CSV with a header, or NDJSON; told apart by the name, else by the first character.
+  /// Reads CSV with a header or NDJSON. The format is detected from the file extension, or else from
+  /// the first character.
   ///
   /// @throws InputException if the file is unreadable, malformed, empty or too large
   public static Table read(Path file) {
@@ -54,12 +55,12 @@ public final class Inputs {
             || !name.endsWith(".csv") && text.stripLeading().startsWith("{");
     Table table = isJson ? Ndjson.parse(text, file.toString()) : Csv.parse(text, file.toString());
     if (table.rows().isEmpty()) {
-      throw new InputException(file + " holds no rows");
+      throw new InputException(file + " contains no rows");
     }
     return input.isGuessed() ? table.readAs("read as Windows-1252") : table;
   }
 
-  /// Bytes that are not UTF-8 become U+FFFD: system files may hold names in older encodings.
+  /// Decodes invalid UTF-8 as U+FFFD, because system files may contain names in older encodings.
   private static String text(Path file) {
     return new String(TableText.bytes(file), StandardCharsets.UTF_8);
   }
@@ -67,7 +68,7 @@ public final class Inputs {
   static void requireRoom(int rows, String source) {
     if (rows >= ROWS_MAX) {
       throw new InputException(
-          source + " has more than " + ROWS_MAX + " rows; give a smaller file");
+          source + " has more than " + ROWS_MAX + " rows; use a smaller file");
     }
   }
 }

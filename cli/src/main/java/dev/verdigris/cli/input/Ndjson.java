@@ -15,8 +15,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// One JSON object per line. The columns are all names that occur; a name that a line lacks is
-/// NULL; what is nested is kept as JSON text. The number of the object is the key.
+/// Parses a file with one JSON object per line. Every field name becomes a column, a missing field
+/// is NULL, and nested values are stored as JSON text. The object number is the primary key.
 final class Ndjson {
   private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -36,7 +36,7 @@ final class Ndjson {
       }
     }
     if (names.isEmpty()) {
-      throw new InputException(source + " holds no values");
+      throw new InputException(source + " contains no values");
     }
     List<Column> columns =
         ColumnNames.of(List.copyOf(names)).stream().map(name -> Column.of(name, "")).toList();
@@ -62,11 +62,11 @@ final class Ndjson {
         object.put(name, value(json));
       }
       if (json.nextToken() != null) {
-        throw new InputException(place + " holds more than one JSON object");
+        throw new InputException(place + " contains more than one JSON object");
       }
     } catch (JacksonException malformed) {
       throw new InputException(
-          place + " is not JSON from character " + malformed.getLocation().getColumnNr() + " on");
+          place + " has invalid JSON at character " + malformed.getLocation().getColumnNr());
     }
     return object;
   }

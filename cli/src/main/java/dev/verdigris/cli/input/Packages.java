@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// dpkg's status file: stanzas of `Field: value`, where a line that begins with a blank goes on
-/// with the field above it.
+/// Parses dpkg's status file, which consists of stanzas of `Field: value` lines. A line that starts
+/// with whitespace continues the previous field.
 final class Packages {
   private static final List<Column> COLUMNS =
       List.of(
@@ -20,7 +20,7 @@ final class Packages {
 
   private Packages() {}
 
-  /// A stanza without a package is passed over. Of stanzas with one key the last one counts.
+  /// Skips stanzas without a package name. If several stanzas have the same key, the last one wins.
   static Table parse(String text, String source) {
     var rows = new LinkedHashMap<String, List<@Nullable Object>>();
     var fields = new LinkedHashMap<String, String>();

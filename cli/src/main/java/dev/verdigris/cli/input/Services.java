@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The services database: `name port/protocol aliases... # comment`.
+/// Parses the services database, whose lines have the form `name port/protocol aliases... #
+/// comment`.
 final class Services {
   private static final Pattern ENTRY =
       Pattern.compile("\\s*(?<name>\\S+)\\s+(?<port>\\d{1,5})/(?<protocol>\\S+)(?<aliases>.*)");
@@ -22,8 +23,8 @@ final class Services {
 
   private Services() {}
 
-  /// A line that is no entry is passed over, as the C library does. Of entries with one key the
-  /// last one counts.
+  /// Skips invalid lines, as the C library does. If several entries have the same key, the last one
+  /// wins.
   static Table parse(String text, String source) {
     var rows = new LinkedHashMap<List<@Nullable Object>, List<@Nullable Object>>();
     text.lines()

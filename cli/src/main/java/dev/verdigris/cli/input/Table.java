@@ -7,23 +7,23 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Rows on their way into a database, and the table they go to.
+/// A table definition and the rows to load into it.
 ///
-/// @param name of the table, as the user wrote it; quoted wherever it becomes SQL
-/// @param source where the rows came from, for people
-/// @param columns at least one of the key and one other
-/// @param rows a cell each per column, in order: null, `Long`, `Double` or `String`
+/// @param name the unquoted table name; it is quoted in all generated SQL
+/// @param source a human-readable description of where the rows came from
+/// @param columns the columns, including at least one key column and one other column
+/// @param rows the rows, with one value per column; each is null or a `Long`, `Double` or `String`
 public record Table(
     String name, String source, List<Column> columns, List<List<@Nullable Object>> rows) {
   public Table {
     columns = List.copyOf(columns);
     rows = Collections.unmodifiableList(new ArrayList<>(rows));
     if (columns.stream().noneMatch(Column::isKey) || columns.stream().allMatch(Column::isKey)) {
-      throw new IllegalArgumentException("a key and another column are needed: " + columns);
+      throw new IllegalArgumentException("a table needs a key column and a non-key column, but has " + columns);
     }
   }
 
-  /// The same, with `how` its source was read, for people.
+  /// Returns a copy whose source description also states how the file was interpreted.
   Table readAs(String how) {
     return new Table(name, source + ", " + how, columns, rows);
   }
@@ -45,7 +45,7 @@ public record Table(
         + ")\n);\n";
   }
 
-  /// Takes the cells of a row.
+  /// Returns an `INSERT` statement whose parameters are the values of a row.
   public String insertSql() {
     return "INSERT INTO "
         + quote(name)
@@ -56,7 +56,7 @@ public record Table(
         + ")";
   }
 
-  /// Takes the cells of a row. Of one that is there already only the last column changes.
+  /// Like [#insertSql], but updates the last column if the row already exists.
   public String upsertSql() {
     String last = quote(columns.getLast().name());
     return insertSql()
@@ -68,12 +68,12 @@ public record Table(
         + last;
   }
 
-  /// Takes the key.
+  /// Returns a `DELETE` statement whose parameters are the key values.
   public String deleteSql() {
     return "DELETE FROM " + quote(name) + " WHERE " + whereKey();
   }
 
-  /// The cells of `row` that make its key.
+  /// Returns the primary key values of `row`.
   public List<@Nullable Object> keyOf(List<@Nullable Object> row) {
     var key = new ArrayList<@Nullable Object>();
     for (int i = 0; i < columns.size(); i++) {

@@ -12,28 +12,29 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The text of a table as spreadsheets save it.
+/// The decoded text of a file that may have been saved by a spreadsheet.
 ///
-/// Besides what [TextFile] reads, it may be UTF-16 without a byte-order mark, or Windows-1252 if it
-/// looks like a text of Western Europe; that is a guess, for people to check. Where every line ends
-/// as on Windows, all end in a line feed, those within quotes too.
+/// In addition to the encodings that [TextFile] reads, it accepts UTF-16 without a byte order mark,
+/// and Windows-1252 if the content looks like Western European text. The latter is a guess that the
+/// user should verify. If all line endings are CRLF, they are converted to LF, including those
+/// within quotes.
 ///
-/// @param isGuessed whether the text is Windows-1252 only because it is nothing else
+/// @param isGuessed whether Windows-1252 was assumed because no other encoding fits
 record TableText(String text, boolean isGuessed) {
   private static final Charset WINDOWS = Charset.forName("windows-1252");
 
-  /// What such texts do not have, here in ISO 8859-1: characters of UTF-8, words of letters that
-  /// are not of ASCII, and bytes without a meaning.
+  /// Matches patterns that do not occur in Western European text when it is decoded as ISO 8859-1:
+  /// UTF-8 sequences, runs of non-ASCII letters, and unassigned bytes.
   private static final Pattern NOT_WESTERN =
       Pattern.compile(
           "[\u00c2-\u00df][\u0080-\u00bf]"
               + "|[\u00c0-\u00ff]{3}|[\u0080-\u00ff]{4}"
               + "|[\\x00\u0081\u008d\u008f\u0090\u009d]");
 
-  /// So many bytes tell whether it is UTF-16 without a mark.
+  /// The number of bytes examined to detect UTF-16 without a byte order mark.
   private static final int SAMPLE_BYTES = 4096;
 
-  /// @throws InputException if the file cannot be read, is too large, or is no text
+  /// @throws InputException if the file cannot be read, is too large or is not text
   static TableText read(Path file) {
     return of(bytes(file), file.toString());
   }
@@ -47,7 +48,7 @@ record TableText(String text, boolean isGuessed) {
             file
                 + " has more than "
                 + TextFile.BYTES_MAX / (1024 * 1024)
-                + " MiB; give a smaller file");
+                + " MiB; use a smaller file");
       }
       return bytes;
     } catch (IOException failure) {
@@ -55,12 +56,12 @@ record TableText(String text, boolean isGuessed) {
           file
               + " "
               + (Files.isDirectory(file)
-                  ? "is a folder, not a file"
+                  ? "is a directory, not a file"
                   : FileProblem.inWords(failure)));
     }
   }
 
-  /// @param name of the file, for messages
+  /// @param name the file name, for error messages
   static TableText of(byte[] bytes, String name) {
     String other = otherThanText(bytes);
     if (other != null) {
@@ -80,16 +81,18 @@ record TableText(String text, boolean isGuessed) {
     }
   }
 
-  /// What people take for a table, and is none yet.
+  /// Recognizes binary formats that users may pass by mistake. Returns a description with advice, or
+  /// null for other content.
   private static @Nullable String otherThanText(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, 16), StandardCharsets.ISO_8859_1);
     if (start.startsWith("PK\u0003\u0004") || start.startsWith("\u00d0\u00cf\u0011\u00e0")) {
-      return "a spreadsheet, or packed; save the table as CSV";
+      return "a spreadsheet or a ZIP archive; save the table as CSV";
     }
-    return start.startsWith("\u001f\u008b") ? "packed with gzip; unpack it" : null;
+    return start.startsWith("\u001f\u008b") ? "compressed with gzip; decompress it first" : null;
   }
 
-  /// The letters, digits and separators of ASCII have a zero on the same side of each pair.
+  /// Detects UTF-16 from ASCII characters, whose zero byte is always at the same position in each
+  /// byte pair.
   private static @Nullable Charset unmarkedUtf16(byte[] bytes) {
     int length = Math.min(bytes.length, SAMPLE_BYTES);
     var zeros = new int[2];
@@ -106,7 +109,8 @@ record TableText(String text, boolean isGuessed) {
     return zeros[1] == 0 && zeros[0] > length / 4 ? StandardCharsets.UTF_16BE : null;
   }
 
-  /// Leaves a text alone whose lines end in different ways: what stands in its values is meant.
+  /// Converts CRLF to LF. Text with mixed line endings is left unchanged, because the endings inside
+  /// its values may be intentional.
   private static String withLineFeeds(String text) {
     String changed = text.replace("\r\n", "\n");
     long lines = changed.chars().filter(c -> c == '\n').count();

@@ -1,10 +1,8 @@
-/// Reads what the demo replicates: the services and package databases of a machine, CSV, NDJSON.
+/// Reads the data that the demo replicates: the machine's services and package databases, CSV and
+/// NDJSON. Start with `Inputs`, then read `Table`. The classes have no mutable state and can be used
+/// from any thread.
 ///
-/// - Not here: what is done with the rows (`verdigris.cli.demo`).
-/// - Imports: config. Imported by: cli, cli.demo.
-/// - Thread: any; everything here is a value or a function.
-/// - Start at: `Inputs.read`, then `Table`.
-/// - Sources: services(5), deb822(5), RFC 4180, the NDJSON specification 1.0.
+/// The formats are specified in services(5), deb822(5), RFC 4180 and the NDJSON specification 1.0.
 @NullMarked
 package dev.verdigris.cli.input;
 

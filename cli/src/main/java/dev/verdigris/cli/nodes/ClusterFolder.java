@@ -14,24 +14,24 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/// Where a cluster keeps all that it has, in a folder for each node.
+/// The state directory of a local cluster, with a subdirectory for each node.
 ///
-/// @param lock kept as long as the cluster runs; null if the folder is temporary, which nobody else
-///     knows
+/// @param lock the lock held while the cluster runs; null for a temporary directory, which no other
+///     process uses
 public record ClusterFolder(Path path, @Nullable FileChannel lock) {
   private static final String LOCK = ".lock";
   private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-  /// One that goes with the cluster.
+  /// Creates a directory that is deleted when the cluster closes.
   static ClusterFolder temporary() throws IOException {
-    // It has mode 0700 from the moment it exists.
+    // It is created with mode 0700.
     return new ClusterFolder(Files.createTempDirectory("verdigris-"), null);
   }
 
-  /// One that stays, and in which a cluster finds what it had. It is made if it is not there.
+  /// Opens a directory that keeps the cluster's state between runs, and creates it if necessary.
   ///
-  /// @throws IOException also if another cluster runs in it
+  /// @throws IOException if the directory cannot be opened or another cluster is using it
   public static ClusterFolder lasting(Path folder) throws IOException {
     Path path = folder.toAbsolutePath().normalize();
     if (!Files.isDirectory(path)) {
@@ -42,7 +42,7 @@ public record ClusterFolder(Path path, @Nullable FileChannel lock) {
     if (!isLocked(lock)) {
       lock.close();
       throw new IOException(
-          "another cluster runs in " + path + ": end it first, or choose" + " another folder");
+          "another cluster is running in " + path + "; stop it first, or choose a different directory");
     }
     return new ClusterFolder(path, lock);
   }
@@ -51,7 +51,7 @@ public record ClusterFolder(Path path, @Nullable FileChannel lock) {
     try {
       return file.tryLock() != null;
     } catch (OverlappingFileLockException _) {
-      return false; // It is this process that has it.
+      return false; // This process already holds the lock.
     }
   }
 
@@ -59,13 +59,13 @@ public record ClusterFolder(Path path, @Nullable FileChannel lock) {
     return lock == null;
   }
 
-  /// Makes a folder in it, which may be there.
+  /// Creates a subdirectory unless it exists.
   Path inner(String name) throws IOException {
     Path inner = path.resolve(name);
     return Files.isDirectory(inner) ? inner : Files.createDirectory(inner, OWNER_ONLY);
   }
 
-  /// To be called when no node runs any more.
+  /// Releases the lock or deletes the temporary directory. Call this after all nodes have stopped.
   void release() throws IOException {
     if (lock != null) {
       lock.close();

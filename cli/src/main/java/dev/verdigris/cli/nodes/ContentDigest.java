@@ -1,7 +1,8 @@
 package dev.verdigris.cli.nodes;
 
-/// What all replicated rows of a node come to.
+/// A digest of all replicated rows of a node.
 ///
-/// @param rows over the rows; equal on nodes that hold the same
-/// @param clocks over what settles later merges; equal on nodes that will go on agreeing
+/// @param rows the digest of the row values, which is equal on nodes that have the same data
+/// @param clocks the digest of the CRDT metadata, which is equal on nodes that will resolve future
+///     conflicts in the same way
 public record ContentDigest(long rowCount, String rows, String clocks) {}

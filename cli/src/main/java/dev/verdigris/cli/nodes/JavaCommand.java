@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Starts this program once more: the Java that runs us, with the options it was given, so that a
-/// distribution's AOT cache serves the children too. Other programs can name the launcher of a
-/// distribution in [#LAUNCHER].
+/// Builds the command line for running this program as a child process. The child uses the current
+/// JVM and its options, so that it benefits from the distribution's AOT cache. Other programs can
+/// specify a distribution's launcher with [#LAUNCHER].
 public final class JavaCommand {
-  /// System property: what starts the children, in place of the Java and the classes that run us.
+  /// The system property that specifies a launcher to use instead of the current JVM and class path.
   public static final String LAUNCHER = "verdigris.launcher";
 
-  /// Several nodes run beside each other on what may be a small machine, and for minutes: the
-  /// second compiler would take much of it and not pay off (docs/adr/0031).
+  /// Several nodes share a possibly small machine for only a few minutes, so the C2 compiler would
+  /// use more CPU than it saves (docs/adr/0031).
   private static final List<String> OPTIONS =
       List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
@@ -21,7 +21,7 @@ public final class JavaCommand {
 
   private JavaCommand() {}
 
-  /// The command line of another process that is given `arguments`.
+  /// Returns the command line that runs this program with `arguments`.
   public static List<String> with(List<String> arguments) {
     var command = new ArrayList<String>();
     String launcher = System.getProperty(LAUNCHER);
@@ -36,7 +36,8 @@ public final class JavaCommand {
         .filter(JavaCommand::isForChildren)
         .forEach(command::add);
     command.addAll(OPTIONS);
-    // As the launcher starts us: the JVM refuses an AOT cache that was recorded otherwise.
+    // Match the launcher's options, because the JVM rejects an AOT cache that was recorded with
+    // different ones.
     command.addAll(
         List.of(
             "--enable-native-access=ALL-UNNAMED",
@@ -47,8 +48,8 @@ public final class JavaCommand {
     return command;
   }
 
-  /// A debugger listens at one port, an agent or a recording is about one process, and a JVM does
-  /// not start with two collectors.
+  /// Returns whether a child can inherit a JVM option. Debugger ports, agents and recordings belong
+  /// to one process, and a JVM does not start with two garbage collectors.
   private static boolean isForChildren(String option) {
     return !option.startsWith("-agent")
         && !option.startsWith("-javaagent")

@@ -19,17 +19,20 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Some nodes on loopback that trust one authority, which is made for each run and whose key is
-/// never written. It is closed when this process ends, if not before.
+/// A cluster of nodes on the loopback interface. The nodes trust a CA that is generated for each run
+/// and whose key is never written to disk. The cluster is closed at the latest when this process
+/// exits.
 public final class LocalCluster implements AutoCloseable {
-  /// More would keep each other from serving.
+  /// More nodes would starve each other of CPU.
   public static final int NODES_MAX = 32;
 
-  /// Another process may take a port between its choice and its use; then others are chosen.
+  /// Another process may take a port between its selection and its use. New ports are then selected,
+  /// up to this number of attempts.
   private static final int PORT_ATTEMPTS_MAX = 3;
 
-  /// Nodes that start at the same time. Dozens would keep each other from being ready in time; of
-  /// 32 on two processors the last is there after 72 seconds, and after 90 if it were 2.
+  /// The number of nodes that start concurrently. Starting dozens at once would cause startup
+  /// timeouts. On two CPUs, 32 nodes start in 72 seconds with this limit, and in 90 seconds with a
+  /// limit of 2.
   private static final int STARTING_MAX = 4;
 
   private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
@@ -53,19 +56,18 @@ public final class LocalCluster implements AutoCloseable {
     this.seed = seed;
   }
 
-  /// As [#prepare(Topology, String, boolean, long)], with numbered nodes and nothing between
-  /// them.
+  /// Like [#prepare(Topology, String, boolean, long)], with numbered nodes and direct links.
   public static LocalCluster prepare(int size, String schemaSql, boolean outlivesUs)
       throws IOException, TlsException {
     return prepare(Topology.complete(size, Link.DIRECT), schemaSql, outlivesUs, 0);
   }
 
-  /// Makes certificates and configurations in a temporary folder that nobody else can enter. Only
-  /// those who know a token may use the nodes. Nothing runs yet.
+  /// Creates certificates and configuration files in a private temporary directory, without starting
+  /// the nodes. The nodes require an API token.
   ///
-  /// @param schemaSql the tables of all nodes
-  /// @param outlivesUs whether the nodes may go on when this process ends
-  /// @param seed chooses which packets are lost
+  /// @param schemaSql the schema for all nodes
+  /// @param detached whether the nodes may keep running after this process exits
+  /// @param seed the random seed for packet loss
   public static LocalCluster prepare(
       Topology topology, String schemaSql, boolean outlivesUs, long seed)
       throws IOException, TlsException {
@@ -87,12 +89,13 @@ public final class LocalCluster implements AutoCloseable {
         });
   }
 
-  /// For people on this machine, any of whom may use the nodes, which end with this process.
-  /// Nothing runs yet.
+  /// Prepares a development cluster without starting it. The nodes require no API token and stop
+  /// when this process exits.
   ///
-  /// @param folder null for a temporary one
-  /// @param schema a file or folder with the tables of all nodes; null if clients make them
-  /// @param seed chooses which packets are lost
+  /// @param directory the state directory, or null for a temporary one
+  /// @param schema the schema file or directory for all nodes; null if clients create tables with
+  ///     DDL
+  /// @param seed the random seed for packet loss
   public static LocalCluster open(
       @Nullable ClusterFolder folder, Topology topology, @Nullable Path schema, long seed)
       throws IOException, TlsException {
@@ -132,7 +135,7 @@ public final class LocalCluster implements AutoCloseable {
         common.authority(), trusted.credentials().chain(), Existing.REPLACE);
     List<InetAddress> loopback = List.of(InetAddress.ofLiteral(Ports.HOST));
     for (String name : topology.nodes()) {
-      // Paths without spaces can be pasted.
+      // Remove spaces so that the path can be pasted into a shell.
       var files = new NodeFiles(folder.inner(name.replace(" ", "")));
       trusted
           .issueServer(loopback, List.of(), now)
@@ -142,25 +145,25 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Starts all nodes and waits until each sees all others.
+  /// Starts all nodes and waits until they have discovered each other.
   ///
-  /// @throws NodeFailed if one does not come up
+  /// @throws NodeFailed if a node fails to start
   public void start() throws IOException, InterruptedException {
     start(nodes.size());
   }
 
-  /// Starts the first `count` nodes and waits until each sees the others of them; the rest can be
-  /// started later, one by one.
+  /// Starts the first `count` nodes and waits until they have discovered each other. The remaining
+  /// nodes can be started individually later.
   ///
-  /// @throws NodeFailed if one does not come up
+  /// @throws NodeFailed if a node fails to start
   public void start(int count) throws IOException, InterruptedException {
     launch(count);
     awaitJoined(nodes.subList(0, count));
   }
 
-  /// Starts all nodes and waits until they serve.
+  /// Starts all nodes and waits until they serve requests.
   ///
-  /// @throws NodeFailed if one does not come up
+  /// @throws NodeFailed if a node fails to start
   public void launch() throws IOException, InterruptedException {
     launch(nodes.size());
   }
@@ -192,7 +195,8 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// With what lies between the node and its peers.
+  /// Places the proxy in front of the node if any of its links needs latency or loss, and returns
+  /// the ports to use.
   private Ports wired(NodeProcess node, Ports ports) throws IOException {
     if (topology.isDirect()) {
       return ports.dialledDirectly().diallingFromAny();
@@ -226,7 +230,7 @@ public final class LocalCluster implements AutoCloseable {
           throw failure;
         }
       }
-      // The others were told the old port, but this one knows theirs, and joins them.
+      // The other nodes still have the old port, but this node knows their ports and joins them.
       node.serve(wired(node, Ports.free(1).getFirst()), common.token());
       writeConfig(node);
       startUnlessClosed(node);
@@ -243,7 +247,7 @@ public final class LocalCluster implements AutoCloseable {
     NodeConfigFile.write(node.files(), node.ports(), peers, common);
   }
 
-  /// Waits until each of `members` sees all others of them.
+  /// Waits until all of `members` have discovered each other.
   public static void awaitJoined(List<NodeProcess> members) throws InterruptedException {
     for (NodeProcess node : members) {
       boolean joined =
@@ -255,7 +259,7 @@ public final class LocalCluster implements AutoCloseable {
               JOIN_PAUSE,
               JOIN_TIMEOUT);
       if (!joined) {
-        throw node.failed("does not see all others after " + JOIN_TIMEOUT.toSeconds() + " s");
+        throw node.failed("has not discovered all other nodes after " + JOIN_TIMEOUT.toSeconds() + " s");
       }
     }
   }
@@ -264,29 +268,30 @@ public final class LocalCluster implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
-  /// What those who use the API must show, if they must.
+  /// Returns the API token. The cluster must have been created with one.
   public String token() {
-    return Objects.requireNonNull(common.token(), "anybody may use this cluster");
+    return Objects.requireNonNull(common.token(), "this cluster has no API token");
   }
 
   public Path folder() {
     return folder.path();
   }
 
-  /// From now on closing leaves the nodes running and their files in place.
+  /// Makes [#close] leave the nodes running and their files in place.
   public synchronized void keep() {
     kept = true;
   }
 
-  /// What stops the nodes of a cluster that was kept.
+  /// Returns the shell command that stops the nodes of a kept cluster and deletes their files.
   public String stopCommand() {
     var command = new StringBuilder("kill");
     nodes.forEach(node -> command.append(' ').append(node.pid()));
     return command.append(" && rm -r ").append(folder.path()).toString();
   }
 
-  /// Ends all nodes, unless they are kept: they leave in order if their files stay, and are
-  /// killed if the folder was temporary, which is removed. May be called twice, from any thread.
+  /// Stops all nodes unless [#keep] was called. With a persistent directory, the nodes shut down
+  /// gracefully. With a temporary one, they are killed and the directory is deleted. This method is
+  /// idempotent and thread-safe.
   @Override
   public synchronized void close() {
     if (kept || closed) {
@@ -296,7 +301,7 @@ public final class LocalCluster implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(cleanUp);
     } catch (IllegalStateException _) {
-      // The process is ending, perhaps with us at its wish.
+      // The process is shutting down, and this may be the shutdown hook itself.
     }
     try {
       for (NodeProcess node : nodes) {
@@ -323,7 +328,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Whether all nodes have been told to end.
+  /// Returns whether [#close] has begun to stop the nodes.
   public boolean isClosed() {
     return closed;
   }

@@ -16,14 +16,15 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/// Wires of some length before the UDP ports of nodes: packets arrive late, and some never.
+/// A UDP proxy in front of the nodes' gossip ports that delays and drops packets.
 ///
-/// Two threads serve all of them: one takes packets in, the other hands them over in time.
+/// Two threads serve all nodes: one receives packets, and the other forwards them when their delay
+/// has elapsed.
 final class LossyUdpProxy implements AutoCloseable {
   private static final int PACKET_BYTES_MAX = 65_536;
   private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
-  /// Packets on all wires; at the limit further ones are lost, as at a full router.
+  /// The maximum number of delayed packets. Further packets are dropped, as by a congested router.
   private static final int UNDER_WAY_MAX = 50_000;
 
   private final Selector selector;
@@ -32,19 +33,19 @@ final class LossyUdpProxy implements AutoCloseable {
   private final Thread delivery;
   private volatile boolean isClosed;
 
-  /// @param seed chooses which packets are lost
+  /// @param seed the random seed for packet loss
   LossyUdpProxy(long seed) throws IOException {
     selector = Selector.open();
     random = new SplittableRandom(seed);
-    Thread.ofPlatform().daemon().name("wires-in").start(this::takeIn);
-    delivery = Thread.ofPlatform().daemon().name("wires-out").start(this::deliver);
+    Thread.ofPlatform().daemon().name("udp-proxy-receive").start(this::takeIn);
+    delivery = Thread.ofPlatform().daemon().name("udp-proxy-send").start(this::deliver);
   }
 
-  /// Puts a wire before a node.
+  /// Starts proxying for a node.
   ///
-  /// @param dialled the UDP port that its peers dial, on loopback
-  /// @param node the one at which it listens
-  /// @param links what lies between it and the peer that dials from a port
+  /// @param advertisedPort the loopback UDP port that peers connect to
+  /// @param node the port on which the node listens
+  /// @param links returns the link conditions for a peer, given its source port
   void add(int dialled, int node, IntFunction<Link> links) throws IOException {
     DatagramChannel channel = open(dialled);
     var front = new Front(channel, loopback(node), links, new HashMap<>());
@@ -65,14 +66,14 @@ final class LossyUdpProxy implements AutoCloseable {
         .bind(loopback(port));
   }
 
-  /// One end of a wire.
+  /// A socket of the proxy.
   private sealed interface End {
     DatagramChannel channel();
   }
 
-  /// Where peers dial a node.
+  /// The socket that peers connect to in order to reach a node.
   ///
-  /// @param backs by the address of the peer
+  /// @param backs the node-facing sockets by peer address
   private record Front(
       DatagramChannel channel,
       InetSocketAddress node,
@@ -80,7 +81,7 @@ final class LossyUdpProxy implements AutoCloseable {
       Map<InetSocketAddress, Back> backs)
       implements End {}
 
-  /// What speaks to the node in the name of one peer, and sends its answers back.
+  /// The socket that forwards one peer's packets to the node and receives the node's replies.
   private record Back(DatagramChannel channel, Front front, InetSocketAddress peer, Link link)
       implements End {}
 
@@ -106,7 +107,7 @@ final class LossyUdpProxy implements AutoCloseable {
               try {
                 read((End) key.attachment(), bytes);
               } catch (IOException _) {
-                // Lost, as packets are.
+                // Treat the error as packet loss.
               }
             });
       }
@@ -114,7 +115,7 @@ final class LossyUdpProxy implements AutoCloseable {
         key.channel().close();
       }
     } catch (IOException failure) {
-      throw new IllegalStateException("the wires between nodes broke", failure);
+      throw new IllegalStateException("the UDP proxy between the nodes failed", failure);
     }
   }
 
@@ -142,7 +143,7 @@ final class LossyUdpProxy implements AutoCloseable {
     return back;
   }
 
-  /// @param bytes are copied
+  /// @param bytes the payload, which is copied
   private void send(ByteBuffer bytes, Link link, DatagramChannel from, InetSocketAddress to) {
     if (random.nextDouble() >= link.loss() && underWay.size() < UNDER_WAY_MAX) {
       var packet = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
@@ -157,11 +158,11 @@ final class LossyUdpProxy implements AutoCloseable {
         try {
           packet.from().send(packet.bytes(), packet.to());
         } catch (IOException _) {
-          // Lost, as packets are.
+          // Treat the error as packet loss.
         }
       }
     } catch (InterruptedException _) {
-      // The wires are gone.
+      // The proxy was closed.
     }
   }
 

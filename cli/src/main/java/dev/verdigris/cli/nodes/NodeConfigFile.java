@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration of a node.
+/// Writes the configuration file of a local node.
 final class NodeConfigFile {
-  /// What is the same for all nodes of a cluster.
+  /// The settings that all nodes of a cluster share.
   ///
-  /// @param authority the certificate of whom they trust
-  /// @param schema a file or folder with their tables; null if clients make them
-  /// @param token what those who use the API must show; null if nothing
+  /// @param authority the CA certificate
+  /// @param schema the schema file or directory; null if clients create tables with DDL
+  /// @param token the API token; null if none is required
   record Common(Path authority, @Nullable Path schema, @Nullable String token) {}
 
   private NodeConfigFile() {}
 
-  /// The ports that a node had when it last ran.
+  /// Returns the ports that the node used in its previous run.
   static Ports formerPorts(NodeFiles files) {
     if (!Files.exists(files.config())) {
       return Ports.ANY;
@@ -38,7 +38,7 @@ final class NodeConfigFile {
           port(config.gossip().clientAddr()),
           dialled == gossip ? 0 : dialled);
     } catch (ConfigException _) {
-      return Ports.ANY; // It is written anew.
+      return Ports.ANY; // The file is about to be overwritten.
     }
   }
 
@@ -46,7 +46,7 @@ final class NodeConfigFile {
     return address == null ? 0 : address.getPort();
   }
 
-  /// @param peers whom to join
+  /// @param peers the bootstrap peers
   static void write(NodeFiles files, Ports ports, List<Ports> peers, Common common)
       throws IOException {
     String text =
@@ -105,7 +105,8 @@ final class NodeConfigFile {
     Files.writeString(files.config(), text);
   }
 
-  /// From the node's own folder, so that all may be moved together.
+  /// Returns a quoted path relative to the node's directory, so that the cluster directory can be
+  /// moved.
   private static String inner(NodeFiles files, Path path) {
     return quote(files.folder().relativize(path));
   }

@@ -2,7 +2,7 @@ package dev.verdigris.cli.nodes;
 
 import java.nio.file.Path;
 
-/// Where a node keeps what it has: all in one folder.
+/// The paths of a node's files, which are all in one directory.
 public record NodeFiles(Path folder) {
   public Path config() {
     return folder.resolve("verdigris.toml");
@@ -12,7 +12,7 @@ public record NodeFiles(Path folder) {
     return folder.resolve("agent.log");
   }
 
-  /// Short, because the path of a socket has at most some 100 bytes.
+  /// The name is short because a socket path is limited to about 100 bytes.
   public Path adminSocket() {
     return folder.resolve("admin.sock");
   }

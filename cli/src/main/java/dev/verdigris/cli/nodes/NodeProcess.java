@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A node in a process of its own.
+/// A node that runs as a child process.
 public final class NodeProcess {
-  /// A node that does not serve after this long has failed.
+  /// A node that is not ready after this time has failed.
   static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
-  /// What a node may take to leave when it is told to.
+  /// The time that a node is given to shut down gracefully.
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration READY_PAUSE = Duration.ofMillis(20);
@@ -36,7 +36,8 @@ public final class NodeProcess {
   private @Nullable Process process;
   private boolean yields;
 
-  /// @param outlivesUs if not, the node ends when this process does, even if that is killed
+  /// @param detached whether the node may outlive this process. Otherwise it stops when this process
+  ///     exits, even if it is killed
   NodeProcess(String name, NodeFiles files, boolean outlivesUs) {
     this.name = name;
     this.files = files;
@@ -51,9 +52,9 @@ public final class NodeProcess {
     return files;
   }
 
-  /// Says where the node listens; to be told before it is started.
+  /// Sets the node's addresses. Call this before [#start].
   ///
-  /// @param token what its API wants to be shown; null if nothing
+  /// @param token the API token; null if none is required
   void serve(Ports at, @Nullable String token) {
     ports = at;
     client = new VerdigrisClient(api(), token);
@@ -67,13 +68,13 @@ public final class NodeProcess {
     return known;
   }
 
-  /// From its next start on the node takes the processor only while no other wants it. For a node
-  /// that stands for one on a machine of its own.
+  /// Runs the node at the lowest CPU priority from its next start. Use this for a node that
+  /// represents one on a separate machine.
   public synchronized void yieldToOthers() {
     yields = true;
   }
 
-  /// Starts the process and does not wait for it.
+  /// Starts the process without waiting for it to become ready.
   public synchronized void start() throws IOException {
     var arguments = new ArrayList<>(List.of("agent", "--config", files.config().toString()));
     if (!outlivesUs) {
@@ -86,12 +87,14 @@ public final class NodeProcess {
     if (outlivesUs) {
       builder.redirectInput(Path.of("/dev/null").toFile());
     }
-    // `VERDIGRIS__API__BIND_ADDR` and its like are about one node, not about all that we start.
+    // Variables such as `VERDIGRIS__API__BIND_ADDR` configure a single node and must not apply to
+    // every child.
     builder.environment().keySet().removeIf(variable -> variable.indexOf("__") > 0);
     process = builder.start();
   }
 
-  /// A node that is to outlive us ignores that our terminal goes away.
+  /// Returns the command line. A detached node ignores SIGHUP so that it survives the closing of the
+  /// terminal.
   private List<String> command(List<String> arguments) {
     var java = new ArrayList<String>(yields ? List.of("nice", "-n", "19") : List.of());
     java.addAll(JavaCommand.with(arguments));
@@ -103,9 +106,9 @@ public final class NodeProcess {
     return command;
   }
 
-  /// Waits until the node serves.
+  /// Waits until the node serves requests.
   ///
-  /// @throws NodeFailed if it ended, or takes too long
+  /// @throws NodeFailed if the node exits or the wait times out
   public void awaitReady() throws InterruptedException {
     boolean ready =
         Waiting.until(
@@ -116,7 +119,7 @@ public final class NodeProcess {
             READY_PAUSE,
             READY_TIMEOUT);
     if (!ready) {
-      throw failed("does not serve after " + READY_TIMEOUT.toSeconds() + " s");
+      throw failed("is not ready after " + READY_TIMEOUT.toSeconds() + " s");
     }
   }
 
@@ -129,10 +132,10 @@ public final class NodeProcess {
     }
   }
 
-  /// @throws NodeFailed if the process has ended
+  /// @throws NodeFailed if the process has exited
   public void requireRunning() {
     if (!isRunning()) {
-      throw failed("ended");
+      throw failed("exited");
     }
   }
 
@@ -140,7 +143,8 @@ public final class NodeProcess {
     return process != null && process.isAlive();
   }
 
-  /// CPU time of the process so far; zero if it does not run or the system does not tell.
+  /// Returns the CPU time that the process has used, or zero if it is not running or the system does
+  /// not report it.
   public synchronized Duration cpu() {
     return process == null
         ? Duration.ZERO
@@ -151,12 +155,12 @@ public final class NodeProcess {
     return process == null ? -1 : process.pid();
   }
 
-  /// Where the HTTP API is.
+  /// Returns the address of the HTTP API.
   public URI api() {
     return URI.create("http://" + Ports.HOST + ":" + ports().api());
   }
 
-  /// The HTTP API.
+  /// Returns a client for the HTTP API.
   public VerdigrisClient client() {
     if (client == null) {
       throw new IllegalStateException(name + " has no address yet");
@@ -164,10 +168,10 @@ public final class NodeProcess {
     return client;
   }
 
-  /// Asks on the admin socket.
+  /// Sends a request to the admin socket.
   ///
-  /// @return the values of the answer, in order
-  /// @throws ClientException if the node cannot be asked, or refuses
+  /// @return the values of the response, in order
+  /// @throws ClientException if the node is unreachable or rejects the request
   List<@Nullable Object> ask(String command) {
     var values = new ArrayList<@Nullable Object>();
     try (AdminClient admin = AdminClient.connect(files.adminSocket())) {
@@ -176,7 +180,7 @@ public final class NodeProcess {
           new AdminClient.Replies() {
             @Override
             public void log(String message) {
-              // For operators.
+              // Log messages are meant for operators and are not needed here.
             }
 
             @Override
@@ -188,7 +192,7 @@ public final class NodeProcess {
     return values;
   }
 
-  /// What the node says of itself.
+  /// Fetches the node's statistics and sync state.
   public NodeStatus status() {
     return new NodeStatus(
         NodeStatus.map(ask("\"Stats\"")), NodeStatus.map(ask("{\"Sync\":\"Generate\"}")));
@@ -202,14 +206,14 @@ public final class NodeProcess {
         String.valueOf(digest.get("clocks")));
   }
 
-  /// How many others it sees.
+  /// Returns the number of peers that the node considers up.
   ///
-  /// @throws ClientException if the node cannot be asked
+  /// @throws ClientException if the node is unreachable
   public int peers() {
     return (int) NodeStatus.number(NodeStatus.map(ask("\"Stats\"")), "peers");
   }
 
-  /// SIGKILL: the process gets no chance to tidy up.
+  /// Kills the process with SIGKILL, so that it cannot clean up.
   public synchronized void kill() throws InterruptedException {
     if (process != null) {
       process.destroyForcibly();
@@ -217,7 +221,7 @@ public final class NodeProcess {
     }
   }
 
-  /// SIGTERM, and SIGKILL if that does not help.
+  /// Sends SIGTERM, followed by SIGKILL if the node does not exit in time.
   ///
   /// @return the exit code
   public int stop() throws InterruptedException {
@@ -232,8 +236,8 @@ public final class NodeProcess {
     return running.waitFor();
   }
 
-  /// Tells it to leave, and does not wait. Not with a signal: Ctrl-C has sent one to all who are
-  /// at the terminal, and a second one ends a node at once.
+  /// Requests a graceful shutdown without waiting. It does not send a signal, because Ctrl-C may
+  /// already have sent one and a second signal terminates a node immediately.
   void leave() {
     Process ours = running();
     if (ours == null) {
@@ -242,10 +246,10 @@ public final class NodeProcess {
     try {
       ours.getOutputStream().close();
       if (!ours.isAlive()) {
-        ask("\"Shutdown\""); // Somebody may have started it again by hand.
+        ask("\"Shutdown\""); // The user may have restarted it manually.
       }
     } catch (IOException | ClientException _) {
-      // It has ended.
+      // The node has already exited.
     }
   }
 
@@ -253,7 +257,7 @@ public final class NodeProcess {
     return process;
   }
 
-  /// Waits until it has ended, or for as long as `limit`.
+  /// Waits up to `limit` for the process to exit.
   void awaitEnd(Duration limit) throws InterruptedException {
     Process running = running();
     if (running != null) {
@@ -266,7 +270,7 @@ public final class NodeProcess {
         name
             + " "
             + what
-            + "; the end of "
+            + "; last lines of "
             + files.log()
             + ":\n"
             + String.join("\n", lastLogLines()));
@@ -278,7 +282,7 @@ public final class NodeProcess {
 
   private List<String> lastLogLines() {
     try (FileChannel log = FileChannel.open(files.log())) {
-      // Of a folder that stays it may be long.
+      // The log in a persistent directory may be large.
       log.position(Math.max(0, log.size() - LOG_BYTES_READ));
       List<String> lines =
           new String(Channels.newInputStream(log).readAllBytes(), StandardCharsets.UTF_8)

@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a node said of itself at one time.
+/// A snapshot of a node's statistics and sync state.
 ///
-/// @param stats counters since its process started, by group
-/// @param sync what it holds of every actor
+/// @param stats the counters since the process started, by group
+/// @param sync the versions that the node has of each actor
 public record NodeStatus(Map<?, ?> stats, Map<?, ?> sync) {
-  /// Changesets that came from a peer and were passed on.
+  /// Returns the number of changesets that the node received and forwarded.
   public long relayed() {
     return number(group("broadcast"), "relayed");
   }
 
-  /// Changesets that were pushed to this node although it had them.
+  /// Returns the number of changesets that were broadcast to the node although it already had them.
   public long duplicates() {
     return number(group("broadcast"), "duplicates");
   }
 
-  /// The highest version known of each actor.
+  /// Returns the highest known version of each actor.
   public Map<String, Long> heads() {
     var heads = new LinkedHashMap<String, Long>();
     if (sync.get("heads") instanceof Map<?, ?> map) {
@@ -31,12 +31,12 @@ public record NodeStatus(Map<?, ?> stats, Map<?, ?> sync) {
     return heads;
   }
 
-  /// Whether all of every version up to its head is held.
+  /// Returns whether the node has no gaps and no partial versions.
   public boolean isComplete() {
     return isEmpty("need") && isEmpty("partial_need");
   }
 
-  /// How many versions of all actors this node is behind `other`.
+  /// Returns by how many versions this node is behind `other`, summed over all actors.
   public long versionsBehind(NodeStatus other) {
     Map<String, Long> own = heads();
     return other.heads().entrySet().stream()

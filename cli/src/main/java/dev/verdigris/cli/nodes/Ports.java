@@ -12,43 +12,45 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The addresses of a node on loopback.
+/// The loopback ports of a node.
 ///
-/// @param api TCP
-/// @param gossip UDP
-/// @param dialler UDP, from where it dials peers; 0 for any
-/// @param dialled UDP, where peers dial: `gossip` if nothing stands between
+/// @param api the TCP port of the HTTP API
+/// @param gossip the UDP port that the node listens on
+/// @param source the UDP source port for outgoing connections; 0 for any
+/// @param advertised the UDP port that peers connect to, which equals `gossip` unless there is a
+///     proxy
 public record Ports(int api, int gossip, int dialler, int dialled) {
   static final String HOST = "127.0.0.1";
 
-  /// To be chosen.
+  /// Means that no port has been selected yet.
   static final Ports ANY = new Ports(0, 0, 0, 0);
 
   private static final int PORT_MIN = 10_000;
 
-  /// Linux gives out those from 32,768 on, others those from 49,152 on.
+  /// Stay below the ephemeral port range, which starts at 32,768 on Linux and at 49,152 elsewhere.
   private static final int PORT_MAX = 32_767;
 
   private static final int ATTEMPTS_MAX = 100;
 
-  /// With nothing between the node and its peers.
+  /// Returns these ports for a node that has no proxy in front of it.
   Ports dialledDirectly() {
     return new Ports(api, gossip, dialler, gossip);
   }
 
-  /// Where nobody has to know who dials: more than one socket may do it then.
+  /// Returns these ports without a fixed source port, which lets the node use several sockets. Use
+  /// this when no proxy needs to identify the sender.
   Ports diallingFromAny() {
     return new Ports(api, gossip, 0, dialled);
   }
 
-  /// Finds ports for as many nodes. They are free now and differ from each other, but nothing
-  /// keeps them: somebody else may take one before its node does, or while its node is down. So
-  /// they are none of those that systems give to every connection and to whoever asks for any.
+  /// Finds distinct free ports for the given number of nodes. The ports are not reserved, so another
+  /// process may take one before its node starts or while it is down. To make that unlikely, they
+  /// are outside the ephemeral range.
   public static List<Ports> free(int nodes) throws IOException {
     return free(Collections.nCopies(nodes, ANY));
   }
 
-  /// As [#free(int)], and keeps those of `former` that are still free.
+  /// Like [#free(int)], but reuses the ports in `previous` that are still free.
   static List<Ports> free(List<Ports> former) throws IOException {
     InetAddress loopback = InetAddress.ofLiteral(HOST);
     Binding tcp = port -> new ServerSocket(port, 1, loopback);
@@ -77,7 +79,7 @@ public record Ports(int api, int gossip, int dialler, int dialled) {
     Closeable at(int port) throws IOException;
   }
 
-  /// @param wanted 0 if any will do
+  /// @param preferred the port to try first; 0 for no preference
   private static int take(List<Closeable> held, int wanted, Binding binding) throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port =

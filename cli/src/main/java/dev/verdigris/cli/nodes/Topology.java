@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Which nodes there are, through whom each joins the cluster, and what lies between them.
+/// The nodes of a local cluster, their bootstrap peers and the network conditions between them.
 ///
-/// Once they have joined, all members know and reach each other, whoever brought them in.
+/// After joining, all members are connected to each other, regardless of their bootstrap peers.
 ///
-/// @param joins through whom each node joins, by its name, in the order in which nodes are shown
-/// @param links between some of them
-/// @param usual between all others
+/// @param joins the bootstrap peers of each node by name, in display order
+/// @param links the conditions of specific links
+/// @param defaultLink the conditions of all other links
 public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Link usual) {
-  /// Two nodes in either order.
+  /// An unordered pair of nodes.
   public record Pair(String one, String other) {
     public Pair {
       if (one.compareTo(other) > 0) {
@@ -33,12 +33,12 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
     links = Map.copyOf(links);
     for (Set<String> through : joins.values()) {
       if (!joins.keySet().containsAll(through)) {
-        throw new IllegalArgumentException("unknown nodes among " + through);
+        throw new IllegalArgumentException("some bootstrap peers are not in the topology: " + through);
       }
     }
   }
 
-  /// Numbered nodes, each of which joins through any other.
+  /// Returns a topology of numbered nodes in which every node has all others as bootstrap peers.
   public static Topology complete(int size, Link usual) {
     var names = new LinkedHashSet<String>();
     for (int i = 1; i <= size; i++) {
@@ -61,19 +61,19 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
     return links.getOrDefault(new Pair(one, other), usual);
   }
 
-  /// Whether nothing lies between any two.
+  /// Returns whether no link has added latency or loss.
   public boolean isDirect() {
     return usual.isDirect() && links.values().stream().allMatch(Link::isDirect);
   }
 
-  /// Whether nothing lies between `node` and any other.
+  /// Returns whether no link of `node` has added latency or loss.
   boolean isDirect(String node) {
     return joins.keySet().stream()
         .filter(other -> !other.equals(node))
         .allMatch(other -> between(node, other).isDirect());
   }
 
-  /// The nodes that find each other: each list is a cluster of its own.
+  /// Returns the connected components, each of which forms a separate cluster.
   public List<List<String>> clusters() {
     var clusters = new ArrayList<Set<String>>();
     joins.forEach(
@@ -91,8 +91,8 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
     return clusters.stream().map(List::copyOf).toList();
   }
 
-  /// Of `nodes`, those through whom others join come before them, unless it goes round in a
-  /// circle: who finds nobody asks again only after some seconds.
+  /// Sorts `nodes` so that bootstrap peers start before the nodes that join through them, except
+  /// within cycles. A node that finds no peer retries only after several seconds.
   List<NodeProcess> inOrderOfStart(Collection<NodeProcess> nodes) {
     var order = new LinkedHashSet<String>();
     var seen = new LinkedHashSet<String>();

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Waits for conditions that only asking can tell.
+/// Waits for a condition by polling.
 public final class Waiting {
   private Waiting() {}
 
-  /// Asks again and again, `pause` apart, until the answer is yes.
+  /// Evaluates `condition` at the given interval until it is true.
   ///
-  /// @return whether it was within `limit`
-  /// @throws InterruptedException if the thread was interrupted meanwhile
+  /// @return whether it became true within `timeout`
+  /// @throws InterruptedException if the thread is interrupted while waiting
   public static boolean until(BooleanSupplier condition, Duration pause, Duration limit)
       throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();

@@ -1,13 +1,10 @@
-/// Nodes of one machine as child processes: their files, ports and certificates, and what lies
-/// between them; started, asked, killed and started again.
+/// Runs nodes as child processes on the local machine. This package creates their files, ports and
+/// certificates, simulates latency and loss between them, and starts, queries, kills and restarts
+/// them. The demo, the development cluster and the benchmarks use it. Start with `LocalCluster`,
+/// then read `NodeProcess`.
 ///
-/// - Not here: what is tried with them (`verdigris.cli.demo`); clusters that people describe
-///   (`verdigris.cli.devcluster`); the node itself (`verdigris.agent`).
-/// - Imports: client, config, net.tls. Imported by: cli, cli.demo, cli.devcluster, bench.
-/// - Thread: whoever made the cluster; `LocalCluster.close` may come from a shutdown hook. `LossyUdpProxy`
-///   has two of its own.
-/// - Start at: `LocalCluster.start`, then `NodeProcess`.
-/// - Sources: none.
+/// A cluster belongs to the thread that created it, but a shutdown hook may call
+/// `LocalCluster.close`. `LossyUdpProxy` has two threads of its own.
 @NullMarked
 package dev.verdigris.cli.nodes;
 

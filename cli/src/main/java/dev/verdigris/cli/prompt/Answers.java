@@ -16,10 +16,10 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Has the node run what was entered, and prints what it says.
+/// Executes an entry from the prompt and prints the result.
 ///
-/// Whoever reads may hang up, which ends a query. A [dev.verdigris.client.ClientException] says
-/// what went wrong.
+/// Closing the output cancels a running query. Errors are thrown as
+/// [dev.verdigris.client.ClientException].
 final class Answers {
   private final VerdigrisClient api;
   private final Names names;
@@ -33,14 +33,14 @@ final class Answers {
     this.format = format;
   }
 
-  /// Whether `entry` is more than a question.
+  /// Returns whether `entry` contains a write statement.
   static boolean changes(String entry) {
     return !Command.isCommand(entry)
         && Step.of(StatementText.split(entry)).stream()
             .anyMatch(step -> step instanceof Step.Changes);
   }
 
-  /// @param entry SQL, or a command other than `.quit`
+  /// @param entry SQL, or a dot command other than `.quit`
   void answer(String entry, PrintWriter out) {
     if (Command.isCommand(entry)) {
       String[] words = entry.strip().split("\\s+", 2);
@@ -101,9 +101,9 @@ final class Answers {
       case QUIT -> {}
       case null ->
           out.println(
-              "There is no "
+              "Unknown command "
                   + TerminalText.visible(name)
-                  + ": .help lists what there is, and SQL begins without a dot.");
+                  + ". Enter .help for a list of commands. SQL does not start with a dot.");
     }
   }
 
@@ -123,7 +123,7 @@ final class Answers {
             new RowPrinter() {
               @Override
               public void columns(List<String> names) {
-                // There is but one.
+                // The column name is not printed.
               }
 
               @Override
@@ -137,7 +137,7 @@ final class Answers {
 
               @Override
               public void end() {
-                // Nothing is open.
+                // There is nothing to finish.
               }
             },
             out));
@@ -152,22 +152,19 @@ final class Answers {
     format = Objects.requireNonNullElse(chosen, format);
     out.println(
         chosen == null && !name.isEmpty()
-            ? "There is no such format: table, list, csv, json or ndjson"
+            ? "Unknown format. Use table, list, csv, json or ndjson."
             : "Rows are printed as " + format + ".");
   }
 
   private static void help(PrintWriter out) {
     out.println(
-        "SQL ends with a semicolon and may have several lines. Tab completes names and"
-            + " keywords,\nCtrl-R searches what was entered before, Ctrl-C drops the line or"
-            + " ends the wait.\nStatements between BEGIN and COMMIT are sent together, as one"
-            + " transaction.\n");
+        "End SQL with a semicolon; it may span several lines. Tab completes names and keywords.\nCtrl-R searches the history. Ctrl-C discards the line or stops waiting for a result.\nStatements between BEGIN and COMMIT are sent together as one transaction.\n");
     for (Command command : Command.values()) {
       out.printf("%-18s %s%n", command.spelled() + " " + command.argument, command.does);
     }
   }
 
-  /// Hangs up when nobody reads any more.
+  /// Prints and counts rows, and cancels the query once the output is closed.
   private static final class CountedRows implements RowSink {
     private static final int ROWS_PER_CHECK = 64;
 
@@ -195,7 +192,7 @@ final class Answers {
     }
   }
 
-  /// Ends an answer that nobody waits for.
+  /// Thrown to stop reading a result that is no longer wanted.
   static final class Abandoned extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What the prompt does itself: `.name`, with an argument for some.
+/// A dot command, which the prompt handles itself. Some take an argument.
 enum Command {
-  TABLES("[PART]", "the tables, or those with PART in their name"),
-  SCHEMA("[TABLE]", "how tables, indexes and views are defined"),
-  FORMAT("[FORMAT]", "how rows are printed: table, list, csv, json or ndjson"),
-  HELP("", "this"),
-  QUIT("", "leave; so does Ctrl-D");
+  TABLES("[TEXT]", "list the tables, or those whose name contains TEXT"),
+  SCHEMA("[TABLE]", "show the definitions of tables, indexes and views"),
+  FORMAT("[FORMAT]", "set the output format: table, list, csv, json or ndjson"),
+  HELP("", "show this help"),
+  QUIT("", "exit (or press Ctrl-D)");
 
-  /// What people type from habit.
+  /// Commands that are also accepted without the dot, because users type them out of habit.
   private static final List<String> WITHOUT_DOT = List.of("help", "exit", "quit");
 
   final String argument;
@@ -24,22 +24,22 @@ enum Command {
     this.does = does;
   }
 
-  /// Whether `line` is for the prompt, and not SQL.
+  /// Returns whether `line` is a dot command rather than SQL.
   static boolean isCommand(String line) {
     return line.stripLeading().startsWith(".")
         || WITHOUT_DOT.contains(line.strip().toLowerCase(Locale.ROOT));
   }
 
-  /// Whether somebody leaves: also in the middle of a statement, of which they may not know how
-  /// to end it.
+  /// Returns whether `entry` asks to quit. `.quit` also works in the middle of a statement, because
+  /// a user may not know how to end the statement.
   static boolean isQuit(String entry) {
     String line = entry.strip();
     String last = line.substring(line.lastIndexOf('\n') + 1).strip();
     return last.equals(QUIT.spelled()) || isCommand(line) && named(line.split("\\s", 2)[0]) == QUIT;
   }
 
-  /// @param name with or without the dot; a beginning will do
-  /// @return null if there is none
+  /// @param name the name or a prefix of it, with or without the dot
+  /// @return the command, or null if none matches
   static @Nullable Command named(String name) {
     String bare = (name.startsWith(".") ? name.substring(1) : name).toUpperCase(Locale.ROOT);
     return bare.equals("EXIT")

@@ -17,7 +17,7 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
-/// Completes tables, columns and keywords, each where it may stand.
+/// Completes table names, column names and keywords according to their position in the statement.
 final class Completion implements Completer {
   private static final Set<String> BEFORE_TABLES =
       Set.of("FROM", "JOIN", "INTO", "UPDATE", "TABLE");
@@ -39,7 +39,7 @@ final class Completion implements Completer {
       return;
     }
     if (before.chars().filter(c -> c == '\'').count() % 2 == 1) {
-      return; // inside a text
+      return; // inside a string literal
     }
     Map<String, List<String>> tables = names.recent();
     String previous = last(before.stripTrailing());
@@ -57,7 +57,8 @@ final class Completion implements Completer {
     }
   }
 
-  /// Those of the tables that `sql` names; where it names none yet, and `word` has begun, of all.
+  /// Returns the columns of the tables that `sql` mentions. If it mentions none and `word` is not
+  /// empty, returns the columns of all tables.
   private static Set<String> columns(String sql, String word, Map<String, List<String>> tables) {
     Set<String> named =
         WORD.matcher(sql)
@@ -89,7 +90,7 @@ final class Completion implements Completer {
     }
   }
 
-  /// The table that `name` stands for in `sql`: itself, or the one that it is an alias of.
+  /// Resolves `name` to a table, treating it as an alias in `sql` if it is not a table name.
   private static String tableOf(String name, String sql, Map<String, List<String>> tables) {
     if (tables.containsKey(name)) {
       return name;
@@ -107,7 +108,8 @@ final class Completion implements Completer {
     return name;
   }
 
-  /// The last word of a text, without a dot or quote behind it; empty if something else is last.
+  /// Returns the last word of `text`, ignoring trailing dots and quotes. The result is empty if the
+  /// text does not end with a word.
   private static String last(String text) {
     int end = text.length();
     while (end > 0 && (text.charAt(end - 1) == '.' || text.charAt(end - 1) == '"')) {
@@ -131,7 +133,7 @@ final class Completion implements Completer {
     }
   }
 
-  /// In the case in which the word was begun.
+  /// Adds the matching keywords, in lowercase if `word` is lowercase.
   private static void addKeywords(String word, List<Candidate> found) {
     boolean isLower = word.equals(word.toLowerCase(Locale.ROOT));
     Keywords.all().stream()
@@ -144,7 +146,7 @@ final class Completion implements Completer {
     return name.regionMatches(true, 0, word, 0, word.length());
   }
 
-  /// @param isWhole whether a blank follows
+  /// @param appendSpace whether to insert a space after the completion
   private static Candidate candidate(String text, boolean isWhole) {
     return new Candidate(text, text, null, null, null, null, isWhole);
   }

@@ -6,12 +6,12 @@ import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 
-/// What was typed so far, as the line editor asks for it: whether it goes on in the next line, and
-/// which word is to be completed.
+/// The current input as the line editor needs it: whether it continues on the next line, and which
+/// word to complete.
 ///
-/// @param word what stands before the cursor of a name
+/// @param word the part of an identifier that precedes the cursor
 record Entry(String line, int cursor, String word) implements ParsedLine {
-  /// @throws EOFError if more has to come until it can be run
+  /// @throws EOFError if the input is incomplete and needs another line
   static ParsedLine parse(String line, int cursor, Parser.ParseContext context) {
     if (context == Parser.ParseContext.ACCEPT_LINE
         && !Command.isCommand(line)

@@ -7,14 +7,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Where what was entered is kept for the next time. Statements hold data, so it is for its owner
-/// alone.
+/// Locates the file that stores the prompt's history. Only its owner may read it, because statements
+/// can contain sensitive data.
 final class HistoryFile {
   private HistoryFile() {}
 
-  /// Makes the file, or takes the one that is there.
+  /// Creates the history file unless it exists.
   ///
-  /// @return null if there is no place for one
+  /// @return the path, or null if the environment specifies no suitable directory
   static @Nullable Path in(Map<String, String> environment) throws IOException {
     Path folder = folder(environment);
     if (folder == null) {
@@ -32,7 +32,7 @@ final class HistoryFile {
     return file;
   }
 
-  /// As in the XDG Base Directory Specification, 0.8.
+  /// Follows the XDG Base Directory Specification 0.8.
   private static @Nullable Path folder(Map<String, String> environment) {
     Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
     if (state.isAbsolute()) {

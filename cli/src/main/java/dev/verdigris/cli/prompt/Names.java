@@ -12,17 +12,18 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of a node and their columns, for those who complete or list them. What the node keeps
-/// for itself is left out.
+/// Caches a node's table and column names for completion and for `.tables`. Internal tables are
+/// excluded.
 final class Names {
-  /// Of tables, views and indexes in `sqlite_schema`.
+  /// A condition on `sqlite_schema` that excludes internal tables, views and indexes.
   static final String IS_OF_USERS =
       "name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE '\\_\\_corro\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE 'crsql\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'";
 
-  /// A view may name what is no longer there; then it has no columns to tell.
+  /// Does not read the columns of views, because that fails for a view that refers to a dropped
+  /// table.
   private static final String READ =
       "SELECT t.name, c.name FROM (SELECT name, type FROM"
           + " sqlite_schema WHERE type IN ('table', 'view') AND "
@@ -41,10 +42,10 @@ final class Names {
     this.api = api;
   }
 
-  /// Asks the node.
+  /// Fetches the names from the node.
   ///
-  /// @return the columns of each table, whatever the case of its name
-  /// @throws ClientException if it does not answer
+  /// @return the columns of each table, in a map with case-insensitive keys
+  /// @throws ClientException if the query fails
   Map<String, List<String>> read() {
     var found = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
     api.query(
@@ -53,7 +54,7 @@ final class Names {
         new RowSink() {
           @Override
           public void columns(List<String> names) {
-            // As they are asked for.
+            // The result's column names are not needed.
           }
 
           @Override
@@ -72,13 +73,13 @@ final class Names {
     return found;
   }
 
-  /// As they were a moment ago; those from before if the node does not answer.
+  /// Returns recently fetched names, or older ones if the node does not respond.
   Map<String, List<String>> recent() {
     if (columns.isEmpty() || System.nanoTime() - readNanos > KEPT_NANOS) {
       try {
         return read();
       } catch (ClientException _) {
-        readNanos = System.nanoTime(); // not again with the next key
+        readNanos = System.nanoTime(); // avoids retrying on every key press
       }
     }
     return columns;

@@ -21,8 +21,8 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Talks to somebody at a terminal: SQL in, answers out, until they leave. Errors are told, and the
-/// next line is read.
+/// The interactive SQL prompt. It reads entries and prints their results until the user quits. After
+/// an error, it prints the message and continues.
 public final class Prompt {
   private static final Size SIZE_UNKNOWN = Size.of(80, 24);
 
@@ -30,16 +30,16 @@ public final class Prompt {
   private final Names names;
   private final Answers answers;
 
-  /// @param timeout for each statement; null for the node's own
-  /// @param format how rows are printed until somebody chooses another
+  /// @param timeout the timeout for each statement; null for the node's default
+  /// @param format the initial output format
   public Prompt(VerdigrisClient api, @Nullable Duration timeout, Format format) {
     this.api = api;
     names = new Names(api);
     answers = new Answers(api, names, timeout, format);
   }
 
-  /// @param environment says where the history is kept
-  /// @throws ClientException if the node does not answer at the start
+  /// @param environment the environment variables, which determine the history file
+  /// @throws ClientException if the node is unreachable at startup
   public void run(Map<String, String> environment) throws IOException {
     names.read();
     try (Terminal terminal =
@@ -48,10 +48,10 @@ public final class Prompt {
             .dumb(true)
             .nativeSignals(true)
             .encoding(StandardCharsets.UTF_8)
-            .graphemeCluster(false) // asking for it loses what was typed ahead
+            .graphemeCluster(false) // probing for support discards type-ahead input
             .build()) {
       if (terminal.getSize().getColumns() == 0) {
-        terminal.setSize(SIZE_UNKNOWN); // as when a program runs this one
+        terminal.setSize(SIZE_UNKNOWN); // for example, when run by another program
       }
       run(terminal, history(environment, terminal.writer()));
     }
@@ -61,7 +61,7 @@ public final class Prompt {
     try {
       return HistoryFile.in(environment);
     } catch (IOException | UnsupportedOperationException failure) {
-      out.println("What you enter is not kept for the next time: " + failure);
+      out.println("Cannot save the command history: " + failure);
       return null;
     }
   }
@@ -74,10 +74,9 @@ public final class Prompt {
                 ? api.node().getAuthority()
                 : api.node().toString());
     out.println(
-        "You talk to the node at "
+        "Connected to "
             + node
-            + ". SQL ends with a semicolon; .help tells"
-            + " more, .quit leaves.");
+            + ". End SQL with a semicolon. Enter .help for help or .quit to exit.");
     LineReader lines = lines(terminal, history);
     while (true) {
       try {
@@ -87,7 +86,7 @@ public final class Prompt {
         }
         answer(entry, terminal);
       } catch (UserInterruptException _) {
-        // The line is dropped.
+        // Ctrl-C discards the line.
       } catch (EndOfFileException _) {
         return;
       }
@@ -103,7 +102,7 @@ public final class Prompt {
             .completer(new Completion(names))
             .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P ...> ")
             .variable(LineReader.BELL_STYLE, "none")
-            // A `!` is SQL, and not a line from before.
+            // Treat `!` as SQL rather than as history expansion.
             .option(Option.DISABLE_EVENT_EXPANSION, true)
             .option(Option.CASE_INSENSITIVE, true)
             .option(Option.COMPLETE_MATCHER_TYPO, false);
@@ -121,7 +120,7 @@ public final class Prompt {
       if (!request.await()) {
         out.println(
             Answers.changes(entry)
-                ? "\nNo longer waiting: the node may make the" + " change all the same."
+                ? "\nStopped waiting. The node may still commit the transaction."
                 : "\nStopped.");
       }
     } catch (ClientException problem) {

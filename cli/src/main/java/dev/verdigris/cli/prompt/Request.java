@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/// A request to the node, on a thread of its own. One who gives it up need not wait until the node
-/// notices: from then on nothing that it prints is seen.
+/// Runs a request to the node on its own thread, so that the user can abandon it without waiting for
+/// the node. After that, its output is discarded.
 final class Request {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final Output output;
@@ -36,13 +36,13 @@ final class Request {
     return request;
   }
 
-  /// For any thread; [#await] returns.
+  /// Abandons the request and makes [#await] return. Any thread may call this method.
   void giveUp() {
     output.close();
     done.complete(null);
   }
 
-  /// @return false if it was given up
+  /// @return false if the request was abandoned
   boolean await() {
     try {
       done.join();
@@ -52,7 +52,7 @@ final class Request {
     return !output.isClosed;
   }
 
-  /// The terminal, for as long as somebody waits.
+  /// Forwards output to the terminal until the request is abandoned.
   private static final class Output extends Writer {
     private final Writer terminal;
     private volatile boolean isClosed;
@@ -65,7 +65,7 @@ final class Request {
     public void write(char[] text, int offset, int length) throws IOException {
       synchronized (lock) {
         if (isClosed) {
-          throw new IOException("nobody reads this any more");
+          throw new IOException("the request was abandoned");
         }
         terminal.write(text, offset, length);
       }

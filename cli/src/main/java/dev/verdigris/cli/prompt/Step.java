@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A part of what was entered that a node can answer at once.
+/// A part of an entry that is executed with at most one request to the node.
 sealed interface Step {
   record Query(StatementText statement) implements Step {}
 
-  /// Statements for one transaction: what stands between `BEGIN` and `COMMIT`, or what follows
-  /// one another.
+  /// The statements of one transaction: either those between `BEGIN` and `COMMIT`, or consecutive
+  /// write statements.
   record Changes(List<StatementText> statements) implements Step {}
 
-  /// What stood between `BEGIN` and `ROLLBACK`.
+  /// A transaction that ended with `ROLLBACK` and is never sent.
   record Dropped() implements Step {}
 
   Set<String> READING = Set.of("", "SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
   Set<String> ENDS = Set.of("COMMIT", "END", "ROLLBACK");
 
-  /// Whether all statements have their semicolon, and all transactions their end.
+  /// Returns whether every statement ends with a semicolon and every transaction has ended.
   static boolean areComplete(List<StatementText> statements) {
     boolean isOpen = false;
     for (StatementText statement : statements) {

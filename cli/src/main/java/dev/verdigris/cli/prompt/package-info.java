@@ -1,10 +1,7 @@
-/// The prompt of `verdigris query`: SQL that somebody types, and the answers of a node.
+/// The interactive SQL prompt of `verdigris query`. Start with `Prompt`. The dot commands are
+/// modeled on the SQLite shell; see also `docs/adr/0037-jline-for-the-prompt.md`.
 ///
-/// - Not here: options (`verdigris.cli`); how rows are written (`verdigris.cli.sql`).
-/// - Imports: cli.sql, client, sql. Imported by: cli.
-/// - Thread: one that reads and prints; a request has one of its own, so that Ctrl-C ends the wait.
-/// - Start at: `Prompt.run`.
-/// - Sources: `docs/adr/0037-jline-for-the-prompt.md`; SQLite's shell, for the commands with a dot.
+/// One thread reads input, and each request runs on its own thread so that Ctrl-C can end the wait.
 @NullMarked
 package dev.verdigris.cli.prompt;
 

@@ -14,23 +14,23 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 
-/// Functions of the C library for which Java has none of its own. The numbers are those of Linux.
+/// Calls C library functions that have no Java equivalent. The constants are those of Linux.
 final class HostCalls {
   private static final int AF_UNIX = 1;
   private static final int SOCK_DGRAM = 2;
   private static final int SOCK_CLOEXEC = 0x80000;
   private static final int MSG_NOSIGNAL = 0x4000;
 
-  /// Of `sockaddr_un`: two bytes for the family, the others for the path.
+  /// The size of `sockaddr_un`: two bytes for the address family, and the rest for the path.
   private static final int ADDRESS_BYTES = 110;
 
   private HostCalls() {}
 
-  /// Sends `message` to a Unix datagram socket, which Java's channels cannot. Waits while the
-  /// receiver's queue is full.
+  /// Sends `message` to a Unix datagram socket, which Java's channels do not support. Blocks while
+  /// the receiver's queue is full.
   ///
-  /// @param path of a file; or `@` and a name in Linux's abstract namespace
-  /// @return false if it did not get there
+  /// @param path a file path, or `@` followed by a name in Linux's abstract namespace
+  /// @return whether the message was sent
   static boolean sendDatagram(String path, String message) {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     if (name.length > ADDRESS_BYTES - 2) {
@@ -48,7 +48,7 @@ final class HostCalls {
       address.set(JAVA_SHORT, 0, (short) AF_UNIX);
       MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
       MemorySegment text = arena.allocateFrom(message);
-      long bytes = text.byteSize() - 1; // without C's end
+      long bytes = text.byteSize() - 1; // excludes the terminating NUL
       int descriptor = (int) socket.invokeExact(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
       if (descriptor < 0) {
         return false;
@@ -58,12 +58,12 @@ final class HostCalls {
               sendTo.invokeExact(descriptor, text, bytes, MSG_NOSIGNAL, address, 2 + name.length);
       int _ = (int) close.invokeExact(descriptor);
       return sent == bytes;
-    } catch (Throwable impossible) { // what `invokeExact` declares; C throws nothing
+    } catch (Throwable impossible) { // declared by `invokeExact`, but C cannot throw
       throw new IllegalStateException(impossible);
     }
   }
 
-  /// Leaves a signal to the system again, which ends the process at once.
+  /// Restores the default action for a signal, which terminates the process immediately.
   static void restoreDefault(int signal) {
     MethodHandle set = function("signal", ADDRESS, JAVA_INT, ADDRESS);
     try {
@@ -73,7 +73,7 @@ final class HostCalls {
     }
   }
 
-  @SuppressWarnings("restricted") // native access is allowed in the manifest
+  @SuppressWarnings("restricted") // the manifest enables native access
   private static MethodHandle function(
       String name, MemoryLayout result, MemoryLayout... parameters) {
     Linker linker = Linker.nativeLinker();

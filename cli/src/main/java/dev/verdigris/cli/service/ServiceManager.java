@@ -5,27 +5,27 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who started this process and wants to hear how it is: systemd, for a unit of `Type=notify`.
-/// Where there is none, nothing is said.
+/// Sends status notifications to systemd when the process runs in a unit of `Type=notify`. Without a
+/// service manager, its methods do nothing.
 public final class ServiceManager {
   private static final System.Logger LOG = System.getLogger(ServiceManager.class.getName());
 
-  /// How old a status may be.
+  /// The maximum interval between status updates.
   private static final Duration STATUS_INTERVAL = Duration.ofSeconds(10);
 
-  /// So many signs of life in the time after which a silent process is killed.
+  /// The number of keep-alive notifications per watchdog timeout.
   private static final int PINGS_PER_TIMEOUT = 4;
 
   private final @Nullable String socket;
   private final @Nullable Duration watchdog;
   private volatile boolean closing;
 
-  /// What it asks a service now and then.
+  /// A liveness check that runs periodically.
   @FunctionalInterface
   public interface Check {
-    /// Returns when all that the service needs to work has answered, however long that takes.
+    /// Blocks until every component that the service depends on has responded.
     ///
-    /// @return how it is, one line for people
+    /// @return a human-readable status line
     String condition() throws InterruptedException;
   }
 
@@ -34,7 +34,8 @@ public final class ServiceManager {
     this.watchdog = watchdog;
   }
 
-  /// @param environment as systemd sets it: `NOTIFY_SOCKET`, `WATCHDOG_USEC`, `WATCHDOG_PID`
+  /// @param environment the environment, in which systemd sets `NOTIFY_SOCKET`, `WATCHDOG_USEC` and
+  ///     `WATCHDOG_PID`
   public static ServiceManager awaits(Map<String, String> environment) {
     String socket = environment.get("NOTIFY_SOCKET");
     if (socket == null || !socket.startsWith("/") && !socket.startsWith("@")) {
@@ -54,13 +55,13 @@ public final class ServiceManager {
     }
   }
 
-  /// Says what the process does before it is ready.
+  /// Reports the current startup activity.
   public void starting(String status) {
     tell("STATUS=" + status);
   }
 
-  /// Says that it serves; from now on each [Check] that comes back is a sign of life. If one does
-  /// not, the process is killed and started again.
+  /// Reports that the service is ready and starts the periodic check. Each completed [Check] sends a
+  /// keep-alive. If a check hangs, systemd's watchdog kills and restarts the process.
   public void ready(Check check) {
     if (socket == null) {
       return;
@@ -88,7 +89,7 @@ public final class ServiceManager {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  /// Says that the process is about to end, and why.
+  /// Reports that the process is stopping, and why.
   public void stopping(String status) {
     closing = true;
     tell("STOPPING=1\nSTATUS=" + status);
@@ -98,7 +99,7 @@ public final class ServiceManager {
     if (socket != null && !HostCalls.sendDatagram(socket, message)) {
       LOG.log(
           Level.WARNING,
-          "systemd was not told socket={0} message={1}",
+          "failed to notify systemd socket={0} message={1}",
           socket,
           message.replace('\n', ' '));
     }

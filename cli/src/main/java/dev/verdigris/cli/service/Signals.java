@@ -1,16 +1,16 @@
 package dev.verdigris.cli.service;
 
-/// What signals do to a process that is closing.
+/// Controls how signals affect a process that is shutting down.
 public final class Signals {
-  /// The same numbers on every system that has signals.
+  /// These signal numbers are the same on all Unix systems.
   private static final int SIGINT = 2;
 
   private static final int SIGTERM = 15;
 
   private Signals() {}
 
-  /// From now on SIGINT and SIGTERM end the process at once. Java would let them wait for the
-  /// hooks that the first one has started.
+  /// Makes any further SIGINT or SIGTERM terminate the process immediately. The JVM would otherwise
+  /// wait for the shutdown hooks that the first signal started.
   public static void nextForces() {
     HostCalls.restoreDefault(SIGINT);
     HostCalls.restoreDefault(SIGTERM);

@@ -1,11 +1,9 @@
-/// A node as a service of its host: what systemd is told of it, and what signals do.
+/// Integrates a node with its host's service manager: systemd notifications as specified in
+/// sd_notify(3), and signal handling. Start with `ServiceManager`. The unit file is
+/// `build/packaging/verdigris.service`.
 ///
-/// - Not here: starting and closing the node (`verdigris.cli.RunningAgent`); the unit
-///   (`build/packaging/verdigris.service`).
-/// - Imports: nothing of ours. Imported by: cli.
-/// - Thread: any; a virtual one of its own looks after the node.
-/// - Start at: `ServiceManager.awaits`.
-/// - Sources: sd_notify(3).
+/// The classes can be used from any thread. The periodic liveness check runs on its own virtual
+/// thread.
 @NullMarked
 package dev.verdigris.cli.service;
 

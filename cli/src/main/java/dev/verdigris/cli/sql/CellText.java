@@ -5,9 +5,9 @@ import java.math.BigDecimal;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Shows SQL values as `query` prints them: NULL as nothing, TEXT as it is, a BLOB as `x'00ff'`, a
-/// REAL as the shortest decimal that reads back as the same number, never with an exponent and
-/// never with a fraction of zero; an infinite one as `9e999`, which SQL reads back.
+/// Formats SQL values for `query`. NULL is empty, TEXT is unchanged, and a BLOB is written as
+/// `x'00ff'`. A REAL is the shortest decimal that round-trips, without an exponent or a zero
+/// fraction. Infinity is `9e999`, which SQL parses as infinity.
 public final class CellText {
   private CellText() {}
 

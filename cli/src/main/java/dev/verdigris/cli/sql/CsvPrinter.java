@@ -9,14 +9,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Writes CSV as in RFC 4180. NULL is nothing, an empty text is `""`.
+/// Writes CSV as specified in RFC 4180. NULL is an empty field, and an empty string is `""`.
 ///
-/// Spreadsheets run a text that looks like a formula, whoever wrote it. An apostrophe in front has
-/// them take it for the text that it is.
-///
-/// Sources: OWASP, CSV Injection.
+/// Spreadsheets evaluate any text that looks like a formula, so such text is prefixed with an
+/// apostrophe. See OWASP, "CSV Injection".
 final class CsvPrinter implements RowPrinter {
-  /// Also the signs in full width, which some take for the others.
+  /// Also matches the full-width forms, which some spreadsheets treat like the ASCII characters.
   private static final Pattern FORMULA =
       Pattern.compile("\\A[\\s\\h\\x00]*+[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20]");
 
@@ -67,6 +65,6 @@ final class CsvPrinter implements RowPrinter {
 
   @Override
   public void end() {
-    // Nothing is open.
+    // There is nothing to finish.
   }
 }

@@ -3,26 +3,26 @@ package dev.verdigris.cli.sql;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/// How rows are written.
+/// An output format for rows.
 public enum Format {
-  /// Cells separated by `|`, as Corrosion and SQLite's shell print them.
+  /// Values separated by `|`, as printed by Corrosion and the SQLite shell.
   LIST,
-  /// Columns for people.
+  /// Aligned columns with a header.
   TABLE,
-  /// For spreadsheets and programs.
+  /// Comma-separated values.
   CSV,
-  /// One array of objects.
+  /// One JSON array of objects.
   JSON,
-  /// An object per line.
+  /// One JSON object per line.
   NDJSON;
 
-  /// As people write it.
+  /// Returns the name used on the command line.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// @param header whether the names of the columns come first, where the format leaves a choice
+  /// @param header whether to print the column names, in formats where they are optional
   public RowPrinter printer(PrintWriter out, boolean header) {
     return switch (this) {
       case LIST -> new ListPrinter(out, header);
@@ -33,7 +33,7 @@ public enum Format {
     };
   }
 
-  /// Whether the results of several queries can stand behind each other.
+  /// Returns whether the results of several queries can be printed one after another.
   public boolean takesSeveral() {
     return switch (this) {
       case LIST, TABLE -> true;

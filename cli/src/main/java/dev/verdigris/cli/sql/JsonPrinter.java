@@ -11,8 +11,9 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Writes an object per row, each on a line of its own. Values are as in the HTTP API: INTEGER in
-/// all its digits, REAL with a point or an exponent, a BLOB as an array of its bytes.
+/// Writes each row as a JSON object on its own line. Values are encoded as in the HTTP API: an
+/// INTEGER with all its digits, a REAL with a decimal point or an exponent, and a BLOB as an array
+/// of bytes.
 final class JsonPrinter implements RowPrinter {
   private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -21,14 +22,14 @@ final class JsonPrinter implements RowPrinter {
   private List<String> names = List.of();
   private boolean hasRows;
 
-  /// @param asArray whether all rows are one JSON value
+  /// @param asArray whether to wrap all rows in one JSON array
   JsonPrinter(PrintWriter out, boolean asArray) {
     this.out = out;
     this.asArray = asArray;
   }
 
-  /// An object cannot have two members of one name: the second `id` is `id:1`, as SQLite itself
-  /// names it in a subquery.
+  /// Makes the column names unique, as a JSON object requires. A second `id` becomes `id:1`, as in
+  /// an SQLite subquery.
   @Override
   public void columns(List<String> columns) {
     var taken = new HashSet<>(columns);

@@ -12,15 +12,15 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// JSON for one value of SQL, with the meaning that it has in the HTTP API.
+/// Converts JSON to an SQL value by the same rules as the HTTP API.
 public final class JsonValue {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final int BYTE_MAX = 0xff;
 
   private JsonValue() {}
 
-  /// @return null, `Boolean`, `Long`, `Double`, `String` or `byte[]`: an array of integers from 0
-  ///     to 255 is a BLOB; any other one and an object are TEXT, the JSON itself
+  /// @return null or a `Boolean`, `Long`, `Double`, `String` or `byte[]`. An array of integers from
+  ///     0 to 255 is a BLOB; any other array or object is returned as JSON text
   public static @Nullable Object read(String text) {
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       JsonToken first = json.nextToken();
@@ -46,7 +46,7 @@ public final class JsonValue {
     }
   }
 
-  /// The bytes of a BLOB in hexadecimal digits, bare or as SQL has them: `x'00ff'`.
+  /// Parses a BLOB from hexadecimal digits, either bare or as an SQL literal such as `x'00ff'`.
   public static byte[] blob(String text) {
     String digits = text.matches("[xX]'.*'") ? text.substring(2, text.length() - 1) : text;
     try {
@@ -64,7 +64,7 @@ public final class JsonValue {
     return new SqlInputException(
         "'"
             + text
-            + "' is not a value in JSON, such as 5, 1.5, null,"
+            + "' is not a JSON value such as 5, 1.5, null,"
             + " \"text\" or [0,255]; text needs double quotes");
   }
 
@@ -74,7 +74,7 @@ public final class JsonValue {
     } catch (JacksonException _) {
       throw new SqlInputException(
           json.getString()
-              + " does not fit into an INTEGER, which has 64 bits; with .0 it is a REAL");
+              + " is out of range for a 64-bit INTEGER; append .0 to pass it as a REAL");
     }
   }
 
@@ -82,7 +82,7 @@ public final class JsonValue {
     double value = json.getDoubleValue();
     if (Double.isInfinite(value) && !RealText.isInfinite(json.getString())) {
       throw new SqlInputException(
-          json.getString() + " does not fit into a REAL;" + " 9e999 is an infinite one");
+          json.getString() + " is out of range for a REAL; use 9e999 for infinity");
     }
     return value;
   }
@@ -96,8 +96,8 @@ public final class JsonValue {
     return blob == null ? text.toString() : blob;
   }
 
-  /// @param json without spaces
-  /// @return null if it is something else than an array of bytes
+  /// @param json JSON without whitespace
+  /// @return the bytes, or null if `json` is not an array of bytes
   private static byte @Nullable [] bytes(String json) {
     if (json.equals("[]")) {
       return new byte[0];

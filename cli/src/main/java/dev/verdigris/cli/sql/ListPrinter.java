@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes what `query` has always written: scripts compare it byte by byte.
+/// Writes the default format of `query`. Scripts compare it byte for byte, so it must not change.
 final class ListPrinter implements RowPrinter {
   private final PrintWriter out;
   private final boolean header;
@@ -36,6 +36,6 @@ final class ListPrinter implements RowPrinter {
 
   @Override
   public void end() {
-    // Nothing is open.
+    // There is nothing to finish.
   }
 }

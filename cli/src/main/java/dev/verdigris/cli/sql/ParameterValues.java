@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Values for the parameters of statements, as somebody gives them: in order, by name, or both.
+/// The positional and named parameter values given on the command line.
 ///
-/// Several statements share them: `?` takes the next value that none has taken yet, `?7` the
-/// seventh of all, `:name` the one of that name wherever it stands.
+/// All statements share the values: `?` takes the next unused positional value, `?7` takes the
+/// seventh, and `:name` takes the value with that name wherever it appears.
 public final class ParameterValues {
   private final List<@Nullable Object> inOrder = new ArrayList<>();
   private final Map<String, @Nullable Object> byName = new LinkedHashMap<>();
@@ -30,8 +30,8 @@ public final class ParameterValues {
     inOrder.add(value);
   }
 
-  /// @param assignment `name=value`, the name with or without the `:`, `@` or `$` it has in SQL
-  /// @param reading makes the value of what stands behind the `=`
+  /// @param assignment `name=value`, where the name may include the `:`, `@` or `$` prefix
+  /// @param parser converts the text after `=` to a value
   public void addNamed(String assignment, Reading reading) {
     int equals = assignment.indexOf('=');
     String name = bare(assignment.substring(0, Math.max(0, equals)).strip());
@@ -44,7 +44,7 @@ public final class ParameterValues {
     byName.put(name, reading.read(assignment.substring(equals + 1)));
   }
 
-  /// Makes a value of text.
+  /// Converts text to an SQL value.
   @FunctionalInterface
   public interface Reading {
     @Nullable Object read(String text);
@@ -52,7 +52,7 @@ public final class ParameterValues {
 
   public List<Statement> bindTo(List<StatementText> statements) {
     if (statements.size() == 1 && byName.isEmpty()) {
-      // The node says best what does not fit.
+      // Leave validation to the node, which gives more precise errors.
       return List.of(new Statement(statements.getFirst().text(), inOrder));
     }
     var binding = new Binding();
@@ -68,12 +68,13 @@ public final class ParameterValues {
         : name;
   }
 
-  /// One way through all statements.
+  /// The state of one pass over the statements.
   private final class Binding {
     private final Set<String> usedNames = new HashSet<>();
     private int taken;
 
-    /// The values of a statement by the numbers that SQLite gives to its parameters.
+    /// Returns the values for a statement, ordered by the indexes that SQLite assigns to its
+    /// parameters.
     List<@Nullable Object> of(StatementText statement) {
       var values = new ArrayList<@Nullable Object>();
       var seen = new HashMap<String, Integer>();
@@ -101,7 +102,7 @@ public final class ParameterValues {
 
     private @Nullable Object next() {
       if (taken == inOrder.size()) {
-        throw new SqlInputException("the SQL has more parameters than values are given: " + taken);
+        throw new SqlInputException("too few parameter values: the SQL needs more than the " + taken + " given");
       }
       return inOrder.get(taken++);
     }
@@ -118,10 +119,7 @@ public final class ParameterValues {
     void requireAllUsed() {
       if (taken < inOrder.size()) {
         throw new SqlInputException(
-            "the SQL has fewer parameters than values are given: "
-                + taken
-                + ", not "
-                + inOrder.size());
+            "too many parameter values: the SQL uses " + taken + " of the " + inOrder.size() + " given");
       }
       for (String name : byName.keySet()) {
         if (!usedNames.contains(name)) {

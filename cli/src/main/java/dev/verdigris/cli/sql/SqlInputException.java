@@ -1,6 +1,6 @@
 package dev.verdigris.cli.sql;
 
-/// SQL, or values for it, that cannot be used as they were given. The message says what to do.
+/// Thrown when the SQL or its parameter values are invalid. The message explains the remedy.
 public final class SqlInputException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

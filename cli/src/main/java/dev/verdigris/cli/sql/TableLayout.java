@@ -3,20 +3,20 @@ package dev.verdigris.cli.sql;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lays rows out in columns that fit a terminal. What does not fit is cut, and each cut is marked:
-/// a cell never looks like another value.
+/// Lays out rows in columns that fit the terminal. Every truncation is marked, so that a truncated
+/// cell cannot be mistaken for a different value.
 ///
-/// @param lines the names of the columns, then the rows
-/// @param shownColumns how many of the columns there was room for
+/// @param lines the header followed by the rows
+/// @param shownColumns the number of columns that fit
 public record TableLayout(List<String> lines, int shownColumns) {
-  /// Blanks between columns.
+  /// The number of spaces between columns.
   private static final int GAP = 2;
 
-  /// A column is cut to no less while there are others that could be left out.
+  /// Columns are omitted rather than truncated below this width.
   private static final int COLUMN_WIDTH_MIN = 6;
 
-  /// @param table the names of the columns, then the rows, visible text in all cells
-  /// @param width of the terminal
+  /// @param table the header followed by the rows; all cells must contain only printable text
+  /// @param width the terminal width
   public static TableLayout of(List<List<String>> table, int width) {
     int[] widths = widths(table);
     int shown = widths.length;
@@ -44,7 +44,7 @@ public record TableLayout(List<String> lines, int shownColumns) {
     return widths;
   }
 
-  /// What `shown` columns take if none is wider than `max`.
+  /// Returns the total width of the first `shown` columns if each is limited to `max`.
   private static int sum(int[] widths, int shown, int max) {
     int sum = 0;
     for (int i = 0; i < shown; i++) {
@@ -53,7 +53,8 @@ public record TableLayout(List<String> lines, int shownColumns) {
     return sum;
   }
 
-  /// What is left for the cells of `shown` columns, beside the gaps and the mark for the others.
+  /// Returns the width available to `shown` columns after subtracting the gaps and the marker for
+  /// omitted columns.
   private static int room(int[] widths, int shown, int width) {
     return width - GAP * (shown - 1) - (shown < widths.length ? GAP + 1 : 0);
   }

@@ -5,9 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes columns under their names. All text is shown in full, on one line.
+/// Prints rows as aligned columns with a header. Each value is shown in full on one line.
 ///
-/// The first rows say how wide the columns are; what is wider behind them stands out.
+/// The column widths are computed from the first rows. A wider value in a later row overflows its
+/// column.
 final class TablePrinter implements RowPrinter {
   private static final int ROWS_MEASURED_MAX = 1000;
   private static final int CHARS_MEASURED_MAX = 1 << 20;
@@ -54,7 +55,7 @@ final class TablePrinter implements RowPrinter {
       return NULL;
     }
     if (value.equals(NULL)) {
-      return "'" + NULL + "'"; // the text
+      return "'" + NULL + "'"; // distinguishes the string from NULL
     }
     var text = new StringBuilder();
     CellText.append(text, value);

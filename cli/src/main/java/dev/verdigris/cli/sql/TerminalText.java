@@ -1,12 +1,12 @@
 package dev.verdigris.cli.sql;
 
-/// Text as a terminal shows it: on one line, of a known width, and without anything that a terminal
-/// would obey.
+/// Prepares text for display in a terminal: on one line, with a known width, and without control
+/// characters.
 public final class TerminalText {
   public static final String CUT = "\u2026";
 
-  /// First and last code points of those that take two columns, after `wcwidth` of Markus Kuhn.
-  /// Emojis are asked of the JDK.
+  /// The first and last code points of each range of double-width characters, from Markus Kuhn's
+  /// `wcwidth`. Emoji are detected with the JDK.
   private static final int[] WIDE = {
     0x1100, 0x115f, 0x2329, 0x232a, 0x2e80, 0x303e, 0x3041, 0xa4cf, 0xa960, 0xa97c,
     0xac00, 0xd7a3, 0xf900, 0xfaff, 0xfe10, 0xfe19, 0xfe30, 0xfe6f, 0xff01, 0xff60,
@@ -18,20 +18,19 @@ public final class TerminalText {
 
   private TerminalText() {}
 
-  /// `text` with a dot for each character that is none to look at.
+  /// Returns `text` with each non-printable character replaced by a middle dot.
   public static String visible(CharSequence text) {
     var shown = new StringBuilder();
     text.codePoints().map(c -> isVisible(c) ? c : '\u00b7').forEach(shown::appendCodePoint);
     return shown.toString();
   }
 
-  /// How many columns `text` takes; never too few. An emoji that is made of others may take less.
+  /// Returns an upper bound on the display width of `text`. A composed emoji may be narrower.
   public static int width(String text) {
     return text.codePoints().map(TerminalText::width).sum();
   }
 
-  /// `text` if it takes at most `columns`, else as much of its beginning as leaves room for
-  /// [#CUT].
+  /// Returns `text` if it fits in `columns`, and otherwise a prefix of it followed by [#ELLIPSIS].
   public static String cut(String text, int columns) {
     if (width(text) <= columns) {
       return text;
@@ -62,7 +61,7 @@ public final class TerminalText {
 
   private static int width(int c) {
     return switch (Character.getType(c)) {
-      // The variant makes two columns of a character that took one.
+      // The emoji variation selector widens the preceding character from one column to two.
       case Character.NON_SPACING_MARK, Character.ENCLOSING_MARK -> c == EMOJI_VARIANT ? 1 : 0;
       case Character.FORMAT -> 0;
       default -> isWide(c) ? 2 : 1;

@@ -1,10 +1,8 @@
-/// SQL as people type it, and rows as they read them.
+/// Parses SQL parameter values from the command line and formats result rows. Start with `Format`
+/// and `ParameterValues`. Each object is immutable or confined to the thread that created it.
 ///
-/// - Not here: options and exit codes (`verdigris.cli`); HTTP (`verdigris.client`).
-/// - Imports: client, sql. Imported by: cli, cli.prompt.
-/// - Thread: any; everything here is a value, or belongs to who made it.
-/// - Start at: `Format`, `ParameterValues`.
-/// - Sources: RFC 4180; RFC 8259; `wcwidth` of Markus Kuhn, for the width of characters.
+/// The formats follow RFC 4180 (CSV) and RFC 8259 (JSON). Character widths follow Markus Kuhn's
+/// `wcwidth`.
 @NullMarked
 package dev.verdigris.cli.sql;
 
