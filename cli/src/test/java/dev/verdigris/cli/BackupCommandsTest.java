@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What scripts that were written for Corrosion do with a node's data.
+/// Tests the backup and restore commands as scripts written for Corrosion use them.
 class BackupCommandsTest {
   @TempDir private Path folder;
   private final Cli cli = new Cli();

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/// Runs commands in this process and keeps what they print.
+/// Runs commands in this process and captures their output.
 final class Cli {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -17,7 +17,8 @@ final class Cli {
         .execute(arguments);
   }
 
-  /// With `input` as the standard input, of which the process has one.
+  /// Runs a command with `input` as standard input. Calls are serialized because the process has
+  /// only one standard input.
   int executeWith(byte[] input, String... arguments) {
     synchronized (Cli.class) {
       InputStream before = System.in;

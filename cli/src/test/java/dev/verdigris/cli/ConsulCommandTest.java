@@ -71,7 +71,7 @@ class ConsulCommandTest {
     Files.writeString(file, NODE.formatted(folder));
     var cli = new Cli();
     assertThat(cli.execute("-c", file.toString(), "consul", "sync")).isOne();
-    assertThat(cli.err()).contains("no section [consul.client]");
+    assertThat(cli.err()).contains("no [consul.client] section");
   }
 
   private static HttpServer consul() throws Exception {

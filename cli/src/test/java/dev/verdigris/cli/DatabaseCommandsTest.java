@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands that work on database files, without a node.
+/// Tests the commands that operate on database files without a running node.
 class DatabaseCommandsTest {
   private static final String ACTOR = "11111111-1111-4111-8111-111111111111";
 
@@ -42,7 +42,7 @@ class DatabaseCommandsTest {
     assertThat(cli.execute("import", "--from", file("old.db"), "--to", file("new.db"))).isZero();
     assertThat(cli.out())
         .contains(
-            "Actor " + ACTOR, "1 plain tables", "Note: the table crsql_db_versions is missing");
+            "Actor " + ACTOR, "1 non-replicated tables", "Note: the table crsql_db_versions is missing");
     assertThat(cli.execute("db", "check", "--db-path", file("new.db"))).isZero();
     assertThat(cli.out()).contains("Nothing is wrong: 0 rows and 0 clocks in 0 tables");
     exec(file("new.db"), "INSERT INTO __vg_gap VALUES (0, 5, 3)");
@@ -66,11 +66,11 @@ class DatabaseCommandsTest {
     assertThat(cli.err().lines())
         .satisfiesExactly(
             line ->
-                assertThat(line).endsWith("none.db does not exist; name another with --db-path"),
+                assertThat(line).endsWith("none.db does not exist; specify a different file with --db-path"),
             line ->
                 assertThat(line)
-                    .endsWith(folder + " is a folder, not a file; name another with --db-path"),
-            line -> assertThat(line).endsWith("none.db does not exist; name another with --from"),
+                    .endsWith(folder + " is a directory, not a file; specify a different file with --db-path"),
+            line -> assertThat(line).endsWith("none.db does not exist; specify a different file with --from"),
             line -> assertThat(line).endsWith("the database is none of Verdigris"));
   }
 

@@ -39,10 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node as `agent --dev` runs it, and the commands that talk to it.
+/// Tests a node started with `agent --dev` and the commands that connect to it.
 @Order(2)
 class DevNodeTest {
-  /// For all tests that leave it as it is, but for its rows.
+  /// Shared by all tests that change nothing but its rows.
   private static DevProcess node;
 
   private final Cli cli = new Cli();
@@ -138,7 +138,7 @@ class DevNodeTest {
         .isEqualTo(1);
     assertThat(old.err()).contains("the standard input line 1 holds a character", "as UTF-8");
     assertThat(cli.executeWith(new byte[0], "query", "--api-addr", node.api)).isEqualTo(1);
-    assertThat(cli.err()).contains("there is no SQL on the standard input");
+    assertThat(cli.err()).contains("there is no SQL on standard input");
   }
 
   @Test
@@ -168,13 +168,13 @@ class DevNodeTest {
     String socket = node.adminSocket();
     assertThat(cli.execute("sync", "generate", "--admin-path", socket)).isZero();
     List<String> lines = cli.out().lines().toList();
-    assertThat(lines.getFirst()).as("what old scripts drop").isEmpty();
+    assertThat(lines.getFirst()).as("the line that scripts written for Corrosion skip").isEmpty();
     assertThat(lines.get(1)).isEqualTo("{");
     assertThat(lines.get(2)).startsWith("  \"actor_id\": \"");
     assertThat(lines.getLast()).isEqualTo("}");
     var members = new Cli();
     assertThat(members.execute("cluster", "members", "--admin-path", socket)).isZero();
-    assertThat(members.out()).as("it is alone").isEmpty();
+    assertThat(members.out()).as("a single node has no peers").isEmpty();
     assertThat(members.err()).startsWith("verdigris: no other node is up");
   }
 
@@ -204,11 +204,11 @@ class DevNodeTest {
       assertThat(cli.execute("subs", "info", "--admin-path", socket)).isEqualTo(1);
       assertThat(cli.err()).contains("specify hash or id");
 
-      // Not as Ctrl-C does: what a shell runs in the background ignores that.
+      // Send SIGTERM, because a process that a shell started in the background ignores SIGINT.
       watching.toHandle().destroy();
       assertThat(lines.readLine()).isNull();
     }
-    assertThat(watching.waitFor()).as("128 and SIGTERM").isEqualTo(143);
+    assertThat(watching.waitFor()).as("128 + SIGTERM").isEqualTo(143);
     assertThat(watching.getErrorStream().readAllBytes()).isEmpty();
   }
 
@@ -285,9 +285,9 @@ class DevNodeTest {
     Files.createDirectory(other.resolve("verdigris-data"));
     var stopped = new Target(new CliEnvironment(absent, other, Map.of()), null, null, null, null);
     assertThatThrownBy(stopped::api)
-        .as("and none that runs elsewhere")
+        .as("must not fall back to a node in another directory")
         .isInstanceOf(CommandFailed.class)
-        .hasMessageStartingWith("no node runs in this");
+        .hasMessageStartingWith("no node is running in this directory");
   }
 
   @Test
@@ -307,7 +307,7 @@ class DevNodeTest {
             List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:5", "--api-addr")));
     assertThat(config.gossip().bootstrap()).hasToString("[127.0.0.1:1]");
     assertThat(config.gossip().bindAddr().getPort()).isEqualTo(2);
-    assertThat(config.gossip().memberId()).as("of another program, perhaps").isNull();
+    assertThat(config.gossip().memberId()).as("an unprefixed variable may belong to another program").isNull();
     assertThat(config.api().bindAddrs().getFirst().getPort()).isEqualTo(5);
   }
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A node as `agent --dev` runs it, in a process of its own.
+/// Runs `agent --dev` as a child process.
 final class DevProcess implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
@@ -20,7 +20,7 @@ final class DevProcess implements AutoCloseable {
   final String api;
   private Process process;
 
-  /// @param folder for its schema and all that it keeps
+  /// @param directory the working directory, which receives the schema and the data
   DevProcess(Path folder) throws IOException, InterruptedException {
     this.folder = folder;
     api = "127.0.0.1:" + Ports.free(1).getFirst().api();
@@ -44,7 +44,7 @@ final class DevProcess implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("log").toFile())
             .start();
-    String ready = "Everything it keeps";
+    String ready = "Its data is in";
     Waiting.until(
         () -> log().contains(ready) || !begun.isAlive(), Duration.ofMillis(20), START_TIMEOUT);
     assertThat(log()).contains(ready);
@@ -55,7 +55,7 @@ final class DevProcess implements AutoCloseable {
     return process;
   }
 
-  /// Starts again where it was killed.
+  /// Kills the node and starts it again with the same data.
   void restart() throws IOException, InterruptedException {
     close();
     process = started();
@@ -65,9 +65,9 @@ final class DevProcess implements AutoCloseable {
     return folder.resolve("verdigris-data/admin.sock").toString();
   }
 
-  /// Has it run a statement.
+  /// Runs `exec` against the node.
   ///
-  /// @return what the command printed
+  /// @return the command's output
   String exec(String... arguments) {
     var all = new ArrayList<>(List.of("exec", "--api-addr", api));
     all.addAll(List.of(arguments));
@@ -84,7 +84,7 @@ final class DevProcess implements AutoCloseable {
     }
   }
 
-  /// Kills it.
+  /// Kills the node.
   @Override
   public void close() {
     process.destroyForcibly();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With real processes.
+/// Tests `devcluster` with real node processes.
 @Order(1)
 class DevclusterCommandTest {
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -55,19 +55,20 @@ class DevclusterCommandTest {
             "CORRO_DEVCLUSTER_STATE_DIR", state, "VERDIGRIS__API__BIND_ADDR", "not for all nodes");
     try (var again = new Run(environment, "devcluster", topology.toString())) {
       again.await("Try:");
-      assertThat(again.api("far")).as("it keeps its address").isEqualTo(far);
+      assertThat(again.api("far")).as("the node keeps its address across runs").isEqualTo(far);
       awaitNote(far);
 
       ProcessHandle victim = again.process.children().findFirst().orElseThrow();
       victim.destroyForcibly();
-      again.await("Start it again with: ");
+      again.await("Restart it with: ");
       assertThat(again.said())
-          .containsPattern("verdigris: (near|far) ended; the end of .*agent.log:\n.*Agent: ready");
+          .containsPattern("verdigris: (near|far) exited; last lines of .*agent.log:\n.*Agent: ready");
       again.stop();
     }
   }
 
-  /// The distance shows once the nodes have asked each other for a sign of life.
+  /// Waits until the reported round-trip time reflects the link's latency, which requires a
+  /// completed probe.
   private static void awaitSlowPeer(String config) throws InterruptedException {
     Pattern slow = Pattern.compile("\"rtts\": \\[\\s+(1[2-9]\\d|[2-9]\\d\\d|\\d{4,})\\b");
     assertThat(
@@ -99,7 +100,7 @@ class DevclusterCommandTest {
   void withoutAStateFolderNothingIsLeft() throws IOException, InterruptedException {
     try (var run = new Run(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
       run.await("Try:");
-      assertThat(run.said()).contains("--seed 7", "node1 | ", "A node runs. Ctrl-C stops it");
+      assertThat(run.said()).contains("--seed 7", "node1 | ", "1 node is running. Ctrl-C stops it");
       Path state = Path.of(run.find("  http://\\S+  (\\S+)")).resolveSibling("");
       assertThat(state).isDirectory();
       run.stop();
@@ -116,9 +117,9 @@ class DevclusterCommandTest {
     assertThat(cli.execute("devcluster", "--nodes", "3", "--loss", "200%")).isEqualTo(2);
     assertThat(cli.err())
         .contains(
-            "Name a topology file, or give --nodes N",
-            "One topology file, not two",
-            "--nodes takes 1 to 32",
+            "Specify either a topology file or --nodes N",
+            "Specify only one topology file",
+            "--nodes must be between 1 and 32",
             "less than 100%");
   }
 
@@ -130,19 +131,19 @@ class DevclusterCommandTest {
     assertThat(cli.execute("devcluster", "--nodes", "1", "-s", "/nonexistent")).isEqualTo(1);
     assertThat(cli.err())
         .contains(
-            "bad.txt line 2: 'B to C' is no link",
+            "bad.txt line 2: 'B to C' is not a valid link",
             "none does not exist",
-            "there is no schema folder /nonexistent")
+            "the schema directory /nonexistent does not exist")
         .hasLineCount(3);
   }
 
-  /// The command in a process of its own.
+  /// Runs the command as a child process.
   private final class Run implements AutoCloseable {
     final Process process;
     private final Path log;
 
     Run(Map<String, String> environment, String... arguments) throws IOException {
-      log = Files.createTempFile(folder, "said", "");
+      log = Files.createTempFile(folder, "output", "");
       var builder =
           new ProcessBuilder(JavaCommand.with(List.of(arguments)))
               .redirectErrorStream(true)
@@ -174,7 +175,7 @@ class DevclusterCommandTest {
       return find("(?m)^ +" + node + " +http://(\\S+)");
     }
 
-    /// Ends it as `kill` does, and with it all nodes.
+    /// Sends SIGTERM and checks that the command and all nodes exit.
     void stop() throws InterruptedException {
       List<ProcessHandle> nodes = process.children().toList();
       assertThat(nodes).isNotEmpty();
@@ -185,7 +186,7 @@ class DevclusterCommandTest {
 
     @Override
     public void close() {
-      process.destroyForcibly(); // The nodes end with it.
+      process.destroyForcibly(); // The nodes exit with it.
       process.onExit().join();
     }
   }

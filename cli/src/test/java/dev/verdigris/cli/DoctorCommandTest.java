@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `doctor` with a real node of whose faults each is made in the way it comes about.
+/// Runs `doctor` against a real node, with each fault caused as it would be in production.
 class DoctorCommandTest {
   @TempDir private Path folder;
   private Path config;
@@ -61,7 +61,7 @@ class DoctorCommandTest {
 
   @Test
   void aSoundNodeHasNoFaults() {
-    assertFound(0, "notice: the node is alone");
+    assertFound(0, "notice: the node has no known peers");
   }
 
   @Test
@@ -79,14 +79,14 @@ class DoctorCommandTest {
   @Test
   void aTokenThatTheNodeDoesNotKnowIsFound() throws Exception {
     writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "second");
-    assertFound(3, "does not take our token");
+    assertFound(3, "rejected the token");
   }
 
   @Test
   void aProgramThatBlocksTheWriterIsFound() {
     try (Connection other = open()) {
       other.exec("BEGIN IMMEDIATE");
-      assertFound(3, "takes no writes", "locked", "another program holds");
+      assertFound(3, "does not accept writes", "database is locked", "another program has locked");
     }
   }
 
@@ -100,9 +100,9 @@ class DoctorCommandTest {
       other.exec("DELETE FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = 't'");
     }
     try (Connection other = open()) {
-      other.exec("INSERT INTO t VALUES (1, 'past the node')");
+      other.exec("INSERT INTO t VALUES (1, 'direct write')");
     }
-    assertFound(3, "contradicts itself", "past the node");
+    assertFound(3, "the database is inconsistent", "modified the file directly");
   }
 
   private Connection open() {

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A file that follows the rows of a node in this process, by a clock that goes as fast as it is
-/// asked.
+/// Tests a live template against an in-process node, using a simulated clock.
 class LiveTemplateTest implements TemplateListener {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String LIST =
@@ -120,7 +119,7 @@ class LiveTemplateTest implements TemplateListener {
     write("INSERT INTO apps VALUES ('api', 8080)");
     awaitOutput("2 apps");
 
-    assertThat(live.followed()).as("the first query is let go").isEqualTo(1);
+    assertThat(live.followed()).as("the subscription to the first query is closed").isEqualTo(1);
     assertThat(failures).isEmpty();
   }
 
@@ -168,7 +167,7 @@ class LiveTemplateTest implements TemplateListener {
     assertThat(Files.readString(target)).isNotEqualTo(first);
   }
 
-  /// A day, in which something happens every five minutes.
+  /// Simulates a day with one event every five minutes.
   @Test
   void afterADayOfChangesEditsAndRestartsTheFileIsAsAFreshOne() throws Exception {
     var random = new Random(17);

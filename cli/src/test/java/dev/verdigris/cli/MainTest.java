@@ -33,7 +33,7 @@ class MainTest {
     assertThat(cli.execute("query", "SELECT 1", "--api-addr", "localhost")).isEqualTo(2);
     assertThat(cli.err())
         .contains(
-            "Which command?",
+            "Missing subcommand",
             "Unknown option: '--nope'",
             "Try 'verdigris cluster --help'",
             "Missing required parameter: 'IP'",
@@ -47,9 +47,9 @@ class MainTest {
     assertThat(cli.execute("sync", "generat")).isEqualTo(2);
     assertThat(cli.err())
         .contains(
-            "There is no command 'verdigris qery'",
+            "Unknown command 'verdigris qery'",
             "verdigris query",
-            "There is no command 'verdigris sync generat'");
+            "Unknown command 'verdigris sync generat'");
   }
 
   @Test
@@ -59,8 +59,8 @@ class MainTest {
     cli.execute("import", "--from", "a", "--actor-id", "abc");
     assertThat(cli.err())
         .contains(
-            "'abc' is not a whole number",
-            "--timeout takes no negative number",
+            "'abc' is not an integer",
+            "--timeout must not be negative",
             "'abc' is not a UUID")
         .doesNotContain("java");
   }
@@ -81,7 +81,7 @@ class MainTest {
       port = closed.getLocalPort();
     }
     assertThat(cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:" + port)).isEqualTo(1);
-    assertThat(cli.err()).contains("is the agent running?", "--api-addr").hasLineCount(1);
+    assertThat(cli.err()).contains("check that the agent is running", "--api-addr").hasLineCount(1);
   }
 
   @Test
@@ -99,7 +99,7 @@ class MainTest {
   @Test
   void aDevelopmentNodeTakesNoConfiguration() {
     assertThat(cli.execute("agent", "--dev", "-c", "x.toml")).isEqualTo(2);
-    assertThat(cli.err()).contains("--dev takes no --config");
+    assertThat(cli.err()).contains("--dev cannot be combined with --config");
   }
 
   @Test
@@ -113,7 +113,7 @@ class MainTest {
     assertThat(cli.execute("help", "db", "check")).isZero();
     assertThat(cli.out()).contains("Usage: verdigris db check", "Examples:\n  verdigris db check");
     assertThat(cli.execute("help", "db", "chekc")).isEqualTo(2);
-    assertThat(cli.err()).contains("There is no command 'verdigris db chekc'");
+    assertThat(cli.err()).contains("Unknown command 'verdigris db chekc'");
   }
 
   @Test

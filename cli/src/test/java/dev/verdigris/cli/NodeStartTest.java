@@ -18,7 +18,8 @@ class NodeStartTest {
   private static final int LINES = 1_000;
   private static final int WORDS_MAX = 6;
 
-  /// Of these, lines are made by chance; `agent` is among them often enough to be in many.
+  /// The words from which random command lines are built. `agent` is repeated so that many lines
+  /// contain it.
   private static final List<String> WORDS =
       List.of(
           "agent",
@@ -117,7 +118,7 @@ class NodeStartTest {
     assertThat(AgentArguments.read(line.split(" "))).isNull();
   }
 
-  /// @return null if it refuses, or is to run no node
+  /// @return the node, or null if picocli rejects the line or it does not start a node
   private static @Nullable NodeStart byPicocli(String... line) {
     try {
       ParseResult parsed = Main.commandLine().parseArgs(line);

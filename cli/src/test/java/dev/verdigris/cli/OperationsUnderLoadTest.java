@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What operators do with three nodes while programs write into all of them: nothing that was
-/// acknowledged is lost.
+/// Checks that maintenance operations on a three-node cluster lose no acknowledged write while
+/// clients write to all nodes.
 @Order(1)
 @Timeout(300)
 class OperationsUnderLoadTest {
@@ -130,7 +130,7 @@ class OperationsUnderLoadTest {
     }
   }
 
-  /// Until some rows more are acknowledged: the load goes on.
+  /// Waits until more writes are acknowledged, which shows that the load continues.
   private static void awaitMore(Writers writers) {
     int before = writers.count();
     await().atMost(SOON).until(() -> writers.count() >= before + 40);

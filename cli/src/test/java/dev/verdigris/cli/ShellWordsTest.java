@@ -27,6 +27,6 @@ class ShellWordsTest {
       quoteCharacter = '#',
       value = {"a 'b", "a \"b'"})
   void aQuoteMustBeClosed(String line) {
-    assertThatThrownBy(() -> ShellWords.split(line)).hasMessageContaining("not closed");
+    assertThatThrownBy(() -> ShellWords.split(line)).hasMessageContaining("Unclosed quote");
   }
 }

@@ -70,7 +70,7 @@ class SqlArgumentsTest {
   void sqlWithoutQuotesIsSaidToNeedThem() {
     assertThatThrownBy(() -> parse("query", "SELECT", "a", "FROM", "b", "--columns"))
         .isInstanceOf(ParameterException.class)
-        .hasMessage("The SQL must be one argument, not 4: put it in quotes");
+        .hasMessage("The SQL must be one argument, not 4; enclose it in quotes");
   }
 
   @Test

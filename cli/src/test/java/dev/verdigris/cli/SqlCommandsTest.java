@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `query` and `exec` as people use them, with a node in this process.
+/// Tests `query` and `exec` against an in-process node.
 class SqlCommandsTest {
   private static final String ROWS =
       """
@@ -61,7 +61,9 @@ class SqlCommandsTest {
     agent.close();
   }
 
-  /// @return what was printed
+  /// Runs a command that must succeed.
+  ///
+  /// @return its standard output
   private static String run(String... arguments) {
     var own = new Cli();
     assertThat(own.execute(atNode(arguments))).as(own.err()).isZero();
@@ -230,12 +232,12 @@ class SqlCommandsTest {
     assertThat(fails("exec", "--param", "1", "SELECT ?; SELECT ?")).isEqualTo(2);
     assertThat(cli.err())
         .contains(
-            "'abc' is not a value in JSON",
-            "does not fit into an INTEGER",
+            "'abc' is not a JSON value",
+            "out of range for a 64-bit INTEGER",
             "'0' is not a BLOB",
             "there is no value for :b",
             "the SQL has no parameter :c",
-            "the SQL has more parameters than values are given: 1")
+            "too few parameter values: the SQL needs more than the 1 given")
         .doesNotContain("java");
   }
 
@@ -248,7 +250,7 @@ class SqlCommandsTest {
     assertThat(fails("query", " -- nothing\n;")).isEqualTo(1);
     assertThat(cli.err())
         .contains(
-            "csv holds the rows of one: run them one by one",
+            "the csv format supports only one result; run the statements separately",
             "'xml'",
             "not both",
             "none",
@@ -266,7 +268,7 @@ class SqlCommandsTest {
                 "WITH RECURSIVE n(x) AS"
                     + " (SELECT 1 UNION ALL SELECT x + 1 FROM n) SELECT count(*) FROM n"))
         .isEqualTo(1);
-    assertThat(cli.err()).contains("not done within --timeout, 1 s");
+    assertThat(cli.err()).contains("exceeded the --timeout of 1 s");
   }
 
   @Test

@@ -80,7 +80,7 @@ class TargetTest {
     assertThat(
             dialled(
                 new Target(around(), null, ApiAddress.parse("no.such.host.invalid:1"), null, null)))
-        .endsWith("no address is known for this host");
+        .endsWith("unknown host");
   }
 
   @Test
@@ -124,13 +124,13 @@ class TargetTest {
     assertThat(dialled(unnamed)).contains("http://127.0.0.1:7");
     assertThat(unnamed.adminSocket()).isEqualTo(Path.of("environment.sock"));
     assertThat(unnamed.config().api().bindAddrs())
-        .as("where a node listens")
+        .as("a starting node ignores the variable")
         .containsExactly(address(3), address(4));
     var named = new Target(around, null, ApiAddress.of(address(6)), null, Path.of("option.sock"));
     assertThat(dialled(named)).contains("http://127.0.0.1:6");
     assertThat(named.adminSocket()).isEqualTo(Path.of("option.sock"));
     var configured = new Target(around, defaultConfig(), null, null, null);
-    assertThat(dialled(configured)).as("--config names a node").contains("http://127.0.0.1:3");
+    assertThat(dialled(configured)).as("--config takes precedence over the environment").contains("http://127.0.0.1:3");
     var wrong =
         new Target(
             new CliEnvironment(defaultConfig(), folder, Map.of("VERDIGRIS_API_ADDR", "nonsense")),
@@ -205,11 +205,12 @@ class TargetTest {
     return new Target(around(), config, null, null, null);
   }
 
-  /// Nothing listens on these ports; the refusal names the address.
+  /// Returns the connection error, which contains the resolved address. Nothing listens on the ports
+  /// that these tests use.
   private static String dialled(Target target) {
     try {
       target.api().transact(List.of(Statement.of("SELECT 1")), null);
-      return "answered";
+      return "connected";
     } catch (ClientException refused) {
       return String.valueOf(refused.getMessage());
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `template` with a node in this process.
+/// Tests `template` against an in-process node.
 class TemplateCommandTest {
   private static Agent agent;
   private static String api;
@@ -111,7 +111,7 @@ class TemplateCommandTest {
     }
 
     assertThat(runs).hasContent("a:b");
-    assertThat(cli.out()).endsWith("/a is as it was\n");
+    assertThat(cli.out()).endsWith("/a is unchanged\n");
   }
 
   @Test
@@ -155,7 +155,7 @@ class TemplateCommandTest {
                 folder + "/t.rhai:" + folder + "/out"))
         .isEqualTo(1);
 
-    assertThat(cli.err()).contains("/t.rhai: cannot talk to http://127.0.0.1:1");
+    assertThat(cli.err()).contains("/t.rhai: cannot communicate with http://127.0.0.1:1");
     assertThat(output()).isEqualTo("kept");
   }
 
@@ -197,7 +197,7 @@ class TemplateCommandTest {
         .execute("exec", "--api-addr=" + api, "INSERT INTO apps (name, port) VALUES ('live', 1)");
 
     awaitOutput("[{\"port\":1}]");
-    assertThat(cli.err()).contains("there is no " + folder + "/missing; next try in 1 s");
+    assertThat(cli.err()).contains("there is no " + folder + "/missing; retrying in 1 s");
     command.interrupt();
     assertThat(command.join(Duration.ofSeconds(30))).isTrue();
   }
@@ -217,6 +217,6 @@ class TemplateCommandTest {
         .contains(
             "'a' is not SRC:DST or SRC:DST:CMD",
             "Two templates would write b",
-            "The quote ' is not closed");
+            "Unclosed quote '");
   }
 }

@@ -48,7 +48,7 @@ class TlsCommandTest {
         .contains("127.0.0.1", "0:0:0:0:0:0:0:1");
     assertThat(cli.out())
         .contains("Wrote " + file("ca_cert.pem") + ", valid until 20")
-        .contains("Wrote " + file("server_key.pem") + ", readable by you alone.");
+        .contains("Wrote " + file("server_key.pem") + ", readable only by you.");
   }
 
   @Test
@@ -139,7 +139,7 @@ class TlsCommandTest {
                 renew[6],
                 renew[7]))
         .isEqualTo(1);
-    assertThat(cli.err()).contains("there is no server_cert.pem");
+    assertThat(cli.err()).contains("found neither server_cert.pem nor client_cert.pem");
   }
 
   @Test

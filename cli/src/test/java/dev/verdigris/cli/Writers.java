@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Programs that write row after row into a table `t (id, ...)`, each into the next node that takes
-/// it, and keep what was acknowledged.
+/// Clients that continuously insert rows into the table `t` and record which were acknowledged. A
+/// failed insert is retried on the next node.
 final class Writers implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final long THINK_NANOS = 30_000_000;
@@ -23,7 +23,7 @@ final class Writers implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopping;
 
-  /// One for each node.
+  /// Starts one writer thread per node.
   Writers(List<VerdigrisClient> nodes, AtomicLong nextId) {
     this.nodes = nodes;
     this.nextId = nextId;
@@ -45,7 +45,7 @@ final class Writers implements AutoCloseable {
     }
   }
 
-  /// @return false if the node stops or starts: whether the row is in is not known
+  /// @return false if the request failed, in which case the row may or may not have been written
   private boolean write(int node, long id) {
     try {
       nodes
@@ -63,7 +63,7 @@ final class Writers implements AutoCloseable {
     return acknowledged.size();
   }
 
-  /// All that was acknowledged until now.
+  /// Returns the IDs of all rows acknowledged so far.
   Set<Long> acknowledged() {
     return Set.copyOf(acknowledged);
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DescribeJarTest {
   @ParameterizedTest
-  @ValueSource(strings = {"jdk-25", "jdk-17"}) // on which Maven runs
+  @ValueSource(strings = {"jdk-25", "jdk-17"}) // the JDK that runs Maven
   void theDescriptorIsPackedByAJdkThatCanReadIt(String maven, @TempDir Path machine)
       throws Exception {
     Path older = Shell.jdk(machine.resolve("jdk-17"), "17.0.15", "exit 0");

@@ -14,7 +14,7 @@ class FindJdkTest {
   @TempDir private Path machine;
   private Map<String, String> environment = Map.of();
 
-  /// A machine with a JDK 17 and nothing else: what the real machine has is out of sight.
+  /// Simulates a machine that has only JDK 17, isolated from the JDKs of the real machine.
   @BeforeEach
   void onlyJava17() throws Exception {
     var bin = Files.createDirectories(machine.resolve("bin"));

@@ -11,9 +11,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The launcher of the distribution, in a folder like the real one, on a JDK that is a script.
+/// Tests the launcher script in a simulated distribution directory, with a shell script in place of
+/// the JDK.
 class LauncherTest {
-  /// Prints its arguments one per line and exits with 7; writes the cache it is told to record.
+  /// A fake `java` that writes the AOT cache if asked to, and otherwise prints its arguments one per
+  /// line and exits with 7.
   private static final String JAVA =
       """
       for argument; do
@@ -134,11 +136,11 @@ class LauncherTest {
   void argumentsAreUtf8WhereThereIsNoLocale() throws Exception {
     environment.put(
         "VERDIGRIS_JAVA_HOME",
-        Shell.jdk(folder.resolve("telling"), "25", "echo \"$LC_ALL\"").toString());
+        Shell.jdk(folder.resolve("prints-locale"), "25", "echo \"$LC_ALL\"").toString());
     assertThat(run("query").out()).isEqualTo("C.UTF-8\n");
     environment.put("LANG", "C");
     assertThat(run("query").out()).isEqualTo("C.UTF-8\n");
-    environment.put("LANG", "xx_XX.UTF-8"); // not installed
+    environment.put("LANG", "xx_XX.UTF-8"); // a locale that is not installed
     assertThat(run("query").out()).isEqualTo("C.UTF-8\n");
     environment.put("LANG", "C.UTF-8");
     assertThat(run("query").out()).isEqualTo("\n");
@@ -148,7 +150,7 @@ class LauncherTest {
   void noFileOfJavasTakesThePlaceOfAStreamThatIsClosed() throws Exception {
     environment.put(
         "VERDIGRIS_JAVA_HOME",
-        Shell.jdk(folder.resolve("looking"), "25", "(: 3<&0) && (: 3<&1) && (: 3<&2) && exit 5")
+        Shell.jdk(folder.resolve("checks-descriptors"), "25", "(: 3<&0) && (: 3<&1) && (: 3<&2) && exit 5")
             .toString());
     var launcher = app.resolve("bin/verdigris").toString();
     var closing =

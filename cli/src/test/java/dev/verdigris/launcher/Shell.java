@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs our scripts with an environment of the test's own, beside JDKs that are not real.
+/// Runs the project's shell scripts in a controlled environment with fake JDKs.
 final class Shell {
   record Result(int exitCode, String out, String err) {}
 
@@ -42,7 +42,7 @@ final class Shell {
     }
   }
 
-  /// A home with a `release` file and programs that run `java` as a shell script.
+  /// Creates a fake JDK with a `release` file, whose `java` executable runs the given shell script.
   static Path jdk(Path home, String version, String java) throws IOException {
     Files.createDirectories(home.resolve("bin"));
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
@@ -55,8 +55,9 @@ final class Shell {
     install(file, "#!/bin/sh\n" + script + "\n");
   }
 
-  /// Another process writes it. A file that ours had open might still be so in the child that a
-  /// test beside us is starting, and could not be run until then ("Text file busy").
+  /// Writes an executable from a child process. If this process opened the file, a child forked by a
+  /// concurrent test could inherit the descriptor, and running the file would fail with "Text file
+  /// busy".
   static void install(Path program, String text) throws IOException {
     var writer =
         new ProcessBuilder("/bin/sh", "-c", "cat >\"$0\" && chmod 755 \"$0\"", program.toString())

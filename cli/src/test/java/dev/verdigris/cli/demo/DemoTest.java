@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The whole, with real processes, and little to do.
+/// Runs the complete demo with real processes and a small workload.
 class DemoTest {
   @TempDir private Path folder;
 
@@ -42,7 +42,7 @@ class DemoTest {
       assertThat(cluster.nodes()).allMatch(node -> node.isRunning());
     }
     assertThat(out.toString())
-        .contains("All nodes hold the same.", "node 2 killed", "10,000 of them at once");
+        .contains("All nodes converged.", "node 2 killed", "10,000 of them in one transaction");
     assertThat(out.toString())
         .containsPattern("live on node 3 +[0-9,]+ changes, then node 1: \\d+, node 2: \\d+,");
     assertThat(data).doesNotExist();

@@ -19,7 +19,8 @@ class LogStreamTest {
     assertThat(shown(9, log)).contains("node 9 | 12:00").doesNotContain("12:01").hasLineCount(9);
   }
 
-  /// Nothing runs: the log of each node is written here.
+  /// Writes `log` to each node's log file, without starting the nodes, and returns what the stream
+  /// prints.
   private static String shown(int nodes, String log) throws Exception {
     var out = new StringWriter();
     try (var cluster = LocalCluster.open(null, Topology.complete(nodes, Link.DIRECT), null, 1);

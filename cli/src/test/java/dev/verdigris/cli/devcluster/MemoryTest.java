@@ -11,8 +11,7 @@ class MemoryTest {
     assertThatThrownBy(() -> Memory.require(32, 2_000))
         .isInstanceOf(TopologyException.class)
         .hasMessage(
-            "32 nodes take some 4800 MB of memory, and 2000 are free here: that is"
-                + " enough for 13");
+            "32 nodes need about 4800 MB of memory, but only 2000 MB is available, which is enough for 13");
     assertThatCode(() -> Memory.require(13, 2_000)).doesNotThrowAnyException();
     assertThatCode(() -> Memory.require(1)).doesNotThrowAnyException();
   }

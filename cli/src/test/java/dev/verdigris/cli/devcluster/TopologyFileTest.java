@@ -37,7 +37,7 @@ class TopologyFileTest {
         .containsExactlyInAnyOrderEntriesOf(
             Map.of("A", Set.of("B", "C"), "B", Set.of(), "C", Set.of("B")));
     assertThat(star.usual()).isEqualTo(USUAL);
-    assertThat(parse("A -> A").nodes()).as("a node alone").containsExactly("A");
+    assertThat(parse("A -> A").nodes()).as("a single node").containsExactly("A");
   }
 
   @ParameterizedTest
@@ -67,17 +67,17 @@ class TopologyFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "A > B          | t.txt line 2: 'A > B' is no link. Write A -> B",
-        "A              | no link",
-        "A -> B -> C    | no link",
-        "A --> B        | no link",
+        "A > B          | t.txt line 2: 'A > B' is not a valid link. Write A -> B",
+        "A              | not a valid link",
+        "A -> B -> C    | not a valid link",
+        "A --> B        | not a valid link",
         "A.b -> B       | letters, digits, - and _",
-        "../x -> B      | no link",
-        "A -> B 50      | a latency such as 50ms and a loss such as 1%",
-        "A -> B 1ms 2ms | no link",
-        "A -> B 2s      | a latency of 2s is too much: it may be 500ms",
+        "../x -> B      | not a valid link",
+        "A -> B 50      | a latency such as 50ms, a loss rate such as 1%",
+        "A -> B 1ms 2ms | not a valid link",
+        "A -> B 2s      | a latency of 2s exceeds the limit of 500ms",
         "A -> B 100%    | less than 100%",
-        "X -> Y 3ms     | an earlier line says something else of the link between X and Y"
+        "X -> Y 3ms     | an earlier line specifies different properties for the link between X and Y"
       })
   void anotherLineIsRefusedWithItsPlaceAndWhatIsAllowed(String line, String problem) {
     assertThatThrownBy(() -> parse("Y -> X 1ms\n" + line + "\nC -> D"))
@@ -88,13 +88,13 @@ class TopologyFileTest {
 
   @Test
   void aFileHasSomeNodesAndNotTooMany() {
-    assertThatThrownBy(() -> parse("# nothing\n")).hasMessageContaining("t.txt names no nodes");
+    assertThatThrownBy(() -> parse("# nothing\n")).hasMessageContaining("t.txt defines no nodes");
     var many = new StringBuilder();
     for (int i = 0; i < 40; i++) {
       many.append("a").append(i).append(" -> b\n");
     }
     assertThatThrownBy(() -> parse(many.toString()))
-        .hasMessageContaining("t.txt line 32: there are more than 32 nodes");
+        .hasMessageContaining("t.txt line 32: the topology exceeds the limit of 32 nodes");
   }
 
   @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Faults of hosts and configurations, made on this one.
+/// Tests the host and configuration checks by creating each fault locally.
 class HostTest {
   private static final Instant NOW = Instant.parse("2026-05-01T00:00:00Z");
   private static final String SOUND =
@@ -80,9 +80,9 @@ class HostTest {
   @Test
   void certificatesThatExpireOrHaveOrAreOfTheFutureAreFound() {
     assertFound(examineTls(NOW.plus(Duration.ofDays(350)), "127.0.0.1:8787"), "expires at");
-    assertFound(examineTls(NOW.plus(Duration.ofDays(370)), "127.0.0.1:8787"), "has expired");
+    assertFound(examineTls(NOW.plus(Duration.ofDays(370)), "127.0.0.1:8787"), "expired at");
     assertThat(examineTls(NOW.minus(Duration.ofDays(1)), "127.0.0.1:8787"))
-        .filteredOn(found -> found.problem().contains("valid only from"))
+        .filteredOn(found -> found.problem().contains("is not valid until"))
         .hasSize(2);
   }
 
@@ -105,7 +105,7 @@ class HostTest {
                 ca_file = '%1$s/ca.pem'
                 crl_file = '%1$s/crl.pem'
                 """);
-    assertFound(findings, "was to be renewed until");
+    assertFound(findings, "was due for renewal at");
     assertFound(findings, "gossip.tls.cert_file: it was revoked at");
   }
 
@@ -124,9 +124,9 @@ class HostTest {
   @ParameterizedTest
   @CsvSource({
     "api.bind_addr = '127.0.0.1:8080', api.bind_addr = '0.0.0.0:8080', may read and write all",
-    "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '0.0.0.0:8787', anybody",
-    "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '192.0.2.1:8787', no interface",
-    "db.schema_paths = ['%1$s'], db.schema_paths = ['%1$s/none'], is not there",
+    "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '0.0.0.0:8787', anyone on the network",
+    "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '192.0.2.1:8787', not assigned to any interface",
+    "db.schema_paths = ['%1$s'], db.schema_paths = ['%1$s/none'], does not exist",
     "db.schema_paths = ['%1$s'], db.ddl = 'local', no table is replicated"
   })
   void whatTheConfigurationGetsWrongIsFound(String line, String instead, String problem) {
@@ -144,7 +144,7 @@ class HostTest {
   void aNodeThatLooksOnlyForItselfIsFound() {
     assertFound(
         examine(NOW, SOUND + "gossip.plaintext = true\n" + "gossip.bootstrap = ['127.0.0.1:8787']"),
-        "names only this node itself");
+        "lists only this node's own address");
   }
 
   @Test
@@ -153,7 +153,7 @@ class HostTest {
     assertThat(Host.room(new DiskSpace(10 * gib, 100 * gib), folder)).isEmpty();
     assertFound(
         Host.room(new DiskSpace(3 * gib, 100 * gib), folder).stream().toList(),
-        "3072 MiB are free");
+        "3072 MiB is free");
     assertFound(
         Host.room(new DiskSpace(gib / 10, 100 * gib), folder).stream().toList(), "writes fail");
   }
@@ -161,6 +161,6 @@ class HostTest {
   @Test
   void anInterfaceThatCarriesTooLittleIsFound() {
     assertThat(Host.mtu("eth0", 1500)).isEmpty();
-    assertFound(Host.mtu("wg0", 1200).stream().toList(), "wg0 carries packets of 1200 bytes");
+    assertFound(Host.mtu("wg0", 1200).stream().toList(), "wg0 has an MTU of 1200 bytes");
   }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Faults that take days or many hosts to come about, put into what a real node says of itself: one
-/// value is changed, and it must have been there.
+/// Tests the rules for faults that would take days or many hosts to reproduce. Each test modifies a
+/// value in a real node's response, which also verifies that the field exists.
 class RulesTest {
   private static final Map<String, Object> BEHIND =
       Map.of("versions", 30L, "seconds", 45.0, "actors", 2L, "peers", 3L);
@@ -70,7 +70,7 @@ class RulesTest {
     return Objects.requireNonNull(answers.getFirst());
   }
 
-  /// With another value at the end of `names`, which a node must have said.
+  /// Returns a copy of `json` with the value at the path `names` replaced. The field must exist.
   private static Object with(Object json, @Nullable Object value, String... names) {
     var changed = new LinkedHashMap<Object, @Nullable Object>((Map<?, ?>) json);
     assertThat(changed).containsKey(names[0]);
@@ -85,7 +85,8 @@ class RulesTest {
     return changed;
   }
 
-  /// Of a node that a busy machine has not kept waiting, or that does not say so.
+  /// Returns the node's statistics with the pause count reset, because a busy test machine may have
+  /// paused the node.
   private static Object stats() {
     return with(ask("\"Stats\""), 0L, "membership", "pauses");
   }
@@ -108,23 +109,23 @@ class RulesTest {
   @Test
   void aSoundNodeOfItsOwnIsOnlySaidToBeAlone() {
     assertThat(peers(stats())).hasSize(1);
-    assertFound(peers(ask("\"Stats\"")), "alone");
+    assertFound(peers(ask("\"Stats\"")), "no known peers");
     assertThat(data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of())).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({
-    "membership, other_cluster, another cluster id",
+    "membership, other_cluster, different cluster ID",
     "membership, missed, members are down",
-    "membership, news_held_back, comes and goes",
-    "membership, health, too slow for its peers",
-    "membership, pauses, stood still",
-    "membership, members_refused, more members than",
-    "clocks, ahead, are ahead",
-    "clocks, behind, behind",
+    "membership, news_held_back, is flapping",
+    "membership, health, responds too slowly",
+    "membership, pauses, was paused",
+    "membership, members_refused, per-node member limit",
+    "clocks, ahead, 7 ahead",
+    "clocks, behind, 7 behind",
     "intake, dropped, messages were dropped",
     "broadcast, dropped, messages were dropped",
-    "intake, actors_refused, more actors"
+    "intake, actors_refused, number of actors exceeds"
   })
   void whatACounterTellsIsFound(String group, String counter, String problem) {
     assertFound(peers(with(ask("\"Stats\""), 7L, group, counter)), problem);
@@ -161,8 +162,8 @@ class RulesTest {
 
   @Test
   void whatIsWrongWithTheDatabaseIsFound() {
-    assertFound(store("wal_bytes", 5L << 30), "write-ahead log has 5120 MiB");
-    assertFound(store("readers_ended", 1L), "queries were ended");
+    assertFound(store("wal_bytes", 5L << 30), "write-ahead log has grown to 5120 MiB");
+    assertFound(store("readers_ended", 1L), "queries were cancelled");
     Object unwell = with(ask("\"Stats\""), "unwell", "store", "health");
     var store =
         new LinkedHashMap<Object, @Nullable Object>(
@@ -180,19 +181,19 @@ class RulesTest {
         schema(
             "absent",
             List.of(Map.of("table", "t", "whole_table", true, "columns", List.of(), "cells", 9L))),
-        "a table t that the schema here does not have");
+        "table t, which this node's schema does not define");
     assertFound(
         schema("refused", Map.of("problem", "no key", "file", "a.sql", "line", 3L)),
         "no key (a.sql:3)");
     var query = new Answer(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
     assertFound(
-        data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of(query)), "takes 400 ms");
+        data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of(query)), "uses 400 ms");
   }
 
   @Test
   void conflictsAreFoundWhereThereAreSome() {
     assertThat(Data.conflicts(new Answer(ask("\"Status\"")))).isEmpty();
-    assertFound(Data.conflicts(new Answer(Map.of("conflicts", 2L))), "2 rows wait");
+    assertFound(Data.conflicts(new Answer(Map.of("conflicts", 2L))), "2 rows are in conflict");
   }
 
   @Test
@@ -217,7 +218,7 @@ class RulesTest {
             "health");
     assertThat(peers(cutOff))
         .singleElement()
-        .satisfies(found -> assertThat(found.problem()).contains("hears nobody: 1 member is down"));
+        .satisfies(found -> assertThat(found.problem()).contains("is isolated: 1 member is down"));
   }
 
   @Test
@@ -234,7 +235,7 @@ class RulesTest {
     template.put("problem", "the command ended with exit status 1");
     assertFound(
         Templates.examine(new Answer(List.of(template))),
-        "/etc/proxy.conf is not kept" + " from its template: the command ended with exit status 1");
+        "/etc/proxy.conf cannot be updated from its template: the command ended with exit status 1");
     assertThat(Templates.examine(new Answer(ask("{\"Templates\":\"Status\"}")))).isEmpty();
   }
 
@@ -245,9 +246,9 @@ class RulesTest {
     backup.put("failed_at", "2026-05-01T12:00:00Z");
     backup.put("failed_reason", "disk full");
     var stats = new Answer(Map.of("backup", backup));
-    assertFound(Backups.examine(stats), "disk full; it knows of no earlier backup");
+    assertFound(Backups.examine(stats), "disk full; no earlier backup is known");
     backup.put("made_at", "2026-04-01T12:00:00Z");
-    assertFound(Backups.examine(stats), "of 2026-04-01");
+    assertFound(Backups.examine(stats), "last successful backup was at 2026-04-01");
     backup.put("made_at", "2026-05-01T13:00:00Z");
     assertThat(Backups.examine(stats)).isEmpty();
     assertThat(Backups.examine(new Answer(ask("\"Stats\"")))).isEmpty();
@@ -256,7 +257,7 @@ class RulesTest {
   @Test
   void aLowLimitOfOpenFilesIsFound() {
     String line = "Max open files            %s                 524288               files\n";
-    assertFound(OpenFiles.of(line.formatted("1024")), "only 1024 files");
+    assertFound(OpenFiles.of(line.formatted("1024")), "limited to 1024 open files");
     assertThat(OpenFiles.of(line.formatted("65536"))).isEmpty();
     assertThat(OpenFiles.of(line.formatted("unlimited"))).isEmpty();
   }

@@ -98,14 +98,14 @@ class InputsTest {
       delimiter = '|',
       value = {
         "a.csv    | ''              | is empty",
-        "a.csv    | a,b             | holds no rows",
+        "a.csv    | a,b             | contains no rows",
         "a.csv    | a,b\\n1,2,3     | is not CSV",
         "a.csv    | a,b\\n\"1       | is not CSV",
-        "a.ndjson | ''              | holds no values",
+        "a.ndjson | ''              | contains no values",
         "a.ndjson | [1]             | line 1 is not a JSON object",
-        "a.ndjson | {}              | holds no values",
-        "a.jsonl  | {\"a\":1}\\n{\"a\" | line 2 is not JSON",
-        "a.jsonl  | {\"a\":1} {}    | line 1 holds more than one JSON object",
+        "a.ndjson | {}              | contains no values",
+        "a.jsonl  | {\"a\":1}\\n{\"a\" | line 2 has invalid JSON",
+        "a.jsonl  | {\"a\":1} {}    | line 1 contains more than one JSON object",
       })
   void whatCannotBeReadSaysWhyAndWhere(String name, String text, String reason) throws IOException {
     Path file = file(name, text.replace("\\n", "\n"));
@@ -123,7 +123,7 @@ class InputsTest {
         .hasMessage(absent + " does not exist");
     assertThatThrownBy(() -> Inputs.read(folder))
         .isInstanceOf(InputException.class)
-        .hasMessage(folder + " is a folder, not a file");
+        .hasMessage(folder + " is a directory, not a file");
   }
 
   @Test
@@ -137,7 +137,7 @@ class InputsTest {
     String text = "a\n" + "1\n".repeat(Inputs.ROWS_MAX + 1);
     assertThatThrownBy(() -> Csv.parse(text, "big"))
         .isInstanceOf(InputException.class)
-        .hasMessage("big has more than 200000 rows; give a smaller file");
+        .hasMessage("big has more than 200000 rows; use a smaller file");
   }
 
   @Test

@@ -32,7 +32,7 @@ class LossyUdpProxyTest {
       assertThat(text(asked)).isEqualTo("ping");
       assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(DELAY.toNanos());
       assertThat(asked.getPort())
-          .as("the node answers to the wire")
+          .as("the node sees the proxy as the sender")
           .isNotEqualTo(peer.getLocalPort());
 
       node.send(packet("pong", asked.getSocketAddress()));

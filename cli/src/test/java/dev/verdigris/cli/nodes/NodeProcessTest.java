@@ -40,7 +40,7 @@ class NodeProcessTest {
       node.start();
       assertThatThrownBy(node::awaitReady)
           .isInstanceOf(NodeFailed.class)
-          .hasMessageContaining("node 1 ended")
+          .hasMessageContaining("node 1 exited")
           .hasMessageContaining("api.bind_addr is missing");
     }
   }

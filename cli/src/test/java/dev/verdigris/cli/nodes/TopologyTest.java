@@ -10,7 +10,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TopologyTest {
-  /// @param joins the name of a node and that of the one through which it joins
+  /// @param joins two-letter strings, each consisting of a node's name and the name of its bootstrap
+  ///     peer
   private static Topology of(String... joins) {
     var through = new LinkedHashMap<String, Set<String>>();
     for (String join : joins) {

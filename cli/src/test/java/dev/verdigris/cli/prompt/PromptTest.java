@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What somebody types, and what they see, with a node in this process.
+/// Tests the interactive prompt with a simulated terminal and an in-process node.
 class PromptTest {
   private static Agent agent;
   private static VerdigrisClient api;
@@ -80,7 +80,9 @@ class PromptTest {
         StandardCharsets.UTF_8);
   }
 
-  /// @return what the terminal shows
+  /// Feeds `typed` to the prompt.
+  ///
+  /// @return the terminal output
   private static String type(String typed, @Nullable Path history) throws IOException {
     var seen = new ByteArrayOutputStream();
     try (Terminal terminal = terminal(typed, seen)) {
@@ -124,7 +126,7 @@ class PromptTest {
             "Nothing was changed.\n",
             "name\n----\na;b!\nNULL\n2 rows in ",
             "apps\nhosts\n",
-            "There is no .nonsense",
+            "Unknown command .nonsense",
             "one\n1\n")
         .doesNotContain("too late");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))
@@ -134,8 +136,7 @@ class PromptTest {
 
   @Test
   void whoDoesNotKnowHowAStatementEndsCanLeaveAllTheSame() throws IOException {
-    assertThat(type("clear\n.quit\nSELECT 'too late';\n", null))
-        .doesNotContain("too late", "Error");
+    String seen = type("SELECT 6 * 7 AS product;\nclear\n.quit\n;\nSELECT 'too late';\n", null); assertThat(seen).contains("product\n-------\n42\n1 row in ").doesNotContain("too late", "Error");
   }
 
   @Test
@@ -152,7 +153,7 @@ class PromptTest {
     assertThat(completed("SELECT a.| FROM apps a")).containsExactly("id", "name", "\"open ports\"");
     assertThat(completed("SELECT \"op| FROM apps")).containsExactly("\"open ports\"");
     assertThat(completed("SELECT * FROM hosts WHERE add")).containsExactly("address", "add");
-    assertThat(completed("SELECT addr")).as("no table is named yet").containsExactly("address");
+    assertThat(completed("SELECT addr")).as("the statement mentions no table yet").containsExactly("address");
     assertThat(completed("SEL")).containsExactly("SELECT");
     assertThat(completed("sel")).containsExactly("select");
     assertThat(completed("SELECT 'sel")).isEmpty();
@@ -160,7 +161,7 @@ class PromptTest {
     assertThat(completed(".format ")).contains("ndjson");
   }
 
-  /// @param typed with a `|` where the cursor is, or at its end
+  /// @param typed the input, with `|` at the cursor position; without one, the cursor is at the end
   private static List<String> completed(String typed) throws IOException {
     int cursor = typed.contains("|") ? typed.indexOf('|') : typed.length();
     var found = new ArrayList<Candidate>();

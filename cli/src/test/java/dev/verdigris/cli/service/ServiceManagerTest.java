@@ -46,7 +46,7 @@ class ServiceManagerTest {
 
       manager.stopping("closing");
       assertThat(systemd.hears())
-          .as("nothing came without an answer")
+          .as("no keep-alive is sent while the check is blocked")
           .isEqualTo("STOPPING=1\nSTATUS=closing");
     }
   }
@@ -60,7 +60,8 @@ class ServiceManagerTest {
     }
   }
 
-  /// The other end: a datagram socket, which Java has for the network only.
+  /// A fake systemd that receives on a Unix datagram socket. It uses native calls because Java
+  /// supports only IP datagram sockets.
   private static final class Systemd implements AutoCloseable {
     private static final int AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
