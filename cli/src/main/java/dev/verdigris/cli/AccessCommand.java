@@ -24,8 +24,7 @@ import picocli.CommandLine.Spec;
 /// every process on the host could read.
 @Command(
     name = "access",
-    description =
-        "Generate password hashes and tokens for users (see docs/access.md).")
+    description = "Generate password hashes and tokens for users (see docs/access.md).")
 final class AccessCommand extends CommandGroup {
   private static final int TOKEN_BYTES = 32;
 
@@ -41,65 +40,70 @@ final class AccessCommand extends CommandGroup {
   @Command(
       name = "password",
       description =
-          "Prompt for a password, or read it from standard input, and print its hash for the configuration file.")
+          "Prompt for a password, or read it from standard input, and print its hash for the"
+              + " configuration file.")
   void password(
       @Option(
               names = "--user",
               paramLabel = "NAME",
               description =
-                  "Hash an additional password for this configured user. The user's existing passwords remain valid.")
+                  "Hash an additional password for this configured user. The user's existing"
+                      + " passwords remain valid.")
           @Nullable String user)
       throws IOException {
-    PasswordHash former = user == null ? null : passwordOf(user);
-    String password = ask();
+    PasswordHash existing = user == null ? null : existingPasswordHash(user);
+    String password = readPassword();
     PasswordHash hash;
     try {
       hash =
-          former == null
-              ? PasswordHash.of(password, random(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
+          existing == null
+              ? PasswordHash.of(
+                  password, randomBytes(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
               : PasswordHash.of(
-                  password, Base64.getDecoder().decode(former.salt()), former.iterations());
-    } catch (IllegalArgumentException unfit) {
-      throw new CommandFailed(String.valueOf(unfit.getMessage()));
+                  password, Base64.getDecoder().decode(existing.salt()), existing.iterations());
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
     }
     print(
         hash.text() + "\n",
-        "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris reload`.");
+        "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris"
+            + " reload`.");
   }
 
   /// Returns an existing hash of the user, whose salt and iteration count an additional password
   /// must share, or null if the user has no password.
-  private @Nullable PasswordHash passwordOf(String name) throws IOException {
-    for (User user : target().configOfNode().get(AccessConfig.class).users()) {
+  private @Nullable PasswordHash existingPasswordHash(String name) throws IOException {
+    for (User user : target().nodeConfig().get(AccessConfig.class).users()) {
       if (user.name().equals(name)) {
         return user.passwords().isEmpty() ? null : user.passwords().getFirst();
       }
     }
-    throw new CommandFailed(
+    throw new CommandFailedException(
         "the configuration has no user "
             + name
             + "; check the name in access.users, or omit --user for a new user");
   }
 
-  private static String ask() throws IOException {
+  private static String readPassword() throws IOException {
     Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
     if (console.isPresent()) {
-      return askTwice(console.get());
+      return promptTwice(console.get());
     }
     if (Terminal.isStandardInput()) {
-      throw new CommandFailed(
-          "cannot hide the password while standard output is redirected; remove the redirection, or pipe the password to standard input");
+      throw new CommandFailedException(
+          "cannot hide the password while standard output is redirected; remove the redirection, or"
+              + " pipe the password to standard input");
     }
     String line =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
     return line == null ? "" : line;
   }
 
-  private static String askTwice(Console console) {
+  private static String promptTwice(Console console) {
     char[] first = console.readPassword("Password: ");
     char[] second = console.readPassword("Repeat password: ");
     if (first == null || !Arrays.equals(first, second)) {
-      throw new CommandFailed("the passwords do not match");
+      throw new CommandFailedException("the passwords do not match");
     }
     return new String(first);
   }
@@ -107,16 +111,19 @@ final class AccessCommand extends CommandGroup {
   @Command(
       name = "token",
       description =
-          "Generate a token, and print the token for the client and its hash for the configuration file.")
+          "Generate a token, and print the token for the client and its hash for the configuration"
+              + " file.")
   void token() {
     String token =
-        TOKEN_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random(TOKEN_BYTES));
+        TOKEN_PREFIX
+            + Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(TOKEN_BYTES));
     print(
         token + "\n" + TokenHash.of(token).text() + "\n",
-        "The first line is the token; it is shown only once. Add the second line to the user's `tokens` in [[access.users]], then run `verdigris reload`.");
+        "The first line is the token; it is shown only once. Add the second line to the user's"
+            + " `tokens` in [[access.users]], then run `verdigris reload`.");
   }
 
-  private byte[] random(int length) {
+  private byte[] randomBytes(int length) {
     var bytes = new byte[length];
     random.nextBytes(bytes);
     return bytes;

@@ -5,7 +5,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// The `actor` command, which reports what a node has stored for one actor.
-@Command(name = "actor", description = "Inspect the versions that a node has received from one actor.")
+@Command(
+    name = "actor",
+    description = "Inspect the versions that a node has received from one actor.")
 final class ActorCommand extends CommandGroup {
   ActorCommand() {}
 
@@ -13,14 +15,16 @@ final class ActorCommand extends CommandGroup {
       name = "version",
       description = {"Show whether a version is complete, partial or missing on this node."})
   void version(
-      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.") ActorId actor,
-      @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.") long version) {
-    ask("{\"Actor\":{\"Version\":" + json(actor, version) + "}}");
+      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.")
+          ActorId actor,
+      @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.")
+          long version) {
+    send("{\"Actor\":{\"Version\":" + json(actor, version) + "}}");
   }
 
   static String json(ActorId actor, long version) {
     if (version < 1) {
-      throw new CommandFailed("the version must be at least 1, not " + version);
+      throw new CommandFailedException("the version must be at least 1, not " + version);
     }
     return "{\"actor_id\":\"" + actor.toUuidString() + "\",\"version\":" + version + "}";
   }

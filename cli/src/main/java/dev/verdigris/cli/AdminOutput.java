@@ -15,33 +15,35 @@ import picocli.CommandLine.Model.CommandSpec;
 final class AdminOutput implements AdminClient.Replies {
   private final PrintWriter out;
   private final PrintWriter err;
-  private final boolean isAsCorrosion;
-  private final List<String> said = new ArrayList<>();
+  private final boolean isCorrosionCompat;
+  private final List<String> pendingMessages = new ArrayList<>();
   private boolean hasValues;
 
   /// @param isCorrosionCompat whether log messages also go to `out`, with Corrosion's prefix
-  AdminOutput(PrintWriter out, PrintWriter err, boolean isAsCorrosion) {
+  AdminOutput(PrintWriter out, PrintWriter err, boolean isCorrosionCompat) {
     this.out = out;
     this.err = err;
-    this.isAsCorrosion = isAsCorrosion;
+    this.isCorrosionCompat = isCorrosionCompat;
   }
 
   /// Sends a command to the node and prints the response.
   ///
   /// @return whether the response contained any values
-  static boolean ask(CommandSpec spec, String command) {
+  static boolean send(CommandSpec spec, String command) {
     PrintWriter out = spec.commandLine().getOut();
-    var output = new AdminOutput(out, spec.commandLine().getErr(), GlobalOptions.of(spec).isCorrosionCompat());
+    var output =
+        new AdminOutput(
+            out, spec.commandLine().getErr(), GlobalOptions.of(spec).isCorrosionCompat());
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask(command, output);
     } finally {
-      output.end();
+      output.flushMessages();
     }
     out.flush();
     return output.hasValues;
   }
 
-  static void askForText(CommandSpec spec, String command) {
+  static void sendAndPrintText(CommandSpec spec, String command) {
     PrintWriter out = spec.commandLine().getOut();
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask(
@@ -61,29 +63,29 @@ final class AdminOutput implements AdminClient.Replies {
 
   @Override
   public void log(String message) {
-    if (isAsCorrosion) {
+    if (isCorrosionCompat) {
       InfoLine.print(out, "corrosion::admin", message);
     } else {
-      said.add(message);
+      pendingMessages.add(message);
     }
   }
 
   @Override
   public void json(@Nullable Object value) {
-    for (String message : said) {
+    for (String message : pendingMessages) {
       InfoLine.print(err, "verdigris::admin", message);
       out.print("\n");
     }
     err.flush();
-    said.clear();
+    pendingMessages.clear();
     out.print(PrettyJson.of(value) + "\n");
     hasValues = true;
   }
 
   /// Prints the log messages that followed the last value. They are part of the result, so they go
   /// to standard output.
-  private void end() {
-    said.forEach(message -> InfoLine.print(out, "verdigris::admin", message));
-    said.clear();
+  private void flushMessages() {
+    pendingMessages.forEach(message -> InfoLine.print(out, "verdigris::admin", message));
+    pendingMessages.clear();
   }
 }

@@ -7,17 +7,17 @@ import picocli.CommandLine.Spec;
 
 /// Base class for commands that send one fixed request to the admin socket and print the response.
 abstract class AdminSocketCommand implements Callable<Integer> {
-  private final String question;
+  private final String request;
   @Spec private CommandSpec spec;
 
   /// @param request the admin request as JSON
-  AdminSocketCommand(String question) {
-    this.question = question;
+  AdminSocketCommand(String request) {
+    this.request = request;
   }
 
   @Override
   public final Integer call() {
-    AdminOutput.ask(spec, question);
+    AdminOutput.send(spec, request);
     return ExitCode.OK;
   }
 }

@@ -11,10 +11,10 @@ final class AgentArguments {
   private static final String COMMAND = "agent";
 
   /// Arguments that take no value. `--corrosion-compat` is accepted but has no effect on a node.
-  private static final Set<String> WORDS =
+  private static final Set<String> FLAGS =
       Set.of(COMMAND, "--corrosion-compat", "--dev", "--until-eof");
 
-  private static final Map<String, String> WITH_VALUE =
+  private static final Map<String, String> VALUE_OPTIONS =
       Map.of(
           "-c",
           "--config",
@@ -30,7 +30,7 @@ final class AgentArguments {
           "--log-level");
 
   /// Options that are specific to `agent` and must therefore follow it.
-  private static final Set<String> OWN = Set.of("--dev", "--until-eof", "--log-level");
+  private static final Set<String> AGENT_OPTIONS = Set.of("--dev", "--until-eof", "--log-level");
 
   private AgentArguments() {}
 
@@ -39,52 +39,55 @@ final class AgentArguments {
   /// help.
   ///
   /// @return the node to start, or null if picocli must parse the arguments
-  static @Nullable NodeStart read(String... arguments) {
-    Map<String, String> given = words(arguments);
-    boolean dev = given.containsKey("--dev");
-    if (!given.containsKey(COMMAND) || dev && given.containsKey("--config")) {
+  static @Nullable NodeLauncher parse(String... arguments) {
+    Map<String, String> options = parseOptions(arguments);
+    boolean dev = options.containsKey("--dev");
+    if (!options.containsKey(COMMAND) || dev && options.containsKey("--config")) {
       return null;
     }
     try {
-      String api = given.get("--api-addr");
+      String api = options.get("--api-addr");
       var target =
           new Target(
               CliEnvironment.current(),
-              path(given.get("--config")),
+              path(options.get("--config")),
               api == null ? null : ApiAddress.parse(api),
-              path(given.get("--db-path")),
-              path(given.get("--admin-path")));
-      return new NodeStart(target, dev, given.containsKey("--until-eof"), given.get("--log-level"));
+              path(options.get("--db-path")),
+              path(options.get("--admin-path")));
+      return new NodeLauncher(
+          target, dev, options.containsKey("--until-eof"), options.get("--log-level"));
     } catch (IllegalArgumentException _) {
       return null;
     }
   }
 
   /// @return the option values by long option name; empty if any argument requires picocli
-  private static Map<String, String> words(String... arguments) {
-    var given = new HashMap<String, String>();
+  private static Map<String, String> parseOptions(String... arguments) {
+    var options = new HashMap<String, String>();
     for (int i = 0; i < arguments.length; i++) {
-      String word = arguments[i];
-      int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-      String option = WITH_VALUE.get(equals < 0 ? word : word.substring(0, equals));
+      String argument = arguments[i];
+      int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
+      String option = VALUE_OPTIONS.get(equals < 0 ? argument : argument.substring(0, equals));
       String value = "";
       if (option != null) {
         value =
-            equals >= 0 ? word.substring(equals + 1) : ++i < arguments.length ? arguments[i] : "";
+            equals >= 0
+                ? argument.substring(equals + 1)
+                : ++i < arguments.length ? arguments[i] : "";
       }
-      String name = option == null ? word : option;
-      boolean isPlain =
-          (option == null ? WORDS.contains(word) : isPlain(value))
-              && (given.containsKey(COMMAND) || !OWN.contains(name));
-      if (!isPlain || given.put(name, value) != null) {
+      String name = option == null ? argument : option;
+      boolean isSimple =
+          (option == null ? FLAGS.contains(argument) : isSimpleValue(value))
+              && (options.containsKey(COMMAND) || !AGENT_OPTIONS.contains(name));
+      if (!isSimple || options.put(name, value) != null) {
         return Map.of();
       }
     }
-    return given;
+    return options;
   }
 
   /// Returns whether picocli would also treat `value` as an option value and leave it unchanged.
-  private static boolean isPlain(String value) {
+  private static boolean isSimpleValue(String value) {
     return !value.isEmpty()
         && !value.startsWith("-")
         && !value.startsWith("\"")
@@ -94,5 +97,4 @@ final class AgentArguments {
   private static @Nullable Path path(@Nullable String text) {
     return text == null ? null : Path.of(text);
   }
-
 }

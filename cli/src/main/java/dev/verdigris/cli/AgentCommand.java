@@ -18,13 +18,15 @@ final class AgentCommand implements Callable<@Nullable Void> {
   @Option(
       names = "--dev",
       description =
-          "Run a development node on the loopback interface without a configuration file. It stores data in ./verdigris-data and reads the schema from ./schema/*.sql.")
+          "Run a development node on the loopback interface without a configuration file. It stores"
+              + " data in ./verdigris-data and reads the schema from ./schema/*.sql.")
   private boolean dev;
 
   @Option(
       names = "--until-eof",
       description =
-          "Shut down when standard input is closed, so that the node exits with its parent process.")
+          "Shut down when standard input is closed, so that the node exits with its parent"
+              + " process.")
   private boolean untilEof;
 
   @Option(
@@ -39,17 +41,17 @@ final class AgentCommand implements Callable<@Nullable Void> {
 
   @Override
   public @Nullable Void call() throws AgentException, IOException, InterruptedException {
-    NodeStart node = node();
+    NodeLauncher node = node();
     node.run(node.config(), spec.commandLine().getOut());
     return null;
   }
 
   /// Returns the node that the options describe.
-  NodeStart node() {
+  NodeLauncher node() {
     Target target = GlobalOptions.of(spec).target();
-    if (dev && target.namesConfig()) {
+    if (dev && target.hasConfigOption()) {
       throw new ParameterException(spec.commandLine(), "--dev cannot be combined with --config");
     }
-    return new NodeStart(target, dev, untilEof, logLevel);
+    return new NodeLauncher(target, dev, untilEof, logLevel);
   }
 }

@@ -44,9 +44,9 @@ import picocli.CommandLine.Spec;
 @Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
 final class AotTrainingCommand implements Runnable {
   /// How long to wait for the rows to replicate.
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /// The number of writes between queries.
   private static final int WRITES_PER_QUERY = 4;
@@ -75,17 +75,17 @@ final class AotTrainingCommand implements Runnable {
 
   @Override
   public void run() {
-    var nowhere = new PrintWriter(Writer.nullWriter());
-    var waiting = new ArrayDeque<CommandLine>();
-    waiting.add(spec.root().commandLine());
-    while (!waiting.isEmpty()) {
-      var command = waiting.remove();
-      command.usage(nowhere);
-      command.printVersionHelp(nowhere);
-      waiting.addAll(command.getSubcommands().values());
+    var discard = new PrintWriter(Writer.nullWriter());
+    var pending = new ArrayDeque<CommandLine>();
+    pending.add(spec.root().commandLine());
+    while (!pending.isEmpty()) {
+      var command = pending.remove();
+      command.usage(discard);
+      command.printVersionHelp(discard);
+      pending.addAll(command.getSubcommands().values());
     }
     try {
-      runNodes(nowhere);
+      runNodes(discard);
     } catch (IOException | AgentException | ClientException _) {
       // This can happen on a host without a loopback interface. The cache is then less complete.
     } catch (InterruptedException _) {
@@ -94,26 +94,27 @@ final class AotTrainingCommand implements Runnable {
   }
 
   private void runNodes(PrintWriter out) throws IOException, AgentException, InterruptedException {
-    Path folder = Files.createTempDirectory("verdigris-train");
+    Path directory = Files.createTempDirectory("verdigris-train");
     try {
-      prepare(folder);
-      Config config = config(folder, "1", "[]");
-      try (Agent agent = NodeStart.start(config, ServiceManager.awaits(Map.of()));
-          Agent other =
+      prepare(directory);
+      Config config = config(directory, "1", "[]");
+      try (Agent agent = NodeLauncher.start(config, ServiceManager.fromEnvironment(Map.of()));
+          Agent second =
               Agent.start(
-                  config(folder, "2", "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
+                  config(
+                      directory, "2", "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
         scrape(agent);
-        talk(
+        runWorkload(
             Target.client(agent.apiAddresses().getFirst(), null),
-            Target.client(other.apiAddresses().getFirst(), null),
+            Target.client(second.apiAddresses().getFirst(), null),
             out);
         try (AdminClient admin = AdminClient.connect(config.admin().udsPath())) {
           admin.ask("\"Stats\"", new AdminOutput(out, out, false));
         }
-        command(agent, config.admin().udsPath(), out);
+        runCommands(agent, config.admin().udsPath(), out);
       }
     } finally {
-      try (Stream<Path> files = Files.walk(folder)) {
+      try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.deleteIfExists(file);
         }
@@ -122,18 +123,18 @@ final class AotTrainingCommand implements Runnable {
   }
 
   /// Performs the steps that `agent --dev` takes before it starts its node.
-  private static void prepare(Path folder) throws IOException {
-    var sqlite = SqlitePreloader.begin();
-    sqlite.mayLog();
+  private static void prepare(Path directory) throws IOException {
+    var sqlite = SqlitePreloader.start();
+    sqlite.markLoggingReady();
     sqlite.await();
-    AgentArguments.read("agent", "--dev");
-    DevNode.config(folder, Map.of(), List.of());
+    AgentArguments.parse("agent", "--dev");
+    DevNode.config(directory, Map.of(), List.of());
   }
 
-  private static Config config(Path folder, String name, String peers) throws IOException {
+  private static Config config(Path directory, String name, String peers) throws IOException {
     Path schema =
         Files.writeString(
-            folder.resolve(name + ".sql"),
+            directory.resolve(name + ".sql"),
             "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
     return Config.parse(
         """
@@ -146,7 +147,7 @@ final class AotTrainingCommand implements Runnable {
         admin.uds_path = "%1$s/%2$s"
         telemetry.prometheus.bind_addr = "127.0.0.1:0"
         """
-            .formatted(folder, name, schema, peers),
+            .formatted(directory, name, schema, peers),
         "training",
         Map.of());
   }
@@ -159,39 +160,41 @@ final class AotTrainingCommand implements Runnable {
     }
   }
 
-  private void talk(VerdigrisClient one, VerdigrisClient other, PrintWriter out)
+  private void runWorkload(VerdigrisClient first, VerdigrisClient second, PrintWriter out)
       throws InterruptedException {
-    Statement few = Statement.of("SELECT x FROM t WHERE id < 9");
-    try (Subscription followed = other.subscribe(few)) {
-      Thread.ofVirtual().start(() -> followed.forEach(_ -> {}));
+    Statement smallQuery = Statement.of("SELECT x FROM t WHERE id < 9");
+    try (Subscription subscription = second.subscribe(smallQuery)) {
+      Thread.ofVirtual().start(() -> subscription.forEach(_ -> {}));
       for (int i = 0; i < rows; i++) {
-        VerdigrisClient asked = i % 2 == 0 ? one : other;
-        asked.transact(List.of(Statement.of("INSERT INTO t VALUES (?, ?)", i, "x")), null);
+        VerdigrisClient client = i % 2 == 0 ? first : second;
+        client.transact(List.of(Statement.of("INSERT INTO t VALUES (?, ?)", i, "x")), null);
         if (i % WRITES_PER_QUERY == 0) {
-          asked.query(
+          client.query(
               Statement.of("SELECT * FROM t WHERE id = ?", i),
               null,
               Format.LIST.printer(out, false));
         }
       }
-      Waiting.until(() -> count(one) == rows && count(other) == rows, PAUSE, PATIENCE);
+      Waiting.until(
+          () -> count(first) == rows && count(second) == rows, POLL_INTERVAL, REPLICATION_TIMEOUT);
     }
   }
 
-  private static void command(Agent agent, Path socket, PrintWriter out) {
+  private static void runCommands(Agent agent, Path socket, PrintWriter out) {
     String api = "127.0.0.1:" + agent.apiAddresses().getFirst().getPort();
-    for (List<String> words : COMMANDS) {
+    for (List<String> arguments : COMMANDS) {
       String[] line =
           Stream.concat(
-                  words.stream(), Stream.of("--api-addr", api, "--admin-path", socket.toString()))
+                  arguments.stream(),
+                  Stream.of("--api-addr", api, "--admin-path", socket.toString()))
               .toArray(String[]::new);
       Main.commandLine(line).setOut(out).setErr(out).execute(line);
     }
   }
 
-  private static long count(VerdigrisClient asked) {
+  private static long count(VerdigrisClient client) {
     var count = new long[1];
-    asked.query(
+    client.query(
         Statement.of("SELECT count(*) FROM t"),
         null,
         new RowSink() {

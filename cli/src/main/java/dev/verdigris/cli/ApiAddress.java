@@ -23,13 +23,13 @@ record ApiAddress(URI node) {
       var uri =
           new URI(
               isUrl ? address : "http://" + (address.startsWith(":") ? "127.0.0.1" : "") + address);
-      boolean isPlain =
+      boolean isBaseUrl =
           uri.getHost() != null
               && uri.getUserInfo() == null
               && (uri.getPath().isEmpty() || isUrl && uri.getPath().equals("/"))
               && uri.getQuery() == null
               && uri.getFragment() == null;
-      if (isPlain && uri.getPort() <= PORT_MAX && (isUrl || uri.getPort() >= 0)) {
+      if (isBaseUrl && uri.getPort() <= PORT_MAX && (isUrl || uri.getPort() >= 0)) {
         return new ApiAddress(
             new URI(
                 lower.startsWith("https:") ? "https" : "http",
@@ -56,16 +56,16 @@ record ApiAddress(URI node) {
 
   /// Resolves this address for a node to bind to.
   ///
-  /// @throws CommandFailed if the address uses HTTPS, has no port or cannot be resolved
-  InetSocketAddress toListenAt() {
+  /// @throws CommandFailedException if the address uses HTTPS, has no port or cannot be resolved
+  InetSocketAddress toBindAddress() {
     if (node.getScheme().equals("https") || node.getPort() < 0) {
-      throw new CommandFailed(
+      throw new CommandFailedException(
           "a node serves plain HTTP and needs an explicit port; use --api-addr HOST:PORT");
     }
     try {
       return new InetSocketAddress(InetAddress.getByName(node.getHost()), node.getPort());
     } catch (UnknownHostException _) {
-      throw new CommandFailed("cannot resolve host " + node.getHost());
+      throw new CommandFailedException("cannot resolve host " + node.getHost());
     }
   }
 }

@@ -17,8 +17,7 @@ import picocli.CommandLine.Spec;
 /// Backs up a node's database. The node may be running.
 @Command(
     name = "backup",
-    description =
-        "Back up a node's database to a file. The node may be running.")
+    description = "Back up a node's database to a file. The node may be running.")
 final class BackupCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", description = "Backup file to create.")
   private Path target = Path.of("");
@@ -29,7 +28,8 @@ final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--reset-clocks",
       description =
-          "Create a backup for starting a new cluster: keep all rows, but reset their replication metadata.")
+          "Create a backup for starting a new cluster: keep all rows, but reset their replication"
+              + " metadata.")
   private boolean reset;
 
   @Spec private CommandSpec spec;
@@ -43,15 +43,15 @@ final class BackupCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     var progress = new StageProgress(err);
     List<Finding> findings;
-    try (Interruption interruption = Interruption.heeded()) {
+    try (Interruption interruption = Interruption.install()) {
       findings =
           Backup.run(
               database,
               target,
               replace,
               reset ? Backup.Clocks.RESET : Backup.Clocks.KEEP,
-              progress::at,
-              interruption::isAsked);
+              progress::update,
+              interruption::isRequested);
     } finally {
       progress.end();
     }
@@ -60,7 +60,8 @@ final class BackupCommand implements Callable<Integer> {
     out.flush();
     if (!findings.isEmpty()) {
       err.println(
-          "verdigris: the backup was created, but both it and the database failed the consistency check: "
+          "verdigris: the backup was created, but both it and the database failed the consistency"
+              + " check: "
               + findings.getFirst()
               + ". Run `verdigris db check` for details");
       err.flush();

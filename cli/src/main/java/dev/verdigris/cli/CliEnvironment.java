@@ -10,7 +10,7 @@ import java.util.Map;
 /// @param defaultConfig the configuration file to use if none is specified
 /// @param directory the working directory
 /// @param environment the environment variables, which may override individual settings
-record CliEnvironment(Path defaultConfig, Path folder, Map<String, String> environment) {
+record CliEnvironment(Path defaultConfig, Path directory, Map<String, String> environment) {
   static CliEnvironment current() {
     return new CliEnvironment(Config.DEFAULT_FILE, Path.of(""), System.getenv());
   }

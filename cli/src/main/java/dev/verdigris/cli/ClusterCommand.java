@@ -10,42 +10,46 @@ final class ClusterCommand extends CommandGroup {
 
   @Command(name = "members", description = "List the other nodes that are up.")
   void members() {
-    askForList(
+    sendAndPrintList(
         "{\"Cluster\":\"Members\"}",
-        "no other node is up; if you expected one, run `verdigris doctor` to find out why it is unreachable");
+        "no other node is up; if you expected one, run `verdigris doctor` to find out why it is"
+            + " unreachable");
   }
 
   @Command(
       name = "membership-states",
       description = "List all known nodes, including those that are down.")
   void membershipStates() {
-    ask("{\"Cluster\":\"MembershipStates\"}");
+    send("{\"Cluster\":\"MembershipStates\"}");
   }
 
   @Command(
       name = "lag",
       description = {
-        "Show the replication lag of this node, then that of each member as of the last sync with it."
+        "Show the replication lag of this node, then that of each member as of the last sync with"
+            + " it."
       })
   void lag() {
-    ask("{\"Cluster\":\"Lag\"}");
+    send("{\"Cluster\":\"Lag\"}");
   }
 
   @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
   void rejoin() {
-    ask("{\"Cluster\":\"Rejoin\"}");
+    send("{\"Cluster\":\"Rejoin\"}");
   }
 
-  @Command(name = "set-id", description = "Move the node to another cluster. The node keeps its data.")
+  @Command(
+      name = "set-id",
+      description = "Move the node to another cluster. The node keeps its data.")
   void setId(@Parameters(paramLabel = "ID", description = "Cluster ID, from 0 to 65535.") int id) {
     if (id < 0 || id > 0xffff) {
-      throw new CommandFailed("the cluster ID must be between 0 and 65535, not " + id);
+      throw new CommandFailedException("the cluster ID must be between 0 and 65535, not " + id);
     }
-    ask("{\"Cluster\":{\"SetId\":" + id + "}}");
+    send("{\"Cluster\":{\"SetId\":" + id + "}}");
   }
 
   @Command(name = "stats", description = "Show broadcast, sync and transport statistics.")
   void stats() {
-    ask("\"Stats\"");
+    send("\"Stats\"");
   }
 }

@@ -24,23 +24,23 @@ abstract class CommandGroup implements Runnable {
   }
 
   /// Sends a request to the admin socket and prints the response.
-  protected final void ask(String command) {
-    AdminOutput.ask(spec, command);
+  protected final void send(String command) {
+    AdminOutput.send(spec, command);
   }
 
   /// Like [#send], for a request that returns a list.
   ///
   /// @param emptyMessage the explanation to print to standard error if the list is empty
-  protected final void askForList(String command, String empty) {
-    if (!AdminOutput.ask(spec, command)) {
+  protected final void sendAndPrintList(String command, String emptyMessage) {
+    if (!AdminOutput.send(spec, command)) {
       PrintWriter err = spec.commandLine().getErr();
-      err.println("verdigris: " + empty);
+      err.println("verdigris: " + emptyMessage);
       err.flush();
     }
   }
 
   /// Sends a request that returns a string, and prints the string without JSON formatting.
-  protected final void askForText(String command) {
-    AdminOutput.askForText(spec, command);
+  protected final void sendAndPrintText(String command) {
+    AdminOutput.sendAndPrintText(spec, command);
   }
 }

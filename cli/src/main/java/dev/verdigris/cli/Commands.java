@@ -49,7 +49,7 @@ final class Commands {
               Map.entry("train-start", AotTrainingCommand.class)));
 
   /// Commands that need the complete command tree.
-  private static final Set<String> NEED_ALL = Set.of("help", "completion", "train-start");
+  private static final Set<String> NEED_FULL_TREE = Set.of("help", "completion", "train-start");
 
   private Commands() {}
 
@@ -61,9 +61,9 @@ final class Commands {
 
   /// Returns the commands whose names appear in `arguments`. Returns all commands if none appears,
   /// because the help or a suggestion must then be printed.
-  static Set<String> namedIn(String... arguments) {
+  static Set<String> requiredFor(String... arguments) {
     Set<String> named =
         Arrays.stream(arguments).filter(ALL::containsKey).collect(Collectors.toSet());
-    return named.isEmpty() || !Collections.disjoint(named, NEED_ALL) ? ALL.keySet() : named;
+    return named.isEmpty() || !Collections.disjoint(named, NEED_FULL_TREE) ? ALL.keySet() : named;
   }
 }

@@ -10,9 +10,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Prints a shell completion script.
-@Command(
-    name = "completion",
-    description = "Print a shell completion script.")
+@Command(name = "completion", description = "Print a shell completion script.")
 final class CompletionCommand implements Runnable {
   enum Shell {
     BASH,
@@ -34,12 +32,12 @@ final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
-    CommandLine all = spec.root().commandLine();
+    CommandLine root = spec.root().commandLine();
     PrintWriter out = spec.commandLine().getOut();
     out.print(
         switch (shell) {
-          case BASH, ZSH -> AutoComplete.bash(spec.root().name(), all);
-          case FISH -> FishCompletion.of(all.getCommandSpec());
+          case BASH, ZSH -> AutoComplete.bash(spec.root().name(), root);
+          case FISH -> FishCompletion.of(root.getCommandSpec());
         });
     out.flush();
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.cli.doctor.Certificates;
+import dev.verdigris.cli.doctor.CertificateChecks;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.Effective;
 import java.io.PrintWriter;
@@ -24,14 +24,13 @@ final class ConfigCommand extends CommandGroup {
   void check(
       @Option(
               names = "--show",
-              description =
-                  "Print every setting with its value and source. Secrets are hidden.")
+              description = "Print every setting with its value and source. Secrets are hidden.")
           boolean show) {
     Config config = target().config();
     PrintWriter err = spec.commandLine().getErr();
-    config.warnings().forEach(oddity -> err.println("warning: " + oddity));
-    Certificates.examine(config, Instant.now())
-        .forEach(found -> err.println("warning: " + found.problem()));
+    config.warnings().forEach(warning -> err.println("warning: " + warning));
+    CertificateChecks.examine(config, Instant.now())
+        .forEach(finding -> err.println("warning: " + finding.problem()));
     err.flush();
     if (show) {
       config.keys().stream().map(Effective::toml).forEach(line -> out().print(line + "\n"));
@@ -44,8 +43,9 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "show",
       description =
-          "Print the effective settings of the running node with their values and sources. Secrets are hidden.")
+          "Print the effective settings of the running node with their values and sources. Secrets"
+              + " are hidden.")
   void show() {
-    askForText("\"Config\"");
+    sendAndPrintText("\"Config\"");
   }
 }

@@ -20,15 +20,18 @@ final class ConsulCommand extends CommandGroup {
   @Command(
       name = "sync",
       description = {
-        "Keep the consul_services and consul_checks tables in sync with the Consul agent configured in [consul], using the node's HTTP API. A node whose own configuration has this section does so automatically."
+        "Keep the consul_services and consul_checks tables in sync with the Consul agent configured"
+            + " in [consul], using the node's HTTP API. A node whose own configuration has this"
+            + " section does so automatically."
       })
   void sync(@Option(names = "--once", description = "Sync once and exit.") boolean once)
       throws IOException, TlsException, InterruptedException {
-    Config config = target().configOfNode();
+    Config config = target().nodeConfig();
     ConsulConfig consul = config.get(ConsulConfig.class);
     if (!consul.isWanted()) {
-      throw new CommandFailed(
-          "the configuration has no [consul.client] section; add one with the address of the Consul agent");
+      throw new CommandFailedException(
+          "the configuration has no [consul.client] section; add one with the address of the Consul"
+              + " agent");
     }
     try (ConsulSync sync = ConsulSetup.sync(consul, new ApiRows(target().api()))) {
       if (once) {
@@ -36,14 +39,14 @@ final class ConsulCommand extends CommandGroup {
         return;
       }
       Logging.set(config.log().json(), config.log().colors(), config.log().filter());
-      Runtime.getRuntime().addShutdownHook(new Thread(ConsulCommand::end, "shutdown"));
+      Runtime.getRuntime().addShutdownHook(new Thread(ConsulCommand::exitCleanly, "shutdown"));
       sync.run();
     }
   }
 
   /// Exits with 0, where the JVM would exit with 128 plus the signal number. A transaction in
   /// progress runs on the node, which completes or aborts it.
-  private static void end() {
+  private static void exitCleanly() {
     System.out.flush();
     Runtime.getRuntime().halt(0);
   }

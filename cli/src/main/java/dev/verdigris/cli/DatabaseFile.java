@@ -12,26 +12,28 @@ final class DatabaseFile {
   private DatabaseFile() {}
 
   /// @param option the command-line option that selects a different file
-  /// @throws CommandFailed if `file` cannot be read
+  /// @throws CommandFailedException if `file` cannot be read
   static void requireReadable(Path file, String option) {
     require(file, "the database", "; specify a different file with " + option);
   }
 
-  /// @throws CommandFailed if `file` cannot be read
+  /// @throws CommandFailedException if `file` cannot be read
   static void requireReadableBackup(Path file) {
     require(file, "the backup", "");
   }
 
-  private static void require(Path file, String what, String advice) {
+  private static void require(Path file, String description, String advice) {
     try (InputStream in = Files.newInputStream(file)) {
       in.read();
     } catch (IOException failure) {
-      throw new CommandFailed(
-          what
+      throw new CommandFailedException(
+          description
               + " "
               + file
               + " "
-              + (Files.isDirectory(file) ? "is a directory, not a file" : FileProblem.inWords(failure))
+              + (Files.isDirectory(file)
+                  ? "is a directory, not a file"
+                  : FileProblem.inWords(failure))
               + advice);
     }
   }

@@ -20,7 +20,8 @@ import picocli.CommandLine.Spec;
 /// Checks the consistency of a node's database. The node may be running.
 @Command(
     name = "check",
-    description = "Check that a database's rows, clocks, change logs and version vector are consistent.")
+    description =
+        "Check that a database's rows, clocks, change logs and version vector are consistent.")
 final class DbCheckCommand implements Callable<Integer> {
   /// The exit code if the check finds problems.
   static final int EXIT_FINDINGS = 3;
@@ -51,26 +52,26 @@ final class DbCheckCommand implements Callable<Integer> {
     DatabaseFile.requireReadable(file, "--db-path");
     var progress = new StageProgress(spec.commandLine().getErr());
     try {
-      return DatabaseCheck.run(file, progress::at);
+      return DatabaseCheck.run(file, progress::update);
     } catch (SqliteException | IllegalStateException e) {
-      throw new CommandFailed("cannot check " + file + ": " + e.getMessage());
+      throw new CommandFailedException("cannot check " + file + ": " + e.getMessage());
     } finally {
       progress.end();
     }
   }
 
   private static String summary(CheckReport report) {
-    String looked =
+    String totals =
         "%,d rows and %,d clocks in %,d tables, %,d logged rows, %,d sites%n"
             .formatted(
                 report.rows(), report.clocks(), report.tables(), report.logged(), report.sites());
     if (report.isClean()) {
-      return "Nothing is wrong: " + looked;
+      return "Nothing is wrong: " + totals;
     }
-    long all = report.findings().size() + report.notShown();
+    long findingCount = report.findings().size() + report.notShown();
     String rest =
         report.notShown() == 0 ? "" : ", of which %,d are not shown".formatted(report.notShown());
-    return "%,d findings%s: %s".formatted(all, rest, looked);
+    return "%,d findings%s: %s".formatted(findingCount, rest, totals);
   }
 
   private static Map<String, @Nullable Object> json(Path file, CheckReport report) {

@@ -21,35 +21,38 @@ final class DbCommand extends CommandGroup {
       description =
           "Copy the running node's write-ahead log into the database file and truncate the log.")
   void checkpoint() {
-    ask("\"Checkpoint\"");
+    send("\"Checkpoint\"");
   }
 
   @Command(
       name = "conflicts",
       description =
-          "List the rows that violate a schema constraint because of concurrent writes on several nodes.")
+          "List the rows that violate a schema constraint because of concurrent writes on several"
+              + " nodes.")
   void conflicts() {
-    ask("\"Conflicts\"");
+    send("\"Conflicts\"");
   }
 
   @Command(
       name = "digest",
-      description = "Print a digest of all replicated rows. Nodes that have converged have the same digest.")
+      description =
+          "Print a digest of all replicated rows. Nodes that have converged have the same digest.")
   void digest() {
-    ask("\"Digest\"");
+    send("\"Digest\"");
   }
 
   @Command(
       name = "schema",
       description =
-          "Show the schema, the source of each table, any error in the schema files, and replicated data stored for unknown tables and columns.")
+          "Show the schema, the source of each table, any error in the schema files, and replicated"
+              + " data stored for unknown tables and columns.")
   void schema(
       @Option(names = "--sql", description = "Print the tables and indexes as a schema" + " file.")
           boolean asSql) {
     if (asSql) {
-      askForText("{\"Schema\":\"Sql\"}");
+      sendAndPrintText("{\"Schema\":\"Sql\"}");
     } else {
-      ask("{\"Schema\":\"State\"}");
+      send("{\"Schema\":\"State\"}");
     }
   }
 }

@@ -19,13 +19,14 @@ import picocli.CommandLine.Spec;
     description =
         "Run a program while writes are blocked and the database file contains all committed data.")
 final class DbLockCommand implements Callable<Integer> {
-  private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
   @Parameters(
       paramLabel = "CMD",
       arity = "1..*",
       description =
-          "The program and its arguments, either as one quoted string, which is split by shell rules, or as separate arguments after `--`.")
+          "The program and its arguments, either as one quoted string, which is split by shell"
+              + " rules, or as separate arguments after `--`.")
   private List<String> command = List.of();
 
   @Spec private CommandSpec spec;
@@ -36,11 +37,11 @@ final class DbLockCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");
-    try (Interruption _ = Interruption.heeded(); // the child receives the signal directly
-        QuiescedDatabase _ = QuiescedDatabase.hold(database, WAIT)) {
+    try (Interruption _ = Interruption.install(); // the child receives the signal directly
+        QuiescedDatabase _ = QuiescedDatabase.hold(database, LOCK_TIMEOUT)) {
       return new ProcessBuilder(words()).inheritIO().start().waitFor();
     } catch (SqliteException | IllegalStateException e) {
-      throw new CommandFailed("cannot lock " + database + ": " + e.getMessage());
+      throw new CommandFailedException("cannot lock " + database + ": " + e.getMessage());
     }
   }
 

@@ -23,7 +23,7 @@ final class DbSampleChangesCommand implements Callable<Integer> {
       paramLabel = "DIR",
       required = true,
       description = "Output directory, which is created if necessary.")
-  private Path folder = Path.of("");
+  private Path directory = Path.of("");
 
   @Option(
       names = "--limit",
@@ -45,12 +45,12 @@ final class DbSampleChangesCommand implements Callable<Integer> {
     DatabaseFile.requireReadable(database, "--db-path");
     int files;
     try {
-      files = ChangeSamples.write(database, folder, limit);
+      files = ChangeSamples.write(database, directory, limit);
     } catch (SqliteException | IllegalStateException e) {
-      throw new CommandFailed("cannot read " + database + ": " + e.getMessage());
+      throw new CommandFailedException("cannot read " + database + ": " + e.getMessage());
     }
     PrintWriter out = spec.commandLine().getOut();
-    InfoLine.print(out, "verdigris", "wrote " + files + " files to " + folder);
+    InfoLine.print(out, "verdigris", "wrote " + files + " files to " + directory);
     out.flush();
     return ExitCode.OK;
   }

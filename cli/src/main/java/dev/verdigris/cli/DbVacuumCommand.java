@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "vacuum",
     description =
-        "Shrink the running node's database file by releasing unused space. This blocks writes but not queries.")
+        "Shrink the running node's database file by releasing unused space. This blocks writes but"
+            + " not queries.")
 final class DbVacuumCommand implements Callable<Integer> {
   private static final int SECONDS_MAX = 24 * 60 * 60;
 
@@ -26,7 +27,8 @@ final class DbVacuumCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       defaultValue = "30",
       description =
-          "Maximum time to block writes (default: ${DEFAULT-VALUE}). A vacuum that takes longer is cancelled and changes nothing.")
+          "Maximum time to block writes (default: ${DEFAULT-VALUE}). A vacuum that takes longer is"
+              + " cancelled and changes nothing.")
   private int maxWait;
 
   @Spec private CommandSpec spec;
@@ -36,7 +38,8 @@ final class DbVacuumCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (maxWait < 1 || maxWait > SECONDS_MAX) {
-      throw new ParameterException(spec.commandLine(), "--max-wait must be between 1 and " + SECONDS_MAX);
+      throw new ParameterException(
+          spec.commandLine(), "--max-wait must be between 1 and " + SECONDS_MAX);
     }
     PrintWriter out = spec.commandLine().getOut();
     var progress = new StageProgress(spec.commandLine().getErr());
@@ -52,7 +55,7 @@ final class DbVacuumCommand implements Callable<Integer> {
 
             @Override
             public void json(@Nullable Object value) {
-              show(value, progress);
+              showProgress(value, progress);
             }
           });
     } finally {
@@ -62,12 +65,13 @@ final class DbVacuumCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private static void show(@Nullable Object value, StageProgress progress) {
-    if (value instanceof Map<?, ?> at
-        && at.get("done_bytes") instanceof Long done
-        && at.get("all_bytes") instanceof Long all) {
-      progress.at(
-          at.get("stage") + (all == 0 ? "" : ": %,d of %,d MiB".formatted(done >> 20, all >> 20)),
+  private static void showProgress(@Nullable Object value, StageProgress progress) {
+    if (value instanceof Map<?, ?> update
+        && update.get("done_bytes") instanceof Long done
+        && update.get("all_bytes") instanceof Long total) {
+      progress.update(
+          update.get("stage")
+              + (total == 0 ? "" : ": %,d of %,d MiB".formatted(done >> 20, total >> 20)),
           0);
     }
   }

@@ -5,7 +5,7 @@ import dev.verdigris.cli.demo.Progress;
 import dev.verdigris.cli.input.Inputs;
 import dev.verdigris.cli.input.Table;
 import dev.verdigris.cli.nodes.LocalCluster;
-import dev.verdigris.cli.nodes.NodeFailed;
+import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.net.tls.TlsException;
@@ -31,7 +31,8 @@ final class DemoCommand implements Callable<Integer> {
       names = "--input",
       paramLabel = "FILE",
       description =
-          "Data to replicate, as CSV with a header or as NDJSON (default: this machine's service and package lists).")
+          "Data to replicate, as CSV with a header or as NDJSON (default: this machine's service"
+              + " and package lists).")
   private @Nullable Path input;
 
   @Option(names = "--keep", description = "Leave the nodes running and print example commands.")
@@ -44,24 +45,24 @@ final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, TlsException, InterruptedException {
     long start = System.nanoTime();
-    List<Table> tables = input == null ? Inputs.ofThisMachine() : List.of(Inputs.read(input));
+    List<Table> tables = input == null ? Inputs.fromSystemFiles() : List.of(Inputs.read(input));
     var progress = new Progress(spec.commandLine().getErr(), Terminal.isStandardError());
     try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), keep)) {
       var demo = new Demo(cluster, tables, Demo.Size.DEFAULT, progress);
-      boolean equal = play(cluster, demo, start);
+      boolean converged = runDemo(cluster, demo, start);
       if (keep && !cluster.isClosed()) {
         cluster.keep();
-        explain(cluster, tables.getFirst());
+        printExamples(cluster, tables.getFirst());
       }
-      return equal ? ExitCode.OK : ExitCode.SOFTWARE;
+      return converged ? ExitCode.OK : ExitCode.SOFTWARE;
     }
   }
 
-  private boolean play(LocalCluster cluster, Demo demo, long start)
+  private boolean runDemo(LocalCluster cluster, Demo demo, long start)
       throws IOException, InterruptedException {
     try {
       return demo.run(start, spec.commandLine().getOut());
-    } catch (ClientException | NodeFailed failure) {
+    } catch (ClientException | NodeFailedException failure) {
       if (cluster.isClosed()) {
         return false; // The nodes stopped because this process is shutting down.
       }
@@ -72,7 +73,7 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private void explain(LocalCluster cluster, Table table) {
+  private void printExamples(LocalCluster cluster, Table table) {
     String program = CliEnvironment.launcher();
     String first = program + " -c " + cluster.nodes().getFirst().files().config();
     String last = program + " -c " + cluster.nodes().getLast().files().config();
@@ -90,7 +91,7 @@ final class DemoCommand implements Callable<Integer> {
             %s
         """
             .formatted(
-                cluster.folder(),
+                cluster.directory(),
                 first,
                 table.name(),
                 first,

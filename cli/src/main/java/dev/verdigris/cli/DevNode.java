@@ -24,37 +24,37 @@ final class DevNode {
   static final InetSocketAddress API_ADDRESS = loopback(8080);
   static final InetSocketAddress GOSSIP_ADDRESS = loopback(8787);
 
-  private static final String FOLDER = "verdigris-data";
+  private static final String DATA_DIRECTORY = "verdigris-data";
   private static final String SCHEMA = "schema";
 
   private DevNode() {}
 
-  static boolean isIn(Path folder) {
-    return Files.isDirectory(folder.resolve(FOLDER));
+  static boolean existsIn(Path directory) {
+    return Files.isDirectory(directory.resolve(DATA_DIRECTORY));
   }
 
-  static Path adminSocket(Path folder) {
-    return folder.resolve(FOLDER).resolve("admin.sock");
+  static Path adminSocket(Path directory) {
+    return directory.resolve(DATA_DIRECTORY).resolve("admin.sock");
   }
 
-  static Path database(Path folder) {
-    return dataFolder(folder).resolve("verdigris.db");
+  static Path database(Path directory) {
+    return dataDirectory(directory).resolve("verdigris.db");
   }
 
-  static Path dataFolder(Path folder) {
-    return folder.resolve(FOLDER);
+  static Path dataDirectory(Path directory) {
+    return directory.resolve(DATA_DIRECTORY);
   }
 
-  static boolean hasSchema(Path folder) {
-    return Files.isDirectory(folder.resolve(SCHEMA));
+  static boolean hasSchema(Path directory) {
+    return Files.isDirectory(directory.resolve(SCHEMA));
   }
 
   /// Asks the node that runs in `directory` for its HTTP address.
   ///
-  /// @throws CommandFailed if no node runs there
-  static ApiAddress api(Path folder) {
+  /// @throws CommandFailedException if no node runs there
+  static ApiAddress api(Path directory) {
     var addresses = new ArrayList<String>();
-    try (AdminClient node = AdminClient.connect(adminSocket(folder))) {
+    try (AdminClient node = AdminClient.connect(adminSocket(directory))) {
       node.ask(
           "\"Status\"",
           new AdminClient.Replies() {
@@ -70,8 +70,9 @@ final class DevNode {
           });
       return ApiAddress.parse(addresses.getFirst());
     } catch (ClientException _) {
-      throw new CommandFailed(
-          "no node is running in this directory, or it belongs to another user; start one with `verdigris agent --dev`, or specify one with --api-addr HOST:PORT");
+      throw new CommandFailedException(
+          "no node is running in this directory, or it belongs to another user; start one with"
+              + " `verdigris agent --dev`, or specify one with --api-addr HOST:PORT");
     }
   }
 
@@ -81,9 +82,9 @@ final class DevNode {
   ///     any node
   /// @param options overrides from the command line
   static Config config(
-      Path folder, Map<String, String> environment, List<ConfigSource.Option> options)
+      Path directory, Map<String, String> environment, List<ConfigSource.Option> options)
       throws IOException {
-    Path data = dataFolder(folder);
+    Path data = dataDirectory(directory);
     if (!Files.isDirectory(data)) {
       Files.createDirectories(
           data, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -91,10 +92,10 @@ final class DevNode {
     var defaults = new ArrayList<ConfigSource.Option>();
     Map.of(
             "db.path",
-            database(folder).toString(),
+            database(directory).toString(),
             // The directory may be created later, in which case `reload` finds it.
             "db.schema_paths",
-            folder.resolve(SCHEMA).toString(),
+            directory.resolve(SCHEMA).toString(),
             "api.bind_addr",
             AddressText.of(API_ADDRESS),
             "gossip.bind_addr",
@@ -102,7 +103,7 @@ final class DevNode {
             "gossip.plaintext",
             "true",
             "admin.uds_path",
-            adminSocket(folder).toString())
+            adminSocket(directory).toString())
         .forEach((key, value) -> defaults.add(new ConfigSource.Option(key, value, "agent --dev")));
     return ConfigSource.withoutFile(defaults, environment, options).read();
   }
@@ -117,13 +118,13 @@ final class DevNode {
     }
   }
 
-  /// @throws CommandFailed if `address` is in use or does not belong to this host
+  /// @throws CommandFailedException if `address` is in use or does not belong to this host
   static void requireFree(InetSocketAddress address) {
-    try (var free = new ServerSocket()) {
-      free.setReuseAddress(true);
-      free.bind(address);
+    try (var socket = new ServerSocket()) {
+      socket.setReuseAddress(true);
+      socket.bind(address);
     } catch (IOException problem) {
-      throw new CommandFailed(
+      throw new CommandFailedException(
           "cannot serve HTTP at "
               + AddressText.of(address)
               + ": "

@@ -1,11 +1,11 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.devcluster.DevclusterRunner;
 import dev.verdigris.cli.devcluster.LinkSpecParser;
-import dev.verdigris.cli.devcluster.Memory;
-import dev.verdigris.cli.devcluster.Playground;
+import dev.verdigris.cli.devcluster.MemoryCheck;
 import dev.verdigris.cli.devcluster.RandomTopology;
 import dev.verdigris.cli.devcluster.TopologyFile;
-import dev.verdigris.cli.nodes.ClusterFolder;
+import dev.verdigris.cli.nodes.ClusterDirectory;
 import dev.verdigris.cli.nodes.Link;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.Topology;
@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "devcluster",
     description =
-        "Run a local development cluster from a topology file or with a random topology. Press Ctrl-C to stop all nodes.")
+        "Run a local development cluster from a topology file or with a random topology. Press"
+            + " Ctrl-C to stop all nodes.")
 final class DevclusterCommand implements Callable<Integer> {
   private static final String STATE_VARIABLE = "CORRO_DEVCLUSTER_STATE_DIR";
   private static final String SCHEMA_VARIABLE = "CORRO_DEVCLUSTER_SCHEMA_DIR";
@@ -39,18 +40,19 @@ final class DevclusterCommand implements Callable<Integer> {
   private static final Path SIMPLE = Path.of("simple");
 
   /// The upper bound of a generated seed. It is small because users retype the seed.
-  private static final int SEEDS = 10_000;
+  private static final int SEED_BOUND = 10_000;
 
   @Parameters(
       index = "0",
       arity = "0..1",
       paramLabel = "TOPOLOGY",
       description =
-          "File with one link per line. A -> B makes node A join through node B, and A -> B 50ms 1%% also sets the latency and packet loss between them.")
+          "File with one link per line. A -> B makes node A join through node B, and A -> B 50ms"
+              + " 1%% also sets the latency and packet loss between them.")
   private @Nullable Path topologyFile;
 
   @Parameters(index = "1", arity = "0..1", hidden = true)
-  private @Nullable Path fileBehindKind;
+  private @Nullable Path fileAfterType;
 
   @Option(
       names = "--nodes",
@@ -65,7 +67,8 @@ final class DevclusterCommand implements Callable<Integer> {
       names = "--seed",
       paramLabel = "N",
       description =
-          "Seed for the random topology and for packet loss (default: a random seed, which --nodes prints).")
+          "Seed for the random topology and for packet loss (default: a random seed, which --nodes"
+              + " prints).")
   private @Nullable Long seed;
 
   @Option(
@@ -78,8 +81,7 @@ final class DevclusterCommand implements Callable<Integer> {
   @Option(
       names = "--loss",
       paramLabel = "PERCENT",
-      description =
-          "Packet loss, such as 1%%, for links that do not specify it (default: 0%%).")
+      description = "Packet loss, such as 1%%, for links that do not specify it (default: 0%%).")
   private String loss = "0%";
 
   @Option(
@@ -89,7 +91,7 @@ final class DevclusterCommand implements Callable<Integer> {
           "Directory that keeps the nodes' data between runs (default: $"
               + STATE_VARIABLE
               + ", or a temporary directory).")
-  private @Nullable Path stateFolder;
+  private @Nullable Path stateDirectory;
 
   @Option(
       names = {"-s", "--schemadir"},
@@ -98,7 +100,7 @@ final class DevclusterCommand implements Callable<Integer> {
           "Directory with the schema files for all nodes (default: $"
               + SCHEMA_VARIABLE
               + "). Without it, tables created with DDL are replicated to all nodes.")
-  private @Nullable Path schemaFolder;
+  private @Nullable Path schemaDirectory;
 
   @Spec private CommandSpec spec;
 
@@ -106,88 +108,89 @@ final class DevclusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, TlsException, InterruptedException {
-    long chance = seed == null ? ThreadLocalRandom.current().nextInt(SEEDS) : seed;
-    Topology topology = topology(chance);
-    Memory.require(topology.nodes().size());
-    Path state = or(stateFolder, STATE_VARIABLE);
-    Path schema = or(schemaFolder, SCHEMA_VARIABLE);
+    long effectiveSeed = seed == null ? ThreadLocalRandom.current().nextInt(SEED_BOUND) : seed;
+    Topology topology = topology(effectiveSeed);
+    MemoryCheck.require(topology.nodes().size());
+    Path state = optionOrVariable(stateDirectory, STATE_VARIABLE);
+    Path schema = optionOrVariable(schemaDirectory, SCHEMA_VARIABLE);
     if (schema != null && !Files.exists(schema)) {
-      throw new CommandFailed("the schema directory " + schema + " does not exist");
+      throw new CommandFailedException("the schema directory " + schema + " does not exist");
     }
     PrintWriter out = spec.commandLine().getOut();
     if (nodes != null) {
-      out.print("Generated with --seed " + chance + ":\n");
+      out.print("Generated with --seed " + effectiveSeed + ":\n");
       topology
           .joins()
           .forEach(
-              (node, through) ->
-                  through.forEach(other -> out.print("    " + node + " -> " + other + "\n")));
+              (node, bootstrapPeers) ->
+                  bootstrapPeers.forEach(
+                      other -> out.print("    " + node + " -> " + other + "\n")));
       out.flush();
     }
-    boolean isColoured = Terminal.isStandardOutput() && System.getenv("NO_COLOR") == null;
-    var screen =
-        new Playground.Screen(
-            out, spec.commandLine().getErr(), CliEnvironment.launcher(), isColoured);
+    boolean isColored = Terminal.isStandardOutput() && System.getenv("NO_COLOR") == null;
+    var console =
+        new DevclusterRunner.Console(
+            out, spec.commandLine().getErr(), CliEnvironment.launcher(), isColored);
     try (LocalCluster cluster =
             LocalCluster.open(
-                state == null ? null : ClusterFolder.lasting(state), topology,
-                schema == null ? null : schema.toAbsolutePath(), chance);
-        var playground = new Playground(cluster, topology, screen)) {
-      runUntilStopped(playground, schema != null);
+                state == null ? null : ClusterDirectory.persistent(state), topology,
+                schema == null ? null : schema.toAbsolutePath(), effectiveSeed);
+        var runner = new DevclusterRunner(cluster, topology, console)) {
+      runUntilStopped(runner, schema != null);
     }
     return ExitCode.OK;
   }
 
-  private static @Nullable Path or(@Nullable Path option, String variable) {
+  private static @Nullable Path optionOrVariable(@Nullable Path option, String variable) {
     String value = System.getenv(variable);
     return option != null || value == null || value.isBlank() ? option : Path.of(value);
   }
 
-  private Topology topology(long chance) throws IOException {
-    if (fileBehindKind != null && !SIMPLE.equals(topologyFile)) {
-      throw misused("Specify only one topology file");
+  private Topology topology(long effectiveSeed) throws IOException {
+    if (fileAfterType != null && !SIMPLE.equals(topologyFile)) {
+      throw usageError("Specify only one topology file");
     }
-    Path file = fileBehindKind == null ? topologyFile : fileBehindKind;
-    Link usual = usual();
+    Path file = fileAfterType == null ? topologyFile : fileAfterType;
+    Link defaultLink = defaultLink();
     if (file != null && nodes == null) {
-      return TopologyFile.read(file, usual);
+      return TopologyFile.read(file, defaultLink);
     }
     if (file != null || nodes == null) {
-      throw misused("Specify either a topology file or --nodes N");
+      throw usageError("Specify either a topology file or --nodes N");
     }
     if (nodes < 1 || nodes > LocalCluster.NODES_MAX) {
-      throw misused("--nodes must be between 1 and " + LocalCluster.NODES_MAX);
+      throw usageError("--nodes must be between 1 and " + LocalCluster.NODES_MAX);
     }
-    return RandomTopology.draw(nodes, chance, usual);
+    return RandomTopology.generate(nodes, effectiveSeed, defaultLink);
   }
 
-  private Link usual() {
+  private Link defaultLink() {
     try {
       return new Link(LinkSpecParser.delay(latency), LinkSpecParser.loss(loss));
-    } catch (IllegalArgumentException wrong) {
-      throw misused(String.valueOf(wrong.getMessage()));
+    } catch (IllegalArgumentException invalid) {
+      throw usageError(String.valueOf(invalid.getMessage()));
     }
   }
 
-  private ParameterException misused(String problem) {
+  private ParameterException usageError(String problem) {
     return new ParameterException(spec.commandLine(), problem);
   }
 
   /// Runs the cluster, and exits with 0 after a signal. The JVM would otherwise exit with 128 plus
   /// the signal number, even after a clean shutdown.
-  private static void runUntilStopped(Playground playground, boolean hasSchema)
+  private static void runUntilStopped(DevclusterRunner runner, boolean hasSchema)
       throws IOException, InterruptedException {
     var stop =
         new Thread(
             () -> {
-              Signals.nextForces();
-              playground.close();
+              Signals.forceExitOnNextSignal();
+              runner.close();
               Runtime.getRuntime().halt(ExitCode.OK);
             },
             "stop");
     Runtime.getRuntime().addShutdownHook(stop);
     try {
-      playground.run(hasSchema);
+      runner.run(hasSchema);
     } finally {
       try {
         Runtime.getRuntime().removeShutdownHook(stop);

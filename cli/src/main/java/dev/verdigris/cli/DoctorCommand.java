@@ -1,13 +1,13 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.cli.doctor.Answer;
-import dev.verdigris.cli.doctor.Backups;
-import dev.verdigris.cli.doctor.Data;
+import dev.verdigris.cli.doctor.AdminResponse;
+import dev.verdigris.cli.doctor.BackupChecks;
+import dev.verdigris.cli.doctor.DataChecks;
 import dev.verdigris.cli.doctor.Finding;
-import dev.verdigris.cli.doctor.Host;
-import dev.verdigris.cli.doctor.OpenFiles;
-import dev.verdigris.cli.doctor.Peers;
-import dev.verdigris.cli.doctor.Templates;
+import dev.verdigris.cli.doctor.HostChecks;
+import dev.verdigris.cli.doctor.OpenFileChecks;
+import dev.verdigris.cli.doctor.PeerChecks;
+import dev.verdigris.cli.doctor.TemplateChecks;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
@@ -38,13 +38,12 @@ import picocli.CommandLine.Spec;
 /// Diagnoses problems with a node's configuration, host, peers and database.
 @Command(
     name = "doctor",
-    description =
-        "Diagnose problems with a node and its host, and suggest fixes.")
+    description = "Diagnose problems with a node and its host, and suggest fixes.")
 final class DoctorCommand implements Callable<Integer> {
   /// Databases up to this size are checked row by row even without `--check-data`.
   private static final long CHECKED_BYTES_MAX = 256 << 20;
 
-  private static final Duration WRITE_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
 
@@ -53,7 +52,8 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Option(
       names = "--check-data",
-      description = "Check the database row by row, like `db check`, even if it is larger than 256 MiB.")
+      description =
+          "Check the database row by row, like `db check`, even if it is larger than 256 MiB.")
   private boolean checkData;
 
   @Spec private CommandSpec spec;
@@ -65,34 +65,34 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Target target = GlobalOptions.of(spec).target();
-    Config config = config(target);
+    Config config = loadConfig(target);
     if (config != null) {
-      findings.addAll(Host.examine(config, Instant.now()));
+      findings.addAll(HostChecks.examine(config, Instant.now()));
     }
-    if (node(target)) {
-      write(target);
+    if (checkNode(target)) {
+      checkWrites(target);
     }
     if (config != null && Files.exists(config.db().path())) {
-      rows(config.db().path());
+      checkRows(config.db().path());
     }
     PrintWriter out = spec.commandLine().getOut();
     out.print(
         json ? PrettyJson.of(findings.stream().map(DoctorCommand::json).toList()) + "\n" : text());
     out.flush();
-    return findings.stream().anyMatch(found -> found.level() == Finding.Level.FAULT)
+    return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAULT)
         ? DbCheckCommand.EXIT_FINDINGS
         : ExitCode.OK;
   }
 
-  private void fault(String problem, String fix) {
+  private void addFault(String problem, String fix) {
     findings.add(new Finding(Finding.Level.FAULT, problem, fix));
   }
 
-  private @Nullable Config config(Target target) throws IOException {
+  private @Nullable Config loadConfig(Target target) throws IOException {
     try {
-      return target.configOfNode();
-    } catch (ConfigException wrong) {
-      if (target.namesNodeOnly()) {
+      return target.nodeConfig();
+    } catch (ConfigException invalid) {
+      if (target.hasOnlyAdminSocket()) {
         findings.add(
             new Finding(
                 Finding.Level.NOTICE,
@@ -100,49 +100,52 @@ final class DoctorCommand implements Callable<Integer> {
                 "specify the node's configuration file with --config"));
         return null;
       }
-      fault(
-          String.valueOf(wrong.getMessage()).strip(),
-          "fix the configuration and verify it with `verdigris config check`, or specify a different file with --config");
+      addFault(
+          String.valueOf(invalid.getMessage()).strip(),
+          "fix the configuration and verify it with `verdigris config check`, or specify a"
+              + " different file with --config");
       return null;
     }
   }
 
   /// @return whether the node is reachable
-  private boolean node(Target target) {
+  private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
-      Answer stats = ask(admin, "\"Stats\"").getFirst();
+      AdminResponse stats = send(admin, "\"Stats\"").getFirst();
       findings.addAll(
-          Peers.examine(
+          PeerChecks.examine(
               stats,
-              ask(admin, "{\"Cluster\":\"Lag\"}"),
-              ask(admin, "{\"Cluster\":\"Unreached\"}")));
-      Answer queries = ask(admin, "{\"Subs\":\"List\"}").getFirst();
+              send(admin, "{\"Cluster\":\"Lag\"}"),
+              send(admin, "{\"Cluster\":\"Unreached\"}")));
+      AdminResponse queries = send(admin, "{\"Subs\":\"List\"}").getFirst();
       findings.addAll(
-          Data.examine(
-              stats.at("store"), ask(admin, "{\"Schema\":\"State\"}").getFirst(), queries.list()));
-      findings.addAll(Backups.examine(stats));
-      findings.addAll(Templates.examine(ask(admin, "{\"Templates\":\"Status\"}").getFirst()));
-      Answer status = ask(admin, "\"Status\"").getFirst();
-      findings.addAll(Data.conflicts(status));
-      findings.addAll(Data.emptiness(status));
-      findings.addAll(OpenFiles.examine(status.number("pid")));
+          DataChecks.examine(
+              stats.at("store"), send(admin, "{\"Schema\":\"State\"}").getFirst(), queries.list()));
+      findings.addAll(BackupChecks.examine(stats));
+      findings.addAll(TemplateChecks.examine(send(admin, "{\"Templates\":\"Status\"}").getFirst()));
+      AdminResponse status = send(admin, "\"Status\"").getFirst();
+      findings.addAll(DataChecks.conflicts(status));
+      findings.addAll(DataChecks.unusedSpace(status));
+      findings.addAll(OpenFileChecks.examine(status.number("pid")));
       return true;
-    } catch (ClientException silent) {
-      fault(
-          String.valueOf(silent.getMessage()),
-          "start the node (`systemctl start verdigris`"
-              + " or `verdigris agent`); if it is already running, run this command as the node's user or as root");
+    } catch (ClientException unreachable) {
+      addFault(
+          String.valueOf(unreachable.getMessage()),
+          "start the node (`systemctl start verdigris` or `verdigris agent`); if it is already"
+              + " running, run this command as the node's user or as root");
       return false;
     } catch (ConfigException _) {
       return false; // already reported as a finding
-    } catch (Answer.NotSaid older) {
-      fault(String.valueOf(older.getMessage()), "run `verdigris doctor` from the same release as the node");
+    } catch (AdminResponse.MissingFieldException missingField) {
+      addFault(
+          String.valueOf(missingField.getMessage()),
+          "run `verdigris doctor` from the same release as the node");
       return true;
     }
   }
 
-  private static List<Answer> ask(AdminClient admin, String command) {
-    var answers = new ArrayList<Answer>();
+  private static List<AdminResponse> send(AdminClient admin, String command) {
+    var responses = new ArrayList<AdminResponse>();
     admin.ask(
         command,
         new AdminClient.Replies() {
@@ -151,60 +154,67 @@ final class DoctorCommand implements Callable<Integer> {
 
           @Override
           public void json(@Nullable Object value) {
-            answers.add(new Answer(value));
+            responses.add(new AdminResponse(value));
           }
         });
-    return answers;
+    return responses;
   }
 
   /// Checks that the node accepts writes, with a transaction that acquires the writer but changes
   /// nothing.
-  private void write(Target target) {
+  private void checkWrites(Target target) {
     try {
-      target.api().transact(List.of(Statement.of("SELECT 1 WHERE 0")), WRITE_PATIENCE);
-    } catch (ClientException refusal) {
-      if (refusal.status() == FORBIDDEN
-          || refusal.status() == UNAUTHORIZED && target.token() == null) {
+      target.api().transact(List.of(Statement.of("SELECT 1 WHERE 0")), WRITE_TIMEOUT);
+    } catch (ClientException rejection) {
+      if (rejection.status() == FORBIDDEN
+          || rejection.status() == UNAUTHORIZED && target.token() == null) {
         findings.add(
             new Finding(
                 Finding.Level.NOTICE,
                 "the write check was skipped because this command has no write permission",
                 "set " + Target.TOKEN_VARIABLE + " to the token of a user with the write role"));
-      } else if (refusal.status() == UNAUTHORIZED) {
-        fault(
+      } else if (rejection.status() == UNAUTHORIZED) {
+        addFault(
             "the node's API rejected the token",
-            "this command and the node use different configurations; specify the node's file with --config, or run `verdigris reload` if the token has changed");
+            "this command and the node use different configurations; specify the node's file with"
+                + " --config, or run `verdigris reload` if the token has changed");
       } else {
-        fault(
-            "the node does not accept writes: " + refusal.getMessage(),
-            "check whether another program has locked the database, for example with `fuser -v` on the database file");
+        addFault(
+            "the node does not accept writes: " + rejection.getMessage(),
+            "check whether another program has locked the database, for example with `fuser -v` on"
+                + " the database file");
       }
-    } catch (CommandFailed | ConfigException unknown) {
-      fault("cannot determine the node's API address: " + unknown.getMessage(), "specify the address with --api-addr");
+    } catch (CommandFailedException | ConfigException unknown) {
+      addFault(
+          "cannot determine the node's API address: " + unknown.getMessage(),
+          "specify the address with --api-addr");
     }
   }
 
-  private void rows(Path database) throws IOException {
+  private void checkRows(Path database) throws IOException {
     if (!checkData && Files.size(database) > CHECKED_BYTES_MAX) {
       spec.commandLine()
           .getErr()
-          .println("Skipped the row-by-row check because the database is large. Use --check-data to run it.");
+          .println(
+              "Skipped the row-by-row check because the database is large. Use --check-data to run"
+                  + " it.");
       return;
     }
     var progress = new StageProgress(spec.commandLine().getErr());
     try {
-      CheckReport report = DatabaseCheck.run(database, progress::at);
+      CheckReport report = DatabaseCheck.run(database, progress::update);
       if (!report.isClean()) {
-        fault(
+        addFault(
             "the database is inconsistent (findings: "
                 + (report.findings().size() + report.notShown())
                 + "); the first is: "
                 + report.findings().getFirst()
                 + ". Another program may have modified the file directly",
-            "list all findings with `verdigris db check`, rebuild the node from a peer or a backup (docs/backup.md), and write only through the node");
+            "list all findings with `verdigris db check`, rebuild the node from a peer or a backup"
+                + " (docs/backup.md), and write only through the node");
       }
     } catch (SqliteException | IllegalStateException unreadable) {
-      fault(
+      addFault(
           "the database cannot be read: " + unreadable.getMessage(),
           "rebuild the node from a peer or a backup (docs/backup.md)");
     } finally {
@@ -214,22 +224,22 @@ final class DoctorCommand implements Callable<Integer> {
 
   private String text() {
     var text = new StringBuilder();
-    for (Finding found : findings) {
-      text.append(found.level().name().toLowerCase(Locale.ROOT))
+    for (Finding finding : findings) {
+      text.append(finding.level().name().toLowerCase(Locale.ROOT))
           .append(": ")
-          .append(found.problem())
+          .append(finding.problem())
           .append("\n  fix: ")
-          .append(found.fix())
+          .append(finding.fix())
           .append('\n');
     }
     return text.isEmpty() ? "Nothing is wrong.\n" : text.toString();
   }
 
-  private static Map<String, String> json(Finding found) {
+  private static Map<String, String> json(Finding finding) {
     var json = new LinkedHashMap<String, String>();
-    json.put("level", found.level().name().toLowerCase(Locale.ROOT));
-    json.put("problem", found.problem());
-    json.put("fix", found.fix());
+    json.put("level", finding.level().name().toLowerCase(Locale.ROOT));
+    json.put("problem", finding.problem());
+    json.put("fix", finding.fix());
     return json;
   }
 }

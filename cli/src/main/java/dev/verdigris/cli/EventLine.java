@@ -35,8 +35,8 @@ final class EventLine {
 
   private static List<Integer> numbers(byte[] blob) {
     var numbers = new ArrayList<Integer>(blob.length);
-    for (byte one : blob) {
-      numbers.add(one & 0xff);
+    for (byte element : blob) {
+      numbers.add(element & 0xff);
     }
     return numbers;
   }

@@ -99,7 +99,7 @@ final class Examples {
   private Examples() {}
 
   /// Adds the examples to the help of each command that is registered with `root`.
-  static CommandLine shownBy(CommandLine root) {
+  static CommandLine addTo(CommandLine root) {
     BY_COMMAND.forEach(
         (names, lines) -> {
           CommandLine command = find(root, names);

@@ -29,7 +29,8 @@ final class ExecCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "Output format for RETURNING rows: list (values separated by '|', the default), table, csv, json or ndjson.")
+          "Output format for RETURNING rows: list (values separated by '|', the default), table,"
+              + " csv, json or ndjson.")
   private Format format = Format.LIST;
 
   @Option(
@@ -52,24 +53,29 @@ final class ExecCommand implements Callable<Integer> {
     TransactionResult result;
     try {
       result =
-          GlobalOptions.of(spec).target()
+          GlobalOptions.of(spec)
+              .target()
               .api()
               .transact(
                   changes, statement.timeout(), notice -> err.println("verdigris: " + notice));
-    } catch (ClientException refusal) {
-      throw statement.explained(refusal);
+    } catch (ClientException rejection) {
+      throw statement.explainTimeout(rejection);
     }
-    PrintWriter aside = format.takesSeveral() ? out : err; // keeps machine-readable output clean
+    PrintWriter statusOut =
+        format.supportsMultipleResults() ? out : err; // keeps machine-readable output clean
     for (int i = 0; i < result.rowsAffected().size(); i++) {
       Returned returned = result.returned().get(i);
       if (returned.columns().isEmpty()) {
-        InfoLine.print(aside, GlobalOptions.of(spec).programName(), "Rows affected: " + result.rowsAffected().get(i));
+        InfoLine.print(
+            statusOut,
+            GlobalOptions.of(spec).programName(),
+            "Rows affected: " + result.rowsAffected().get(i));
       } else {
         format.printer(out, columns).print(returned);
       }
     }
     if (timer) {
-      aside.print("Run Time: real " + CellText.of(result.seconds()) + "\n");
+      statusOut.print("Run Time: real " + CellText.of(result.seconds()) + "\n");
     }
     err.flush();
     out.flush();

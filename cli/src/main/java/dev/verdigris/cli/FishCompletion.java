@@ -30,51 +30,51 @@ final class FishCompletion {
 
   /// @param condition the fish condition that is true once this command has been typed; empty for
   ///     the root command
-  private void add(CommandSpec command, String here) {
-    List<CommandSpec> inner =
+  private void add(CommandSpec command, String condition) {
+    List<CommandSpec> subcommands =
         command.subcommands().values().stream()
             .distinct()
             .map(CommandLine::getCommandSpec)
-            .filter(one -> !one.usageMessage().hidden())
+            .filter(subcommand -> !subcommand.usageMessage().hidden())
             .toList();
-    String none =
+    String noSubcommandYet =
         and(
-            here,
-            inner.isEmpty()
+            condition,
+            subcommands.isEmpty()
                 ? ""
                 : "not "
                     + SEEN
-                    + inner.stream().map(CommandSpec::name).collect(Collectors.joining(" ")));
-    for (CommandSpec one : inner) {
-      line(none, "-f -a " + one.name(), one.usageMessage().description());
+                    + subcommands.stream().map(CommandSpec::name).collect(Collectors.joining(" ")));
+    for (CommandSpec subcommand : subcommands) {
+      line(noSubcommandYet, "-f -a " + subcommand.name(), subcommand.usageMessage().description());
     }
     for (OptionSpec option : command.options()) {
-      if (!option.hidden() && (here.isEmpty() || !option.inherited())) {
-        line(here, names(option) + values(option), option.description());
+      if (!option.hidden() && (condition.isEmpty() || !option.inherited())) {
+        line(condition, names(option) + values(option), option.description());
       }
     }
     for (PositionalParamSpec operand : command.positionalParameters()) {
       if (operand.completionCandidates() != null) {
-        line(here, values(operand).strip(), operand.description());
+        line(condition, values(operand).strip(), operand.description());
       }
     }
-    for (CommandSpec one : inner) {
-      add(one, and(here, SEEN + one.name()));
+    for (CommandSpec subcommand : subcommands) {
+      add(subcommand, and(condition, SEEN + subcommand.name()));
     }
   }
 
-  private static String and(String one, String other) {
-    return one + (one.isEmpty() || other.isEmpty() ? "" : "; and ") + other;
+  private static String and(String left, String right) {
+    return left + (left.isEmpty() || right.isEmpty() ? "" : "; and ") + right;
   }
 
-  private void line(String condition, String what, String[] description) {
+  private void line(String condition, String completion, String[] description) {
     script.append("complete -c ").append(program);
     if (!condition.isEmpty()) {
       script.append(" -n ").append(quoted(condition));
     }
     script
         .append(' ')
-        .append(what)
+        .append(completion)
         .append(" -d ")
         .append(quoted(String.join(" ", description)))
         .append('\n');

@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// Creates a node's database from a Corrosion database.
-@Command(name = "import", description = "Create a database from a Corrosion 1.x database or backup.")
+@Command(
+    name = "import",
+    description = "Create a database from a Corrosion 1.x database or backup.")
 final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--from",
@@ -33,13 +35,15 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--to",
       paramLabel = "FILE",
-      description = "Database file to create, which must not exist (default: --db-path, or db.path).")
+      description =
+          "Database file to create, which must not exist (default: --db-path, or db.path).")
   private @Nullable Path to;
 
   @Option(
       names = "--actor-id",
       paramLabel = "UUID",
-      description = "Actor ID of the new database (default: that of the source, or a new ID for a backup).")
+      description =
+          "Actor ID of the new database (default: that of the source, or a new ID for a backup).")
   private @Nullable UUID actor;
 
   @Spec private CommandSpec spec;
@@ -51,7 +55,7 @@ final class ImportCommand implements Callable<Integer> {
     DatabaseFile.requireReadable(from, "--from");
     Path database = to != null ? to : GlobalOptions.of(spec).target().database();
     var progress = new StageProgress(spec.commandLine().getErr());
-    long begin = System.nanoTime();
+    long startNanos = System.nanoTime();
     Instant now = Instant.now();
     ImportReport report;
     try {
@@ -64,13 +68,13 @@ final class ImportCommand implements Callable<Integer> {
                   actorId(UUID.randomUUID()),
                   Timestamp.ofUnixNanos(
                       TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())),
-              progress::at);
+              progress::update);
     } catch (ImportRefused e) {
-      throw new CommandFailed(String.valueOf(e.getMessage()));
+      throw new CommandFailedException(String.valueOf(e.getMessage()));
     } finally {
       progress.end();
     }
-    print(report, database, (System.nanoTime() - begin) / 1e9);
+    print(report, database, (System.nanoTime() - startNanos) / 1e9);
     return ExitCode.OK;
   }
 

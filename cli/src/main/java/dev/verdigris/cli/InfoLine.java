@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 final class InfoLine {
   private InfoLine() {}
 
-  static void print(PrintWriter out, String speaker, String message) {
-    out.print(" INFO " + speaker + ": " + message + "\n");
+  static void print(PrintWriter out, String source, String message) {
+    out.print(" INFO " + source + ": " + message + "\n");
   }
 }

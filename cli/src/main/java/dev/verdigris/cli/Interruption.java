@@ -10,19 +10,19 @@ final class Interruption implements AutoCloseable {
 
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread hook = new Thread(this::awaitEnd, "interruption");
-  private volatile boolean isAsked;
+  private volatile boolean isRequested;
 
   private Interruption() {}
 
   /// Installs the shutdown hook. Close the result when the operation has ended.
-  static Interruption heeded() {
+  static Interruption install() {
     var interruption = new Interruption();
     Runtime.getRuntime().addShutdownHook(interruption.hook);
     return interruption;
   }
 
   private void awaitEnd() {
-    isAsked = true;
+    isRequested = true;
     try {
       if (!ended.await(SECONDS_MAX, TimeUnit.SECONDS)) {
         System.err.println("verdigris: timed out waiting for the operation to stop");
@@ -33,14 +33,14 @@ final class Interruption implements AutoCloseable {
   }
 
   /// Returns whether the operation should stop.
-  boolean isAsked() {
-    return isAsked;
+  boolean isRequested() {
+    return isRequested;
   }
 
   @Override
   public void close() {
     ended.countDown();
-    if (!isAsked) {
+    if (!isRequested) {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException _) {

@@ -27,7 +27,7 @@ final class LiveTable implements Runnable {
 
   /// The pause after a query, as a multiple of its duration. This limits the load that a slow query
   /// puts on the node.
-  private static final int PAUSE_PER_READING = 4;
+  private static final int PAUSE_PER_QUERY_TIME = 4;
 
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
@@ -41,22 +41,22 @@ final class LiveTable implements Runnable {
 
   private final PrintWriter out;
   private final Supplier<Terminal.Size> terminal;
-  private final @Nullable FirstRows ordered;
+  private final @Nullable OrderedRowReader ordered;
   private final LiveRows rows = new LiveRows();
   private String state = "waiting for rows";
-  private @Nullable String trouble;
+  private @Nullable String error;
   private boolean changed = true;
   private List<List<@Nullable Object>> shown = List.of();
   private List<String> drawn = List.of();
 
   /// @param ordered reads the rows in query order; null if the query is unordered
-  LiveTable(PrintWriter out, Supplier<Terminal.Size> terminal, @Nullable FirstRows ordered) {
+  LiveTable(PrintWriter out, Supplier<Terminal.Size> terminal, @Nullable OrderedRowReader ordered) {
     this.out = out;
     this.terminal = terminal;
     this.ordered = ordered;
   }
 
-  synchronized void take(LiveEvent event) {
+  synchronized void apply(LiveEvent event) {
     rows.take(event);
     if (rows.isComplete()) {
       int count = rows.rows().size();
@@ -65,26 +65,26 @@ final class LiveTable implements Runnable {
               + (count == 1 ? " row" : " rows")
               + " at "
               + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
-      trouble = null;
+      error = null;
       changed = true;
       notifyAll();
     }
   }
 
-  synchronized void interrupted(String why) {
-    trouble = "not connected: " + why;
+  synchronized void onDisconnect(String reason) {
+    error = "not connected: " + reason;
     changed = true;
     notifyAll();
   }
 
-  synchronized void resumed() {
-    trouble = null;
+  synchronized void onReconnect() {
+    error = null;
     changed = true;
     notifyAll();
   }
 
   /// Requests a redraw because the terminal size changed.
-  synchronized void resized() {
+  synchronized void onResize() {
     changed = true;
     notifyAll();
   }
@@ -150,13 +150,13 @@ final class LiveTable implements Runnable {
       List<List<@Nullable Object>> read = ordered.read(count);
       synchronized (this) {
         shown = read;
-        trouble = null;
+        error = null;
       }
     } catch (ClientException failure) {
-      interrupted(String.valueOf(failure.getMessage()));
+      onDisconnect(String.valueOf(failure.getMessage()));
       return PAUSE_AFTER_FAILURE;
     }
-    Duration pause = Duration.ofNanos((System.nanoTime() - start) * PAUSE_PER_READING);
+    Duration pause = Duration.ofNanos((System.nanoTime() - start) * PAUSE_PER_QUERY_TIME);
     return pause.compareTo(PAUSE_MIN) < 0
         ? PAUSE_MIN
         : pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
@@ -164,7 +164,7 @@ final class LiveTable implements Runnable {
 
   private synchronized List<String> lines(Terminal.Size size, int rowsMax) {
     var lines = new ArrayList<String>();
-    String about = trouble == null ? state : trouble;
+    String statusLine = error == null ? state : error;
     if (rows.isComplete()) {
       var table = new ArrayList<List<String>>();
       table.add(rows.columns().stream().map(TerminalText::visible).toList());
@@ -172,13 +172,13 @@ final class LiveTable implements Runnable {
       TableLayout layout = TableLayout.of(table, size.columns());
       lines.addAll(layout.lines());
       if (rows.rows().size() > rowsMax) {
-        about += ", " + shown.size() + " shown";
+        statusLine += ", " + shown.size() + " shown";
       }
       if (layout.shownColumns() < rows.columns().size()) {
-        about += ", " + layout.shownColumns() + " of " + rows.columns().size() + " columns";
+        statusLine += ", " + layout.shownColumns() + " of " + rows.columns().size() + " columns";
       }
     }
-    lines.add(TerminalText.cut(TerminalText.visible(about), size.columns()));
+    lines.add(TerminalText.truncate(TerminalText.visible(statusLine), size.columns()));
     return lines;
   }
 

@@ -10,13 +10,15 @@ final class LogCommand extends CommandGroup {
 
   @Command(name = "set", description = "Set the log filter until `log reset` or a restart.")
   void set(
-      @Parameters(paramLabel = "FILTER", description = "Log filter, such as debug or info,http=debug.")
+      @Parameters(
+              paramLabel = "FILTER",
+              description = "Log filter, such as debug or info,http=debug.")
           String filter) {
-    ask("{\"Log\":{\"Set\":{\"filter\":" + PrettyJson.line(filter) + "}}}");
+    send("{\"Log\":{\"Set\":{\"filter\":" + PrettyJson.line(filter) + "}}}");
   }
 
   @Command(name = "reset", description = "Restore the configured log filter.")
   void reset() {
-    ask("{\"Log\":\"Reset\"}");
+    send("{\"Log\":\"Reset\"}");
   }
 }

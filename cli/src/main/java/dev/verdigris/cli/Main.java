@@ -36,7 +36,9 @@ public final class Main extends CommandGroup implements GlobalOptions {
       paramLabel = "HOST:PORT",
       scope = ScopeType.INHERIT,
       description =
-          "Address of the node's HTTP API (default: $" + Target.API_VARIABLE + ", or the first address in api.bind_addr).")
+          "Address of the node's HTTP API (default: $"
+              + Target.API_VARIABLE
+              + ", or the first address in api.bind_addr).")
   private @Nullable ApiAddress apiAddress;
 
   @Option(
@@ -50,21 +52,25 @@ public final class Main extends CommandGroup implements GlobalOptions {
       names = "--admin-path",
       paramLabel = "SOCKET",
       scope = ScopeType.INHERIT,
-      description = "Path of the node's admin socket (default: $" + Target.ADMIN_VARIABLE + ", or admin.uds_path).")
+      description =
+          "Path of the node's admin socket (default: $"
+              + Target.ADMIN_VARIABLE
+              + ", or admin.uds_path).")
   private @Nullable Path adminPath;
 
   @Option(
       names = "--corrosion-compat",
       scope = ScopeType.INHERIT,
       description =
-          "Format informational messages like Corrosion: on standard output, with a corrosion prefix.")
-  private boolean asCorrosion;
+          "Format informational messages like Corrosion: on standard output, with a corrosion"
+              + " prefix.")
+  private boolean corrosionCompat;
 
   Main() {}
 
   /// Runs one command and exits with its exit code.
   public static void main(String[] args) {
-    NodeStart node = AgentArguments.read(args);
+    NodeLauncher node = AgentArguments.parse(args);
     // Always write UTF-8, regardless of locale, so that a query prints the bytes that are stored in
     // the database.
     var standardOutput = new StandardOutput();
@@ -83,15 +89,15 @@ public final class Main extends CommandGroup implements GlobalOptions {
     }
   }
 
-  private static int run(NodeStart node, PrintWriter out) {
-    var sqlite = SqlitePreloader.begin();
+  private static int run(NodeLauncher node, PrintWriter out) {
+    var sqlite = SqlitePreloader.start();
     System.getLogger(Main.class.getName()); // initializes logging
-    sqlite.mayLog();
+    sqlite.markLoggingReady();
     try {
       node.run(node.config(), out);
       return ExitCode.OK;
     } catch (Exception failure) {
-      return Failures.ofCommand(
+      return ErrorReporter.reportFailure(
           failure, out, new PrintWriter(System.err, true, System.err.charset()));
     } finally {
       sqlite.await();
@@ -105,19 +111,19 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   /// Returns the parser for these arguments. Tests replace its output writers.
   static CommandLine commandLine(String[] arguments) {
-    return commandLine(Commands.namedIn(arguments));
+    return commandLine(Commands.requiredFor(arguments));
   }
 
   /// Returns a parser with only the given top-level commands and their subcommands.
   private static CommandLine commandLine(Set<String> names) {
     var root = new CommandLine(new Main());
     names.forEach(name -> root.addSubcommand(new CommandLine(Commands.ALL.get(name))));
-    return Examples.shownBy(Values.readBy(root))
+    return Examples.addTo(OptionConverters.registerWith(root))
         .setExpandAtFiles(false) // `--param @name` is a literal value
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setParameterExceptionHandler(Failures::ofUsage)
-        .setExecutionExceptionHandler(Failures::ofCommand);
+        .setParameterExceptionHandler(ErrorReporter::reportUsageError)
+        .setExecutionExceptionHandler(ErrorReporter::reportFailure);
   }
 
   @Override
@@ -127,7 +133,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   @Override
   public boolean isCorrosionCompat() {
-    return asCorrosion;
+    return corrosionCompat;
   }
 
   /// Reads the version from the jar manifest. There is none when the classes are not packaged.

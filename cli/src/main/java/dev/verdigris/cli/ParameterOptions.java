@@ -25,7 +25,7 @@ final class ParameterOptions {
     return values;
   }
 
-  boolean areNone() {
+  boolean isEmpty() {
     return values.isEmpty();
   }
 
@@ -35,7 +35,7 @@ final class ParameterOptions {
       arity = "1",
       description = "Bind the next positional parameter to a TEXT value. Repeatable.")
   void text(List<String> all) {
-    last(all, values::add);
+    acceptLatest(all, values::add);
   }
 
   @Option(
@@ -43,18 +43,20 @@ final class ParameterOptions {
       paramLabel = "JSON",
       arity = "1",
       description =
-          "Bind the next positional parameter to a JSON value: 5, 1.5, null, \"text\", or [0,255] for a BLOB. Repeatable.")
+          "Bind the next positional parameter to a JSON value: 5, 1.5, null, \"text\", or [0,255]"
+              + " for a BLOB. Repeatable.")
   void json(List<String> all) {
-    last(all, text -> values.add(JsonValue.read(text)));
+    acceptLatest(all, text -> values.add(JsonValue.read(text)));
   }
 
   @Option(
       names = "--param-blob",
       paramLabel = "HEX",
       arity = "1",
-      description = "Bind the next positional parameter to a BLOB in hexadecimal, such as 00ff. Repeatable.")
+      description =
+          "Bind the next positional parameter to a BLOB in hexadecimal, such as 00ff. Repeatable.")
   void blob(List<String> all) {
-    last(all, text -> values.add(JsonValue.blob(text)));
+    acceptLatest(all, text -> values.add(JsonValue.blob(text)));
   }
 
   @Option(
@@ -63,7 +65,7 @@ final class ParameterOptions {
       arity = "1",
       description = "Bind the parameter :NAME to a TEXT value. Repeatable.")
   void namedText(List<String> all) {
-    last(all, assignment -> values.addNamed(assignment, text -> text));
+    acceptLatest(all, assignment -> values.addNamed(assignment, text -> text));
   }
 
   @Option(
@@ -72,20 +74,20 @@ final class ParameterOptions {
       arity = "1",
       description = "Bind the parameter :NAME to a JSON value, as with --param-json. Repeatable.")
   void namedJson(List<String> all) {
-    last(all, assignment -> values.addNamed(assignment, JsonValue::read));
+    acceptLatest(all, assignment -> values.addNamed(assignment, JsonValue::read));
   }
 
   /// Passes the most recent value of an option to `consumer`.
   ///
   /// @param all the option's values so far; picocli first calls the setter with none
-  private void last(@Nullable List<String> all, Consumer<String> taking) {
+  private void acceptLatest(@Nullable List<String> all, Consumer<String> consumer) {
     if (all == null || all.isEmpty()) {
       return;
     }
     try {
-      taking.accept(all.getLast());
-    } catch (SqlInputException wrong) {
-      throw new ParameterException(command.commandLine(), wrong.getMessage(), wrong);
+      consumer.accept(all.getLast());
+    } catch (SqlInputException invalid) {
+      throw new ParameterException(command.commandLine(), invalid.getMessage(), invalid);
     }
   }
 }

@@ -5,13 +5,14 @@ import picocli.CommandLine.Command;
 /// Exists for compatibility with Corrosion. The node responds by pointing to `cluster stats`.
 @Command(
     name = "plumtree",
-    description =
-        "Unsupported Corrosion command. Use `cluster stats` instead.")
+    description = "Unsupported Corrosion command. Use `cluster stats` instead.")
 final class PlumtreeCommand extends CommandGroup {
   PlumtreeCommand() {}
 
-  @Command(name = "stats", description = "Always fails because Verdigris does not use Corrosion's Plumtree broadcast.")
+  @Command(
+      name = "stats",
+      description = "Always fails because Verdigris does not use Corrosion's Plumtree broadcast.")
   void stats() {
-    ask("{\"Plumtree\":\"Stats\"}");
+    send("{\"Plumtree\":\"Stats\"}");
   }
 }

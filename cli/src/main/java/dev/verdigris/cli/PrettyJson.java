@@ -45,15 +45,15 @@ final class PrettyJson {
       case Map<?, ?> map -> {
         json.writeStartObject();
         map.forEach(
-            (name, inner) -> {
+            (name, element) -> {
               json.writeName(String.valueOf(name));
-              write(json, inner);
+              write(json, element);
             });
         json.writeEndObject();
       }
       case List<?> list -> {
         json.writeStartArray();
-        list.forEach(inner -> write(json, inner));
+        list.forEach(element -> write(json, element));
         json.writeEndArray();
       }
       case Boolean flag -> json.writeBoolean(flag);

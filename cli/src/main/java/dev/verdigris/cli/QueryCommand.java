@@ -36,7 +36,7 @@ final class QueryCommand implements Callable<Integer> {
   private static final int ROWS_PER_CHECK = 512;
 
   /// The error that a node returns for a statement that is not read-only.
-  private static final String NO_QUERY = "statement is not readonly";
+  private static final String NOT_READ_ONLY = "statement is not readonly";
 
   @Mixin private StatementOptions statement;
 
@@ -58,7 +58,8 @@ final class QueryCommand implements Callable<Integer> {
   @Option(
       names = "--watch",
       description =
-          "Subscribe to the query until Ctrl-C. In a terminal, show a live table; otherwise, print each change as a line of JSON.")
+          "Subscribe to the query until Ctrl-C. In a terminal, show a live table; otherwise, print"
+              + " each change as a line of JSON.")
   private boolean watch;
 
   @Spec private CommandSpec spec;
@@ -72,7 +73,7 @@ final class QueryCommand implements Callable<Integer> {
       watch(out);
       return ExitCode.OK;
     }
-    if (statement.isLeftOpen() && Terminal.isStandardInput() && Terminal.isStandardOutput()) {
+    if (statement.isUnspecified() && Terminal.isStandardInput() && Terminal.isStandardOutput()) {
       new Prompt(
               GlobalOptions.of(spec).target().api(),
               statement.timeout(),
@@ -82,7 +83,7 @@ final class QueryCommand implements Callable<Integer> {
     }
     Format format = Objects.requireNonNullElse(chosenFormat, Format.LIST);
     List<Statement> queries = statement.statements();
-    if (queries.size() > 1 && !format.takesSeveral()) {
+    if (queries.size() > 1 && !format.supportsMultipleResults()) {
       throw new ParameterException(
           spec.commandLine(),
           "The SQL has "
@@ -94,7 +95,7 @@ final class QueryCommand implements Callable<Integer> {
     double seconds = print(queries, format, out);
     if (timer) {
       String time = "time: " + CellText.of(seconds) + "s\n";
-      (format.takesSeveral() ? out : spec.commandLine().getErr()).print(time);
+      (format.supportsMultipleResults() ? out : spec.commandLine().getErr()).print(time);
     }
     spec.commandLine().getErr().flush();
     out.flush();
@@ -108,13 +109,16 @@ final class QueryCommand implements Callable<Integer> {
     for (Statement query : queries) {
       RowPrinter rows = format.printer(out, columns);
       try {
-        seconds += api.query(query, statement.timeout(), new Reader(rows, out, new AtomicLong()));
-      } catch (ClientException refusal) {
-        if (NO_QUERY.equals(refusal.getMessage())) {
+        seconds +=
+            api.query(
+                query, statement.timeout(), new OutputCheckingSink(rows, out, new AtomicLong()));
+      } catch (ClientException rejection) {
+        if (NOT_READ_ONLY.equals(rejection.getMessage())) {
           // List only these statements, because `exec` also rejects some, such as VACUUM.
-          throw new CommandFailed(NO_QUERY + "; use `verdigris exec` for INSERT, UPDATE and DELETE");
+          throw new CommandFailedException(
+              NOT_READ_ONLY + "; use `verdigris exec` for INSERT, UPDATE and DELETE");
         }
-        throw statement.explained(refusal);
+        throw statement.explainTimeout(rejection);
       }
       rows.end();
     }
@@ -144,26 +148,27 @@ final class QueryCommand implements Callable<Integer> {
       }
       return;
     }
-    var table = new LiveTable(out, Terminal::size, FirstRows.of(api, query));
+    var table = new LiveTable(out, Terminal::size, OrderedRowReader.of(api, query));
     // This initializes logging, which must finish before another thread logs.
-    Signals.register("WINCH", table::resized);
+    Signals.register("WINCH", table::onResize);
     StreamOptions options =
-        StreamOptions.DEFAULT.interruptions(table::interrupted).resumptions(table::resumed);
+        StreamOptions.DEFAULT.interruptions(table::onDisconnect).resumptions(table::onReconnect);
     try (Subscription events = api.subscribe(query, options)) {
       Thread.ofPlatform().daemon().name("table").start(table);
-      events.forEach(table::take);
+      events.forEach(table::apply);
     }
   }
 
   private static void print(String line, PrintWriter out) {
     out.print(line + "\n");
     if (out.checkError()) { // also flushes
-      throw new OutputClosed();
+      throw new OutputClosedException();
     }
   }
 
   /// Forwards rows to a sink until standard output is closed.
-  private record Reader(RowSink sink, PrintWriter out, AtomicLong rows) implements RowSink {
+  private record OutputCheckingSink(RowSink sink, PrintWriter out, AtomicLong rows)
+      implements RowSink {
     @Override
     public void columns(List<String> names) {
       sink.columns(names);
@@ -173,7 +178,7 @@ final class QueryCommand implements Callable<Integer> {
     public void row(List<@Nullable Object> values) {
       sink.row(values);
       if (rows.incrementAndGet() % ROWS_PER_CHECK == 0 && out.checkError()) {
-        throw new OutputClosed();
+        throw new OutputClosedException();
       }
     }
   }

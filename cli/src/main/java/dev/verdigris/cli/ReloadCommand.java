@@ -8,14 +8,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// Makes a running node reload its configuration and schema files.
-@Command(
-    name = "reload",
-    description = "Reload a running node's configuration and schema files.")
+@Command(name = "reload", description = "Reload a running node's configuration and schema files.")
 final class ReloadCommand implements Callable<Integer> {
   @Option(
       names = "--allow-destructive",
       description =
-          "Allow schema changes that remove or alter columns, change primary keys, or drop replicated tables that no schema file defines. Without this option, such changes are rejected with a list of what would be lost.")
+          "Allow schema changes that remove or alter columns, change primary keys, or drop"
+              + " replicated tables that no schema file defines. Without this option, such changes"
+              + " are rejected with a list of what would be lost.")
   private boolean allowDestructive;
 
   @Spec private CommandSpec spec;
@@ -24,7 +24,7 @@ final class ReloadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    AdminOutput.ask(
+    AdminOutput.send(
         spec, allowDestructive ? "{\"Reload\":{\"allow_destructive\":true}}" : "\"Reload\"");
     return ExitCode.OK;
   }

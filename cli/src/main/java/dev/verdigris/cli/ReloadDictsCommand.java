@@ -6,7 +6,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "reload-dicts",
     description =
-        "Do nothing (accepted for Corrosion compatibility). Verdigris does not use compression dictionaries.")
+        "Do nothing (accepted for Corrosion compatibility). Verdigris does not use compression"
+            + " dictionaries.")
 final class ReloadDictsCommand extends AdminSocketCommand {
   ReloadDictsCommand() {
     super("\"ReloadDicts\"");

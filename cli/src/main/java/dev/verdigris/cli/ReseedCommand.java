@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "reseed",
     description =
-        "Reset a stopped node to a backup as part of a new cluster. To roll back a whole cluster, run this on every node with the same backup.")
+        "Reset a stopped node to a backup as part of a new cluster. To roll back a whole cluster,"
+            + " run this on every node with the same backup.")
 final class ReseedCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", description = "Backup file. It is not modified.")
   private Path backup = Path.of("");

@@ -27,8 +27,9 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--self-actor-id",
       description =
-          "Keep the node's current actor ID and everything it has written, instead of generating a new ID.")
-  private boolean asItself;
+          "Keep the node's current actor ID and everything it has written, instead of generating a"
+              + " new ID.")
+  private boolean keepActorId;
 
   @Option(
       names = "--actor-id",
@@ -54,15 +55,16 @@ final class RestoreCommand implements Callable<Integer> {
     Restore.Report report;
     var progress = new StageProgress(spec.commandLine().getErr());
     try (DatabaseLock lock = DatabaseLock.takeToReplace(database);
-        Interruption interruption = Interruption.heeded()) {
-      report = Restore.run(backup, database, identity, heeding(interruption, progress));
+        Interruption interruption = Interruption.install()) {
+      report = Restore.run(backup, database, identity, interruptible(interruption, progress));
       lock.databaseReplaced(subscriptions);
     } finally {
       progress.end();
     }
     PrintWriter out = spec.commandLine().getOut();
     report.notes().forEach(note -> out.print("Note: " + note + "\n"));
-    InfoLine.print(out, GlobalOptions.of(spec).programName(), "restored " + backup + " to " + database);
+    InfoLine.print(
+        out, GlobalOptions.of(spec).programName(), "restored " + backup + " to " + database);
     out.flush();
   }
 
@@ -70,15 +72,15 @@ final class RestoreCommand implements Callable<Integer> {
     if (actor != null) {
       return new Identity.Of(ImportCommand.actorId(actor));
     }
-    return asItself ? new Identity.Own() : new Identity.Fresh();
+    return keepActorId ? new Identity.Own() : new Identity.Fresh();
   }
 
-  private static BackupProgress heeding(Interruption interruption, StageProgress progress) {
+  private static BackupProgress interruptible(Interruption interruption, StageProgress progress) {
     return (stage, done) -> {
-      if (interruption.isAsked()) {
+      if (interruption.isRequested()) {
         throw new BackupRefused("interrupted; the database is unchanged");
       }
-      progress.at(stage, done);
+      progress.update(stage, done);
     };
   }
 }

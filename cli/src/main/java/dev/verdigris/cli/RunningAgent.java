@@ -26,7 +26,7 @@ final class RunningAgent {
     Thread.setDefaultUncaughtExceptionHandler(agent::threadDied);
     Runtime.getRuntime().addShutdownHook(new Thread(this::closeAndHalt, "shutdown"));
     agent.onShutdownRequest(() -> System.exit(ExitCode.OK));
-    manager.ready(agent::statusLine);
+    manager.notifyReady(agent::statusLine);
   }
 
   /// Waits until the node fails and returns the cause. The process then exits with an error code.
@@ -39,9 +39,10 @@ final class RunningAgent {
   /// Closes the node and halts with its exit code. The JVM would otherwise exit with 128 plus the
   /// signal number, even after a clean shutdown.
   private void closeAndHalt() {
-    Signals.nextForces();
+    Signals.forceExitOnNextSignal();
     String failure = agent.failure();
-    manager.stopping(failure == null ? "finishing requests in progress" : "failed: " + failure);
+    manager.notifyStopping(
+        failure == null ? "finishing requests in progress" : "failed: " + failure);
     var closing = new Thread(agent::close, "close");
     closing.setDaemon(true);
     closing.start();
@@ -59,7 +60,7 @@ final class RunningAgent {
   }
 
   /// Exits the process when `input` reaches end of file.
-  static void stopAtEndOf(InputStream input) {
+  static void exitOnEof(InputStream input) {
     Thread.ofPlatform()
         .name("until-eof")
         .daemon()

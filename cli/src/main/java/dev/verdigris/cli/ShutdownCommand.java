@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
 /// Shuts a node down gracefully, like SIGTERM, and waits for its process to exit.
 @Command(
     name = "shutdown",
-    description = "Shut the node down gracefully: finish requests in progress, leave the cluster and exit.")
+    description =
+        "Shut the node down gracefully: finish requests in progress, leave the cluster and exit.")
 final class ShutdownCommand implements Callable<Integer> {
   /// Longer than the time a node waits for its clients before it disconnects them.
   private static final int SECONDS_MAX = 60;
@@ -27,22 +28,22 @@ final class ShutdownCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    var status = new Pid();
+    var status = new PidReader();
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask("\"Status\"", status);
     }
-    AdminOutput.ask(spec, "\"Shutdown\"");
-    awaitEnd(status.process);
+    AdminOutput.send(spec, "\"Shutdown\"");
+    awaitExit(status.process);
     return ExitCode.OK;
   }
 
-  private static void awaitEnd(Optional<ProcessHandle> process) throws InterruptedException {
+  private static void awaitExit(Optional<ProcessHandle> process) throws InterruptedException {
     try {
       if (process.isPresent()) {
         process.get().onExit().get(SECONDS_MAX, TimeUnit.SECONDS);
       }
     } catch (TimeoutException _) {
-      throw new CommandFailed(
+      throw new CommandFailedException(
           "the node did not exit within "
               + SECONDS_MAX
               + " s; check its log to see what it is waiting for");
@@ -52,7 +53,7 @@ final class ShutdownCommand implements Callable<Integer> {
   }
 
   /// Extracts the process ID from the node's status response.
-  private static final class Pid implements AdminClient.Replies {
+  private static final class PidReader implements AdminClient.Replies {
     private Optional<ProcessHandle> process = Optional.empty();
 
     @Override

@@ -21,30 +21,42 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "sim",
     description =
-        "Simulate a cluster in virtual time with the production protocol code, and report replication latency and traffic. The same options and seed give the same results on every machine.")
+        "Simulate a cluster in virtual time with the production protocol code, and report"
+            + " replication latency and traffic. The same options and seed give the same results on"
+            + " every machine.")
 final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
       description =
-          "Scenario, which sets the defaults of the other options: steady (replication latency under constant load, the default), glomers (the Gossip Glomers broadcast challenge), crash (20%% of the nodes crash at once), detection (time to detect crashes), false-alarms (false failure detection of CPU-starved and healthy nodes) or storm (crashes and 10000-row transactions).")
+          "Scenario, which sets the defaults of the other options: steady (replication latency"
+              + " under constant load, the default), glomers (the Gossip Glomers broadcast"
+              + " challenge), crash (20%% of the nodes crash at once), detection (time to detect"
+              + " crashes), false-alarms (false failure detection of CPU-starved and healthy nodes)"
+              + " or storm (crashes and 10000-row transactions).")
   private Scenario scenario = Scenario.STEADY;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes, from 2 to 10000 (default: 800).")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes, from 2 to 10000 (default: 800).")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--map",
       paramLabel = "MAP",
       description =
-          "Latency model: geo19 (19 regions of a global network, the default), lan (one data center) or glomers (100 ms between any two nodes).")
+          "Latency model: geo19 (19 regions of a global network, the default), lan (one data"
+              + " center) or glomers (100 ms between any two nodes).")
   private FleetConfig.@Nullable Map map;
 
   @Option(
       names = "--protocol",
       paramLabel = "P",
       description =
-          "Protocol: ours (the complete Verdigris protocol, the default), our-broadcast (only its broadcast layer, for very large clusters), or plain-gossip or plain-plumtree (models of Corrosion's protocols, for comparison).")
+          "Protocol: ours (the complete Verdigris protocol, the default), our-broadcast (only its"
+              + " broadcast layer, for very large clusters), or plain-gossip or plain-plumtree"
+              + " (models of Corrosion's protocols, for comparison).")
   private FleetConfig.Protocol protocol = FleetConfig.Protocol.OURS;
 
   @Option(
@@ -116,7 +128,8 @@ final class SimCommand implements Callable<Integer> {
       paramLabel = "FAULT",
       split = ",",
       description =
-          "Additional faults to inject: ${COMPLETION-CANDIDATES}. The faults that affect rows are intended for tests.")
+          "Additional faults to inject: ${COMPLETION-CANDIDATES}. The faults that affect rows are"
+              + " intended for tests.")
   private Set<Fault> faults = Set.of();
 
   @Option(names = "--json", description = "Print the results as JSON.")
@@ -134,14 +147,14 @@ final class SimCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     FleetConfig config = config();
     FleetReport report = Fleet.run(config, seed);
-    FleetConfig other = scenario.against(config);
-    FleetReport against = other == null ? null : Fleet.run(other, seed);
+    FleetConfig baselineConfig = scenario.against(config);
+    FleetReport baseline = baselineConfig == null ? null : Fleet.run(baselineConfig, seed);
     if (json) {
-      out.print(PrettyJson.of(SimOutput.json(report, against)) + "\n");
+      out.print(PrettyJson.of(SimOutput.json(report, baseline)) + "\n");
     } else {
       out.print(SimOutput.table(report));
-      if (against != null) {
-        out.print(SimOutput.compared(report, against));
+      if (baseline != null) {
+        out.print(SimOutput.comparison(report, baseline));
       }
     }
     if (histogram) {
@@ -152,40 +165,40 @@ final class SimCommand implements Callable<Integer> {
   }
 
   private FleetConfig config() {
-    FleetConfig usual = scenario.config();
-    FleetConfig.Load load = usual.load();
-    FleetConfig.Trouble trouble = usual.trouble();
-    int count = or(nodes, usual.nodes());
+    FleetConfig defaults = scenario.config();
+    FleetConfig.Load load = defaults.load();
+    FleetConfig.Trouble faultDefaults = defaults.trouble();
+    int count = orDefault(nodes, defaults.nodes());
     try {
       return new FleetConfig(
           count,
-          or(map, usual.map()),
+          orDefault(map, defaults.map()),
           protocol,
-          usual.node(),
+          defaults.node(),
           new FleetConfig.Load(
-              or(rate, load.rate()),
-              or(messages, load.messages() * count / usual.nodes()),
-              or(rows, load.rows()),
+              orDefault(rate, load.rate()),
+              orDefault(messages, load.messages() * count / defaults.nodes()),
+              orDefault(rows, load.rows()),
               seconds(warmUpSeconds, load.warmUp()),
               seconds(seconds, load.atLeast()),
               load.drainMax()),
           new FleetConfig.Trouble(
-              or(loss, trouble.loss()),
-              or(crash, trouble.crashed()),
-              or(rejoin, trouble.rejoining()),
-              or(flap, trouble.flapping() * count / usual.nodes()),
-              or(starve, trouble.starved()),
+              orDefault(loss, faultDefaults.loss()),
+              orDefault(crash, faultDefaults.crashed()),
+              orDefault(rejoin, faultDefaults.rejoining()),
+              orDefault(flap, faultDefaults.flapping() * count / defaults.nodes()),
+              orDefault(starve, faultDefaults.starved()),
               faults));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static <T> T or(@Nullable T given, T usual) {
-    return given == null ? usual : given;
+  private static <T> T orDefault(@Nullable T given, T defaults) {
+    return given == null ? defaults : given;
   }
 
-  private static Duration seconds(@Nullable Integer given, Duration usual) {
-    return given == null ? usual : Duration.ofSeconds(given);
+  private static Duration seconds(@Nullable Integer given, Duration defaults) {
+    return given == null ? defaults : Duration.ofSeconds(given);
   }
 }

@@ -76,11 +76,13 @@ final class SimOutput {
       row(
           text,
           "messages per transaction, without SWIM",
-          "%.1f".formatted((double) messagesButSwim(report) / report.config().load().messages()));
+          "%.1f"
+              .formatted(
+                  (double) messagesExcludingSwim(report) / report.config().load().messages()));
     }
   }
 
-  private static long messagesButSwim(FleetReport report) {
+  private static long messagesExcludingSwim(FleetReport report) {
     return report.traffic().entrySet().stream()
         .filter(kind -> kind.getKey() != Traffic.Kind.SWIM)
         .mapToLong(kind -> kind.getValue().messages())
@@ -107,20 +109,21 @@ final class SimOutput {
   }
 
   /// Formats the results of the baseline, which is the same run without faults or with plain SWIM.
-  static String compared(FleetReport run, FleetReport against) {
+  static String comparison(FleetReport run, FleetReport baseline) {
     var text = new StringBuilder();
-    boolean plain = !run.config().node().equals(against.config().node());
-    text.append(plain ? "compared with plain SWIM\n" : "compared with the same run without faults\n");
+    boolean isPlainSwim = !run.config().node().equals(baseline.config().node());
+    text.append(
+        isPlainSwim ? "compared with plain SWIM\n" : "compared with the same run without faults\n");
     row(
         text,
         "traffic",
         "%.2f x the baseline of %d KiB"
-            .formatted((double) bytes(run) / Math.max(1, bytes(against)), bytes(against) >> 10));
-    if (plain) {
-      members(text, against);
+            .formatted((double) bytes(run) / Math.max(1, bytes(baseline)), bytes(baseline) >> 10));
+    if (isPlainSwim) {
+      members(text, baseline);
     } else {
-      row(text, "each node, commit to applied", millis(against.perNode()));
-      row(text, "all nodes, commit to applied", millis(against.allNodes()));
+      row(text, "each node, commit to applied", millis(baseline.perNode()));
+      row(text, "all nodes, commit to applied", millis(baseline.allNodes()));
     }
     return text.toString();
   }
@@ -137,26 +140,28 @@ final class SimOutput {
   private static String bars(String title, Distribution latencies) {
     var text = new StringBuilder(title + "\n");
     int[] counts = latencies.histogram(HISTOGRAM_STEPS);
-    int most = 1;
+    int maxCount = 1;
     for (int count : counts) {
-      most = Math.max(most, count);
+      maxCount = Math.max(maxCount, count);
     }
     for (int i = 0; i < counts.length; i++) {
-      double until = latencies.max() * (i + 1) / counts.length;
+      double upperBound = latencies.max() * (i + 1) / counts.length;
       text.append(
           "%7.0f %8d %s\n"
               .formatted(
-                  until, counts[i], "#".repeat((int) ((long) counts[i] * HISTOGRAM_WIDTH / most))));
+                  upperBound,
+                  counts[i],
+                  "#".repeat((int) ((long) counts[i] * HISTOGRAM_WIDTH / maxCount))));
     }
     return text.toString();
   }
 
-  /// @param baseline the run to compare with, which is included as the `against` field; null for
+  /// @param baseline the run to compare with, which is included as the `baseline` field; null for
   ///     none
-  static Map<String, Object> json(FleetReport report, @Nullable FleetReport against) {
+  static Map<String, Object> json(FleetReport report, @Nullable FleetReport baseline) {
     Map<String, Object> json = json(report);
-    if (against != null) {
-      json.put("against", json(against));
+    if (baseline != null) {
+      json.put("against", json(baseline));
     }
     return json;
   }
@@ -202,37 +207,37 @@ final class SimOutput {
     return json;
   }
 
-  private static Map<String, Object> json(Distribution figures) {
+  private static Map<String, Object> json(Distribution distribution) {
     var json = new LinkedHashMap<String, Object>();
-    json.put("count", figures.count());
-    if (figures.count() > 0) {
-      json.put("p50", figures.median());
-      json.put("p99", figures.p99());
-      json.put("max", figures.max());
+    json.put("count", distribution.count());
+    if (distribution.count() > 0) {
+      json.put("p50", distribution.median());
+      json.put("p99", distribution.p99());
+      json.put("max", distribution.max());
     }
     return json;
   }
 
-  private static String millis(Distribution figures) {
-    return figures.count() == 0
+  private static String millis(Distribution distribution) {
+    return distribution.count() == 0
         ? "none"
         : "p50 %.0f, p99 %.0f, max %.0f ms"
-            .formatted(figures.median(), figures.p99(), figures.max());
+            .formatted(distribution.median(), distribution.p99(), distribution.max());
   }
 
-  private static String seconds(Distribution figures) {
-    return "%.1f / %.1f s".formatted(figures.median(), figures.p99());
+  private static String seconds(Distribution distribution) {
+    return "%.1f / %.1f s".formatted(distribution.median(), distribution.p99());
   }
 
   private static String share(double share) {
     return "%.4g %%".formatted(share * PERCENT);
   }
 
-  private static String name(Enum<?> of) {
-    return of.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  private static String name(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static void row(StringBuilder text, String what, String figure) {
-    text.append("%-40s %s\n".formatted(what, figure));
+  private static void row(StringBuilder text, String label, String value) {
+    text.append("%-40s %s\n".formatted(label, value));
   }
 }

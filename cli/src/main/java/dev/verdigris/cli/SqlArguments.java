@@ -24,7 +24,7 @@ final class SqlArguments implements IParameterPreprocessor {
   @SuppressWarnings("JdkObsolete") // required by picocli's interface
   public boolean preprocess(
       Stack<String> arguments, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
-    var others = new ArrayList<String>();
+    var rearranged = new ArrayList<String>();
     var operands = new ArrayList<String>();
     var unknown = new ArrayList<String>();
     while (!arguments.isEmpty()) {
@@ -39,12 +39,12 @@ final class SqlArguments implements IParameterPreprocessor {
         operands.add(next);
       } else {
         requireKnown(next, command);
-        others.add(next);
+        rearranged.add(next);
         if (option == null && isUnknown(next, command)) {
           unknown.add(next);
         }
         if (option != null && option.arity().min() > 0 && !arguments.isEmpty()) {
-          others.add(arguments.pop());
+          rearranged.add(arguments.pop());
         }
       }
     }
@@ -58,11 +58,11 @@ final class SqlArguments implements IParameterPreprocessor {
           "The SQL must be one argument, not " + operands.size() + "; enclose it in quotes");
     }
     if (!operands.isEmpty()) {
-      others.add(END_OF_OPTIONS);
-      others.addAll(operands);
+      rearranged.add(END_OF_OPTIONS);
+      rearranged.addAll(operands);
     }
-    Collections.reverse(others);
-    arguments.addAll(others);
+    Collections.reverse(rearranged);
+    arguments.addAll(rearranged);
     return false;
   }
 

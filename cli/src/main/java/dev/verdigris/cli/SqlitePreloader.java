@@ -15,9 +15,9 @@ import java.util.concurrent.CountDownLatch;
 ///
 /// @param loggingReady released once logging is initialized. A logger requested during
 ///     initialization would discard its messages
-record SqlitePreloader(Thread thread, CountDownLatch log) {
-  static SqlitePreloader begin() {
-    var log = new CountDownLatch(1);
+record SqlitePreloader(Thread thread, CountDownLatch loggingReady) {
+  static SqlitePreloader start() {
+    var loggingReady = new CountDownLatch(1);
     return new SqlitePreloader(
         Thread.ofPlatform()
             .name("sqlite-preload")
@@ -26,7 +26,7 @@ record SqlitePreloader(Thread thread, CountDownLatch log) {
                 () -> {
                   try {
                     SqliteLibrary.prepare();
-                    log.await();
+                    loggingReady.await();
                     UnpackFolder.find(List.of(UnpackFolder.temporary()));
                     SqliteLibrary.load();
                   } catch (IOException | SqliteUnavailableException _) {
@@ -35,11 +35,11 @@ record SqlitePreloader(Thread thread, CountDownLatch log) {
                     Thread.currentThread().interrupt();
                   }
                 }),
-        log);
+        loggingReady);
   }
 
-  void mayLog() {
-    log.countDown();
+  void markLoggingReady() {
+    loggingReady.countDown();
   }
 
   /// Waits for the background thread, so that a process that exits immediately leaves no temporary

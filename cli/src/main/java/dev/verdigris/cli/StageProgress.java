@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 /// Shows the progress of a long operation on one line of standard error, updated once per second. It
 /// prints nothing if standard error is not a terminal.
 final class StageProgress {
-  private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final String TO_LINE_START = "\r\u001b[K";
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final String CLEAR_LINE = "\r\u001b[K";
 
   private final PrintWriter err;
-  private final boolean isWatched = Terminal.isStandardError();
+  private final boolean isTerminal = Terminal.isStandardError();
   private long shownNanos = System.nanoTime();
   private boolean isShown;
 
@@ -18,12 +18,12 @@ final class StageProgress {
     this.err = err;
   }
 
-  void at(String stage, long done) {
+  void update(String stage, long done) {
     long now = System.nanoTime();
-    if (isWatched && now - shownNanos >= EVERY_NANOS) {
+    if (isTerminal && now - shownNanos >= INTERVAL_NANOS) {
       shownNanos = now;
       isShown = true;
-      err.print(TO_LINE_START + stage + (done == 0 ? "" : ": " + "%,d".formatted(done)));
+      err.print(CLEAR_LINE + stage + (done == 0 ? "" : ": " + "%,d".formatted(done)));
       err.flush();
     }
   }
@@ -31,7 +31,7 @@ final class StageProgress {
   /// Clears the progress line.
   void end() {
     if (isShown) {
-      err.print(TO_LINE_START);
+      err.print(CLEAR_LINE);
       err.flush();
     }
   }

@@ -23,14 +23,13 @@ import picocli.CommandLine.Spec;
 final class StatementOptions {
   private static final String STANDARD_INPUT = "-";
   private static final String INTERRUPTED = "interrupted";
-  private static final Pattern OF_SEQUENCES =
+  private static final Pattern SEQUENCE_WRITE =
       Pattern.compile("(?:DELETE FROM|INSERT INTO) \"?sqlite_sequence\\b");
 
   @Parameters(
       paramLabel = "SQL",
       arity = "0..1",
-      description =
-          "SQL to run, in quotes. If omitted or -, the SQL is read from standard input.")
+      description = "SQL to run, in quotes. If omitted or -, the SQL is read from standard input.")
   private @Nullable String sql;
 
   @Option(names = "--file", paramLabel = "FILE", description = "Read the SQL from this file.")
@@ -38,7 +37,10 @@ final class StatementOptions {
 
   @Mixin private ParameterOptions parameters;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", description = "Cancel the statement or transaction after this time.")
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "Cancel the statement or transaction after this time.")
   private @Nullable Long timeoutSeconds;
 
   @Spec(Spec.Target.MIXEE)
@@ -47,8 +49,8 @@ final class StatementOptions {
   StatementOptions() {}
 
   /// Returns whether the command line specifies neither SQL nor parameters.
-  boolean isLeftOpen() {
-    return sql == null && file == null && parameters.areNone();
+  boolean isUnspecified() {
+    return sql == null && file == null && parameters.isEmpty();
   }
 
   /// Returns one or more statements. Call this only once, because it may consume standard input.
@@ -56,7 +58,7 @@ final class StatementOptions {
     String text = text();
     List<StatementText> statements = StatementText.split(text);
     if (statements.isEmpty()) {
-      throw new CommandFailed(
+      throw new CommandFailedException(
           file != null
               ? "there is no SQL in " + file
               : sql == null || sql.equals(STANDARD_INPUT)
@@ -64,9 +66,9 @@ final class StatementOptions {
                   : "the SQL is empty");
     }
     try {
-      return parameters.values().bindTo(withoutFrame(statements));
-    } catch (SqlInputException wrong) {
-      throw new ParameterException(command.commandLine(), wrong.getMessage(), wrong);
+      return parameters.values().bindTo(withoutDumpBoilerplate(statements));
+    } catch (SqlInputException invalid) {
+      throw new ParameterException(command.commandLine(), invalid.getMessage(), invalid);
     }
   }
 
@@ -74,21 +76,22 @@ final class StatementOptions {
     if (file != null) {
       if (sql != null) {
         throw new ParameterException(
-            command.commandLine(), "Specify the SQL either as an argument or with --file, not both");
+            command.commandLine(),
+            "Specify the SQL either as an argument or with --file, not both");
       }
-      return file.toString().equals(STANDARD_INPUT) ? piped() : TextFile.read(file);
+      return file.toString().equals(STANDARD_INPUT) ? readStandardInput() : TextFile.read(file);
     }
     if (sql == null && Terminal.isStandardInput()) {
       throw new ParameterException(
           command.commandLine(), "Missing SQL; pass it as a quoted argument or on standard input");
     }
-    return sql == null || sql.equals(STANDARD_INPUT) ? piped() : sql;
+    return sql == null || sql.equals(STANDARD_INPUT) ? readStandardInput() : sql;
   }
 
-  private static String piped() throws IOException {
+  private static String readStandardInput() throws IOException {
     byte[] bytes = System.in.readNBytes(TextFile.BYTES_MAX + 1);
     if (bytes.length > TextFile.BYTES_MAX) {
-      throw new CommandFailed(
+      throw new CommandFailedException(
           "the SQL on standard input exceeds the limit of "
               + TextFile.BYTES_MAX / (1024 * 1024)
               + " MiB");
@@ -100,37 +103,36 @@ final class StatementOptions {
   /// `BEGIN` and `COMMIT`, which may follow leading `PRAGMA` statements, is removed because all
   /// statements run in one transaction anyway. Writes to `sqlite_sequence` are removed because nodes
   /// generate keys themselves.
-  private static List<StatementText> withoutFrame(List<StatementText> statements) {
-    var left = new ArrayList<>(statements);
-    left.removeIf(statement -> OF_SEQUENCES.matcher(statement.text()).lookingAt());
+  private static List<StatementText> withoutDumpBoilerplate(List<StatementText> statements) {
+    var remaining = new ArrayList<>(statements);
+    remaining.removeIf(statement -> SEQUENCE_WRITE.matcher(statement.text()).lookingAt());
     int begin = 0;
-    while (begin < left.size() && left.get(begin).verb().equals("PRAGMA")) {
+    while (begin < remaining.size() && remaining.get(begin).verb().equals("PRAGMA")) {
       begin++;
     }
-    if (left.size() > begin + 2
-        && left.get(begin).verb().equals("BEGIN")
-        && List.of("COMMIT", "END").contains(left.getLast().verb())) {
-      left.removeLast();
-      left.remove(begin);
+    if (remaining.size() > begin + 2
+        && remaining.get(begin).verb().equals("BEGIN")
+        && List.of("COMMIT", "END").contains(remaining.getLast().verb())) {
+      remaining.removeLast();
+      remaining.remove(begin);
     }
-    return left;
+    return remaining;
   }
 
   @Nullable Duration timeout() {
     if (timeoutSeconds != null && timeoutSeconds < 0) {
-      throw new ParameterException(
-          command.commandLine(), "--timeout must not be negative");
+      throw new ParameterException(command.commandLine(), "--timeout must not be negative");
     }
     return timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
   }
 
   /// Adds an explanation to the bare `interrupted` error that a node returns when a statement times
   /// out.
-  RuntimeException explained(ClientException failure) {
+  RuntimeException explainTimeout(ClientException failure) {
     if (!INTERRUPTED.equals(failure.getMessage())) {
       return failure;
     }
-    return new CommandFailed(
+    return new CommandFailedException(
         INTERRUPTED
             + (timeoutSeconds == null
                 ? ", probably by the default timeout of 60 s; use --timeout to allow more time"

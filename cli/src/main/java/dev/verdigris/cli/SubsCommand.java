@@ -11,7 +11,7 @@ final class SubsCommand extends CommandGroup {
 
   @Command(name = "list", description = "List the live queries and their cost.")
   void list() {
-    ask("{\"Subs\":\"List\"}");
+    send("{\"Subs\":\"List\"}");
   }
 
   @Command(name = "info", description = "Show the details of one live query.")
@@ -26,7 +26,7 @@ final class SubsCommand extends CommandGroup {
               paramLabel = "UUID",
               description = "ID of the live query. Ignored if --hash is given.")
           @Nullable String id) {
-    ask(
+    send(
         "{\"Subs\":{\"Info\":{\"hash\":"
             + PrettyJson.line(hash)
             + ",\"id\":"

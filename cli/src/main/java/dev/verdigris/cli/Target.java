@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configFile the `--config` option. This and the following components are null if the option
 ///     was not given
 record Target(
-    CliEnvironment around,
+    CliEnvironment context,
     @Nullable Path configFile,
     @Nullable ApiAddress apiAddress,
     @Nullable Path databasePath,
@@ -35,15 +35,15 @@ record Target(
   /// The variable that holds the API token.
   static final String TOKEN_VARIABLE = "VERDIGRIS_API_TOKEN";
 
-  boolean namesConfig() {
+  boolean hasConfigOption() {
     return configFile != null;
   }
 
   /// Returns whether only the node's admin socket was specified, and there is no configuration file
   /// to read.
-  boolean namesNodeOnly() {
+  boolean hasOnlyAdminSocket() {
     return configFile == null
-        && !Files.exists(around.defaultConfig())
+        && !Files.exists(context.defaultConfig())
         && (adminPath != null || variable(ADMIN_VARIABLE) != null);
   }
 
@@ -55,45 +55,50 @@ record Target(
   }
 
   /// @param extraOptions overrides from command-specific options
-  Config config(List<Option> more) {
-    if (configFile == null && !Files.exists(around.defaultConfig())) {
+  Config config(List<Option> extraOptions) {
+    if (configFile == null && !Files.exists(context.defaultConfig())) {
       throw new ConfigException(
-          "the configuration file " + around.defaultConfig() + " does not exist; specify one with --config, or run a development node with `verdigris agent --dev`");
+          "the configuration file "
+              + context.defaultConfig()
+              + " does not exist; specify one with --config, or run a development node with"
+              + " `verdigris agent --dev`");
     }
-    return read(options(more));
+    return read(options(extraOptions));
   }
 
   /// Returns the configuration of a development node in the working directory.
-  Config devConfig(List<Option> more) throws IOException {
-    return DevNode.config(around.folder(), around.environment(), options(more));
+  Config devConfig(List<Option> extraOptions) throws IOException {
+    return DevNode.config(context.directory(), context.environment(), options(extraOptions));
   }
 
   /// Returns the configuration of the node to connect to, which may be a development node.
   ///
   /// @throws ConfigException if there is no configuration
-  Config configOfNode() throws IOException {
+  Config nodeConfig() throws IOException {
     return configFile == null
-            && !Files.exists(around.defaultConfig())
-            && DevNode.isIn(around.folder())
+            && !Files.exists(context.defaultConfig())
+            && DevNode.existsIn(context.directory())
         ? devConfig(List.of())
         : config();
   }
 
   private Config read(List<Option> options) {
     return new ConfigSource(
-            configFile == null ? around.defaultConfig() : configFile, around.environment(), options)
+            configFile == null ? context.defaultConfig() : configFile,
+            context.environment(),
+            options)
         .read();
   }
 
   /// Returns the settings that command-line options override.
-  private List<Option> options(List<Option> more) {
-    var options = new ArrayList<>(more);
+  private List<Option> options(List<Option> extraOptions) {
+    var options = new ArrayList<>(extraOptions);
     if (databasePath != null) {
       options.add(new Option("db.path", databasePath.toString(), "--db-path"));
     }
     if (apiAddress != null) {
       options.add(
-          new Option("api.bind_addr", AddressText.of(apiAddress.toListenAt()), "--api-addr"));
+          new Option("api.bind_addr", AddressText.of(apiAddress.toBindAddress()), "--api-addr"));
     }
     if (adminPath != null) {
       options.add(new Option("admin.uds_path", adminPath.toString(), "--admin-path"));
@@ -101,18 +106,20 @@ record Target(
     return options;
   }
 
-  /// @throws CommandFailed if the API address cannot be determined
+  /// @throws CommandFailedException if the API address cannot be determined
   VerdigrisClient api() {
-    ApiAddress named = apiAddress == null ? apiOfEnvironment() : apiAddress;
-    if (named != null) {
-      return new VerdigrisClient(named.node(), token());
+    ApiAddress specified = apiAddress == null ? apiFromEnvironment() : apiAddress;
+    if (specified != null) {
+      return new VerdigrisClient(specified.node(), token());
     }
-    if (configFile == null && !Files.exists(around.defaultConfig())) {
-      if (DevNode.isIn(around.folder())) {
-        return client(DevNode.api(around.folder()).toListenAt(), token(null));
+    if (configFile == null && !Files.exists(context.defaultConfig())) {
+      if (DevNode.existsIn(context.directory())) {
+        return client(DevNode.api(context.directory()).toBindAddress(), token(null));
       }
-      throw new CommandFailed(
-          "no node specified and " + around.defaultConfig() + " does not exist; use --api-addr HOST:PORT or --config FILE");
+      throw new CommandFailedException(
+          "no node specified and "
+              + context.defaultConfig()
+              + " does not exist; use --api-addr HOST:PORT or --config FILE");
     }
     Config.Api api = read(List.of()).api();
     return client(api.bindAddrs().getFirst(), token(api));
@@ -130,19 +137,21 @@ record Target(
   /// @param api the node's API settings, if known. They contain only hashes of per-user tokens
   private @Nullable String token(Config.@Nullable Api api) {
     String configured = api == null ? null : api.bearerToken();
-    String given = around.environment().get(TOKEN_VARIABLE);
-    boolean isOurs = configFile != null && configured != null;
-    return given == null || given.isBlank() || isOurs ? configured : given.strip();
+    String fromEnvironment = context.environment().get(TOKEN_VARIABLE);
+    boolean preferConfigured = configFile != null && configured != null;
+    return fromEnvironment == null || fromEnvironment.isBlank() || preferConfigured
+        ? configured
+        : fromEnvironment.strip();
   }
 
   /// Returns a client for a node on this host that is bound to `bound`.
   static VerdigrisClient client(InetSocketAddress bound, @Nullable String token) {
     InetAddress address = bound.getAddress();
-    var reached =
+    var reachable =
         new InetSocketAddress(
             address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address,
             bound.getPort());
-    return new VerdigrisClient(ApiAddress.of(reached).node(), token);
+    return new VerdigrisClient(ApiAddress.of(reachable).node(), token);
   }
 
   /// Returns the path of the node's database file.
@@ -151,16 +160,16 @@ record Target(
       return databasePath;
     }
     if (configFile == null
-        && !Files.exists(around.defaultConfig())
-        && DevNode.isIn(around.folder())) {
-      return DevNode.database(around.folder());
+        && !Files.exists(context.defaultConfig())
+        && DevNode.existsIn(context.directory())) {
+      return DevNode.database(context.directory());
     }
     return read(List.of()).db().path();
   }
 
   /// Returns the directory that stores the results of the node's live queries.
   Path subscriptions() {
-    boolean isConfigured = configFile != null || Files.exists(around.defaultConfig());
+    boolean isConfigured = configFile != null || Files.exists(context.defaultConfig());
     return isConfigured
         ? config().db().subscriptions()
         : database().toAbsolutePath().resolveSibling("subscriptions");
@@ -174,24 +183,24 @@ record Target(
     if (adminPath != null) {
       return adminPath;
     }
-    String named = variable(ADMIN_VARIABLE);
-    if (named != null) {
-      return Path.of(named);
+    String specified = variable(ADMIN_VARIABLE);
+    if (specified != null) {
+      return Path.of(specified);
     }
-    if (configFile == null && !Files.exists(around.defaultConfig())) {
-      return DevNode.isIn(around.folder())
-          ? DevNode.adminSocket(around.folder())
+    if (configFile == null && !Files.exists(context.defaultConfig())) {
+      return DevNode.existsIn(context.directory())
+          ? DevNode.adminSocket(context.directory())
           : Config.Admin.UDS_PATH;
     }
     return read(List.of()).admin().udsPath();
   }
 
-  private @Nullable ApiAddress apiOfEnvironment() {
-    String named = variable(API_VARIABLE);
+  private @Nullable ApiAddress apiFromEnvironment() {
+    String specified = variable(API_VARIABLE);
     try {
-      return named == null ? null : ApiAddress.parse(named);
-    } catch (IllegalArgumentException wrong) {
-      throw new CommandFailed(API_VARIABLE + ": " + wrong.getMessage());
+      return specified == null ? null : ApiAddress.parse(specified);
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailedException(API_VARIABLE + ": " + invalid.getMessage());
     }
   }
 
@@ -201,7 +210,7 @@ record Target(
     if (configFile != null) {
       return null;
     }
-    String value = around.environment().get(name);
+    String value = context.environment().get(name);
     return value == null || value.isBlank() ? null : value;
   }
 
@@ -212,7 +221,7 @@ record Target(
       return read(List.of());
     }
     try {
-      return Files.exists(around.defaultConfig()) ? read(List.of()) : null;
+      return Files.exists(context.defaultConfig()) ? read(List.of()) : null;
     } catch (ConfigException _) {
       return null;
     }

@@ -22,19 +22,21 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Renders files from templates that query a node.
-@Command(name = "template", description = "Render files from templates and update them when the data changes.")
+@Command(
+    name = "template",
+    description = "Render files from templates and update them when the data changes.")
 final class TemplateCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SRC:DST[:CMD]",
       arity = "0..*",
       description =
-          "Template file, output file, and an optional command to run when the output changes. Write a ':' in a file name as '\\:'.")
-  private List<String> words = List.of();
+          "Template file, output file, and an optional command to run when the output changes."
+              + " Write a ':' in a file name as '\\:'.")
+  private List<String> specs = List.of();
 
   @Option(
       names = {"-o", "--once"},
-      description =
-          "Render the files once and exit instead of running until Ctrl-C.")
+      description = "Render the files once and exit instead of running until Ctrl-C.")
   private boolean once;
 
   @Option(
@@ -42,15 +44,17 @@ final class TemplateCommand implements Callable<Integer> {
       paramLabel = "MILLIS",
       defaultValue = "100",
       description =
-          "Render only after the data has been unchanged for this long (default: ${DEFAULT-VALUE}).")
-  private int leastMillis;
+          "Render only after the data has been unchanged for this long (default:"
+              + " ${DEFAULT-VALUE}).")
+  private int minDelayMillis;
 
   @Option(
       names = "--delay-most",
       paramLabel = "MILLIS",
       defaultValue = "2000",
-      description = "Render after this long even if the data keeps changing (default: ${DEFAULT-VALUE}).")
-  private int mostMillis;
+      description =
+          "Render after this long even if the data keeps changing (default: ${DEFAULT-VALUE}).")
+  private int maxDelayMillis;
 
   @Option(
       names = "--command-timeout",
@@ -70,68 +74,71 @@ final class TemplateCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
     VerdigrisClient api = GlobalOptions.of(spec).target().api();
-    var lines =
-        new TemplateLines(
-            spec.commandLine().getOut(), spec.commandLine().getErr(), GlobalOptions.of(spec).programName());
-    Duration limit = Duration.ofSeconds(commandSeconds);
+    var reporter =
+        new TemplateReporter(
+            spec.commandLine().getOut(),
+            spec.commandLine().getErr(),
+            GlobalOptions.of(spec).programName());
+    Duration commandTimeout = Duration.ofSeconds(commandSeconds);
     if (!once) {
-      var delays = new Delays(Duration.ofMillis(leastMillis), Duration.ofMillis(mostMillis));
+      var delays = new Delays(Duration.ofMillis(minDelayMillis), Duration.ofMillis(maxDelayMillis));
       try (var live =
           LiveTemplates.start(
               templates.stream()
-                  .map(template -> new LiveTemplate(template, api, delays, limit, lines))
+                  .map(
+                      template -> new LiveTemplate(template, api, delays, commandTimeout, reporter))
                   .toList())) {
         live.await();
       }
     }
-    boolean isWell = true;
+    boolean succeeded = true;
     for (Template template : templates) {
-      isWell &= render(template, api, limit, lines);
+      succeeded &= render(template, api, commandTimeout, reporter);
     }
-    return isWell ? ExitCode.OK : ExitCode.SOFTWARE;
+    return succeeded ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   @Command(
       name = "status",
       description = "Show the status of the templates in the node's configuration.")
   void status() {
-    AdminOutput.ask(spec, "{\"Templates\":\"Status\"}");
+    AdminOutput.send(spec, "{\"Templates\":\"Status\"}");
   }
 
   private static boolean render(
-      Template template, VerdigrisClient api, Duration limit, TemplateLines lines)
+      Template template, VerdigrisClient api, Duration commandTimeout, TemplateReporter reporter)
       throws InterruptedException {
     try {
       Rendering rendering =
-          new Renderer(template, api, limit, line -> lines.printed(template, line)).render();
-      lines.rendered(template, rendering);
+          new Renderer(template, api, commandTimeout, line -> reporter.printed(template, line))
+              .render();
+      reporter.rendered(template, rendering);
       return rendering.command().isWell();
     } catch (TemplateException failure) {
-      lines.complain(String.valueOf(failure.getMessage()));
+      reporter.printError(String.valueOf(failure.getMessage()));
       return false;
     }
   }
 
   private List<Template> templates() {
-    if (words.isEmpty() && !GlobalOptions.of(spec).isCorrosionCompat()) {
+    if (specs.isEmpty() && !GlobalOptions.of(spec).isCorrosionCompat()) {
       throw new ParameterException(spec.commandLine(), "Missing template; specify SRC:DST");
     }
     if (commandSeconds <= 0) {
-      throw new ParameterException(
-          spec.commandLine(), "--command-timeout must be greater than 0");
+      throw new ParameterException(spec.commandLine(), "--command-timeout must be greater than 0");
     }
-    if (leastMillis < 0 || mostMillis < leastMillis) {
+    if (minDelayMillis < 0 || maxDelayMillis < minDelayMillis) {
       throw new ParameterException(
           spec.commandLine(), "--delay-least must not be negative or greater than --delay-most");
     }
     var templates = new ArrayList<Template>();
     var targets = new HashSet<>();
-    for (String word : words) {
+    for (String templateSpec : specs) {
       Template template;
       try {
-        template = TemplateSpecParser.parse(word);
-      } catch (IllegalArgumentException wrong) {
-        throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()));
+        template = TemplateSpecParser.parse(templateSpec);
+      } catch (IllegalArgumentException invalid) {
+        throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()));
       }
       if (!targets.add(template.target().toAbsolutePath().normalize())) {
         throw new ParameterException(

@@ -12,10 +12,10 @@ final class TemplateSpecParser {
   private TemplateSpecParser() {}
 
   /// @throws IllegalArgumentException if a file name is missing or the command has an unclosed quote
-  static Template parse(String word) {
-    String[] parts = word.split(COLON, 3);
+  static Template parse(String spec) {
+    String[] parts = spec.split(COLON, 3);
     if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
-      throw new IllegalArgumentException("'" + word + "' is not SRC:DST or SRC:DST:CMD");
+      throw new IllegalArgumentException("'" + spec + "' is not SRC:DST or SRC:DST:CMD");
     }
     return new Template(
         path(parts[0]), path(parts[1]), parts.length < 3 ? List.of() : ShellWords.split(parts[2]));

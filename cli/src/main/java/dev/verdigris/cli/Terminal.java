@@ -31,12 +31,12 @@ final class Terminal {
     try {
       Process stty =
           new ProcessBuilder("stty", "size").redirectInput(Path.of("/dev/tty").toFile()).start();
-      String[] answer =
+      String[] fields =
           new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
               .strip()
               .split(" ", 2);
-      int lines = Integer.parseInt(answer[0]);
-      int columns = Integer.parseInt(answer[answer.length - 1]);
+      int lines = Integer.parseInt(fields[0]);
+      int columns = Integer.parseInt(fields[fields.length - 1]);
       return lines > 0 && columns > 0 ? new Size(lines, columns) : Size.DEFAULT;
     } catch (IOException | NumberFormatException _) {
       return Size.DEFAULT;

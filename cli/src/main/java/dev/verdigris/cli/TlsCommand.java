@@ -40,36 +40,38 @@ final class TlsCommand extends CommandGroup {
   @Command(
       name = "renew",
       description =
-          "Renew server_cert.pem and client_cert.pem, whichever exist, with new keys and the same names.")
+          "Renew server_cert.pem and client_cert.pem, whichever exist, with new keys and the same"
+              + " names.")
   void renew(
       @Mixin Signing signing,
       @Option(
               names = "--out",
               paramLabel = "DIR",
               defaultValue = ".",
-              description = "Directory that contains the certificates (default: the current directory).")
-          Path folder)
+              description =
+                  "Directory that contains the certificates (default: the current directory).")
+          Path directory)
       throws TlsException {
     CertificateAuthority authority = signing.authority();
     var destination = new Destination();
-    destination.folder = folder;
+    destination.directory = directory;
     destination.force = true;
-    boolean any = false;
+    boolean found = false;
     for (String name : List.of("server", "client")) {
-      Path former = folder.resolve(name + "_cert.pem");
-      if (Files.exists(former)) {
-        any = true;
+      Path existing = directory.resolve(name + "_cert.pem");
+      if (Files.exists(existing)) {
+        found = true;
         save(
             this,
-            authority.renew(CertificateFiles.readCertificates(former).getFirst(), Instant.now()),
+            authority.renew(CertificateFiles.readCertificates(existing).getFirst(), Instant.now()),
             name,
             destination);
       }
     }
-    if (!any) {
-      throw new CommandFailed(
+    if (!found) {
+      throw new CommandFailedException(
           "found neither server_cert.pem nor client_cert.pem in "
-              + folder.toAbsolutePath().normalize()
+              + directory.toAbsolutePath().normalize()
               + "; specify a different directory with --out");
     }
   }
@@ -77,14 +79,17 @@ final class TlsCommand extends CommandGroup {
   @Command(
       name = "revoke",
       description =
-          "Add certificates to the revocation list (CRL). Without arguments, create or renew the list.")
+          "Add certificates to the revocation list (CRL). Without arguments, create or renew the"
+              + " list.")
   void revoke(
       @Mixin Signing signing,
       @Option(
               names = "--crl",
               paramLabel = "FILE",
               defaultValue = "crl.pem",
-              description = "Revocation list file, for the nodes' crl_file setting (default: ${DEFAULT-VALUE}).")
+              description =
+                  "Revocation list file, for the nodes' crl_file setting (default:"
+                      + " ${DEFAULT-VALUE}).")
           Path file,
       @Parameters(
               paramLabel = "CERTIFICATE",
@@ -92,33 +97,43 @@ final class TlsCommand extends CommandGroup {
               description = "Certificate files to revoke, which this CA must have issued.")
           @Nullable List<Path> certificates)
       throws TlsException {
-    X509CRL former =
+    X509CRL existing =
         Files.exists(file) ? Revocations.load(List.of(file)).lists().getFirst().content() : null;
     var revoked = new ArrayList<X509Certificate>();
     for (Path each : Objects.requireNonNullElse(certificates, List.<Path>of())) {
       revoked.add(CertificateFiles.readCertificates(each).getFirst());
     }
-    X509CRL list = signing.authority().revoke(former, revoked, Instant.now());
+    X509CRL list = signing.authority().revoke(existing, revoked, Instant.now());
     CertificateFiles.writeRevocations(file, list);
     out()
         .print(
-            "Wrote " + file + ", which must be renewed by " + list.getNextUpdate().toInstant() + ".\n");
+            "Wrote "
+                + file
+                + ", which must be renewed by "
+                + list.getNextUpdate().toInstant()
+                + ".\n");
     out().flush();
   }
 
-  @Command(name = "ca", description = "Manage the certificate authority (CA) that all nodes of a cluster trust.")
+  @Command(
+      name = "ca",
+      description = "Manage the certificate authority (CA) that all nodes of a cluster trust.")
   static final class Ca extends CommandGroup {
     Ca() {}
 
     @Command(
         name = "generate",
-        description = "Generate ca_cert.pem, which every node needs, and ca_key.pem, which must not be copied to nodes.")
+        description =
+            "Generate ca_cert.pem, which every node needs, and ca_key.pem, which must not be copied"
+                + " to nodes.")
     void generate(@Mixin Destination destination) throws TlsException {
       save(this, CertificateAuthority.create(Instant.now()).credentials(), "ca", destination);
     }
   }
 
-  @Command(name = "server", description = "Manage the certificate that a node presents for incoming connections.")
+  @Command(
+      name = "server",
+      description = "Manage the certificate that a node presents for incoming connections.")
   static final class Server extends CommandGroup {
     Server() {}
 
@@ -152,7 +167,8 @@ final class TlsCommand extends CommandGroup {
   @Command(
       name = "client",
       description =
-          "Manage the certificate that a node presents for outgoing connections, or that a user presents instead of a password.")
+          "Manage the certificate that a node presents for outgoing connections, or that a user"
+              + " presents instead of a password.")
   static final class Client extends CommandGroup {
     Client() {}
 
@@ -162,7 +178,8 @@ final class TlsCommand extends CommandGroup {
                 names = "--name",
                 paramLabel = "NAME",
                 description =
-                    "Certificate name, as listed in a user's `certificates` in [[access.users]]. Omit it for a node certificate.")
+                    "Certificate name, as listed in a user's `certificates` in [[access.users]]."
+                        + " Omit it for a node certificate.")
             @Nullable String name,
         @Mixin Signing signing,
         @Mixin Destination destination)
@@ -205,7 +222,7 @@ final class TlsCommand extends CommandGroup {
 
     CertificateAuthority authority() throws TlsException {
       if (days < 1) {
-        throw new CommandFailed("--days must be at least 1, not " + days);
+        throw new CommandFailedException("--days must be at least 1, not " + days);
       }
       return CertificateAuthority.load(certificate, key).issuingFor(Duration.ofDays(days));
     }
@@ -217,7 +234,7 @@ final class TlsCommand extends CommandGroup {
         paramLabel = "DIR",
         defaultValue = ".",
         description = "Output directory (default: the current directory).")
-    private Path folder = Path.of(".");
+    private Path directory = Path.of(".");
 
     @Option(names = "--force", description = "Overwrite existing files.")
     private boolean force;
@@ -241,15 +258,15 @@ final class TlsCommand extends CommandGroup {
   private static void save(
       CommandGroup command, Credentials credentials, String name, Destination destination)
       throws TlsException {
-    Path certificate = destination.folder.resolve(name + "_cert.pem").normalize();
-    Path key = destination.folder.resolve(name + "_key.pem").normalize();
+    Path certificate = destination.directory.resolve(name + "_cert.pem").normalize();
+    Path key = destination.directory.resolve(name + "_key.pem").normalize();
     try {
       credentials.save(certificate, key, destination.force ? Existing.REPLACE : Existing.REFUSE);
-    } catch (TlsException refused) {
-      if (refused.code() == TlsException.Code.EXISTS) {
-        throw new CommandFailed(refused.getMessage() + "; use --force to overwrite it");
+    } catch (TlsException failure) {
+      if (failure.code() == TlsException.Code.EXISTS) {
+        throw new CommandFailedException(failure.getMessage() + "; use --force to overwrite it");
       }
-      throw refused;
+      throw failure;
     }
     command
         .out()

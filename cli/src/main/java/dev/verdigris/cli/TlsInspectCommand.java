@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "inspect",
     description =
-        "Show the subject, issuer and validity of certificates, a summary of revocation lists, and whether keys are encrypted.")
+        "Show the subject, issuer and validity of certificates, a summary of revocation lists, and"
+            + " whether keys are encrypted.")
 final class TlsInspectCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
@@ -84,13 +85,13 @@ final class TlsInspectCommand implements Callable<Integer> {
             + list.content().getThisUpdate().toInstant()
             + "\n"
             + "  next update: "
-            + (renewal == null ? "not specified" : renewal + left(renewal))
+            + (renewal == null ? "not specified" : renewal + remaining(renewal))
             + "\n");
   }
 
   private static void print(Path file, X509Certificate certificate, PrintWriter out) {
     CertificateNames names = CertificateNames.of(certificate);
-    String all =
+    String allNames =
         Stream.concat(
                 names.addresses().stream().map(InetAddress::getHostAddress),
                 names.dnsNames().stream())
@@ -103,7 +104,7 @@ final class TlsInspectCommand implements Callable<Integer> {
             + certificate.getSubjectX500Principal()
             + "\n"
             + "  names:       "
-            + (all.isEmpty() ? "none" : all)
+            + (allNames.isEmpty() ? "none" : allNames)
             + "\n"
             + "  signed by:   "
             + certificate.getIssuerX500Principal()
@@ -116,12 +117,12 @@ final class TlsInspectCommand implements Callable<Integer> {
             + "\n"
             + "  valid until: "
             + certificate.getNotAfter().toInstant()
-            + left(certificate.getNotAfter().toInstant())
+            + remaining(certificate.getNotAfter().toInstant())
             + "\n");
   }
 
-  private static String left(Instant end) {
-    Duration left = Duration.between(Instant.now(), end);
-    return left.isNegative() ? " (expired)" : " (" + left.toDays() + " days left)";
+  private static String remaining(Instant end) {
+    Duration remaining = Duration.between(Instant.now(), end);
+    return remaining.isNegative() ? " (expired)" : " (" + remaining.toDays() + " days left)";
   }
 }

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessCommandTest {
   private final Cli cli = new Cli();
 
-  private int make(String password, String... options) {
+  private int hashPassword(String password, String... options) {
     var arguments = new String[options.length + 2];
     arguments[0] = "access";
     arguments[1] = "password";
     System.arraycopy(options, 0, arguments, 2, options.length);
-    return cli.executeWith(password.getBytes(StandardCharsets.UTF_8), arguments);
+    return cli.executeWithInput(password.getBytes(StandardCharsets.UTF_8), arguments);
   }
 
   @Test
-  void aPasswordFromAPipeBecomesItsHash() {
-    assertThat(make("hunter2\n")).isZero();
+  void hashesPipedPassword() {
+    assertThat(hashPassword("hunter2\n")).isZero();
 
     PasswordHash hash = PasswordHash.parse(cli.out().strip());
     assertThat(hash)
@@ -36,8 +36,8 @@ class AccessCommandTest {
   }
 
   @Test
-  void anotherPasswordOfAUserIsGoodBesideTheFirst(@TempDir Path folder) throws IOException {
-    make("old");
+  void additionalPasswordIsValidAlongsideExistingOne(@TempDir Path directory) throws IOException {
+    hashPassword("old");
     String config =
         """
         db.path = 'db'
@@ -50,9 +50,9 @@ class AccessCommandTest {
         """;
     Path file =
         Files.writeString(
-            folder.resolve("c.toml"), config.formatted("'" + cli.out().strip() + "'"));
+            directory.resolve("c.toml"), config.formatted("'" + cli.out().strip() + "'"));
 
-    assertThat(make("new", "--user", "app", "--config", file.toString())).isZero();
+    assertThat(hashPassword("new", "--user", "app", "--config", file.toString())).isZero();
     List<String> both = cli.out().lines().map(hash -> "'" + hash + "'").toList();
     Files.writeString(file, config.formatted(String.join(", ", both)));
 
@@ -62,29 +62,29 @@ class AccessCommandTest {
   }
 
   @Test
-  void aUserThatDoesNotExistHasNoOtherPassword(@TempDir Path folder) throws IOException {
+  void rejectsAdditionalPasswordForUnknownUser(@TempDir Path directory) throws IOException {
     Path file =
         Files.writeString(
-            folder.resolve("c.toml"),
+            directory.resolve("c.toml"),
             """
             db.path = 'db'
             api.addr = '127.0.0.1:1'
             gossip = { addr = '127.0.0.1:2', plaintext = true }
             """);
-    assertThat(make("new", "--user", "app", "--config", file.toString())).isEqualTo(1);
+    assertThat(hashPassword("new", "--user", "app", "--config", file.toString())).isEqualTo(1);
     assertThat(cli.err()).contains("has no user app");
   }
 
   @Test
-  void whatClientsWriteInSeveralWaysIsNoPassword() {
-    assertThat(make("Käse-9")).isEqualTo(1);
-    assertThat(make("")).isEqualTo(1);
+  void rejectsEmptyAndNonAsciiPasswords() {
+    assertThat(hashPassword("Käse-9")).isEqualTo(1);
+    assertThat(hashPassword("")).isEqualTo(1);
     assertThat(cli.err()).contains("ASCII").doesNotContain("se-9");
     assertThat(cli.out()).isEmpty();
   }
 
   @Test
-  void aTokenIsPrintedWithItsHashAndIsAnotherEachTime() {
+  void printsUniqueTokenWithItsHash() {
     assertThat(cli.execute("access", "token")).isZero();
     assertThat(cli.execute("access", "token")).isZero();
 

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the backup and restore commands as scripts written for Corrosion use them.
 class BackupCommandsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Cli cli = new Cli();
   private String config = "";
 
   @BeforeEach
   void configure() throws IOException {
     Files.writeString(
-        folder.resolve("t.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
+        directory.resolve("t.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
     config =
         Files.writeString(
-                folder.resolve("config.toml"),
+                directory.resolve("config.toml"),
                 """
                 db.path = "%1$s/data/state.db"
                 db.schema_paths = ["%1$s/t.sql"]
@@ -39,7 +39,7 @@ class BackupCommandsTest {
                 gossip.plaintext = true
                 admin.uds_path = "%1$s/admin.sock"
                 """
-                    .formatted(folder))
+                    .formatted(directory))
             .toString();
   }
 
@@ -71,9 +71,9 @@ class BackupCommandsTest {
   }
 
   @Test
-  void aRunningNodeIsBackedUpAndAStoppedOneRestored() throws Exception {
-    String backup = folder.resolve("backup.db").toString();
-    Path results = folder.resolve("data/subscriptions/live.db");
+  void backsUpRunningNodeAndRestoresStoppedNode() throws Exception {
+    String backup = directory.resolve("backup.db").toString();
+    Path results = directory.resolve("data/subscriptions/live.db");
     String actor;
     try (Agent agent = start()) {
       actor = agent.actor().toUuidString();
@@ -84,15 +84,15 @@ class BackupCommandsTest {
       assertThat(cli.err()).contains("--force").hasLineCount(1);
       assertThat(verdigris("backup", "--force", backup)).isZero();
       exec(agent, "INSERT INTO t VALUES (2, 'two')");
-      Path copy = folder.resolve("a copy.db");
+      Path copy = directory.resolve("a copy.db");
       assertThat(
               verdigris(
-                  "db", "lock", "cp '" + folder.resolve("data/state.db") + "' '" + copy + "'"))
+                  "db", "lock", "cp '" + directory.resolve("data/state.db") + "' '" + copy + "'"))
           .isZero();
       assertThat(DatabaseCheck.run(copy, (stage, done) -> {}))
           .returns(2L, CheckReport::rows)
           .returns(true, CheckReport::isClean);
-      Path samples = folder.resolve("samples");
+      Path samples = directory.resolve("samples");
       assertThat(verdigris("db", "sample-changes", "--out", samples.toString())).isZero();
       assertThat(samples.resolve(agent.actor() + "_2_0.bin")).isNotEmptyFile();
       assertThat(verdigris("db", "lock", "--", "sh", "-c", "exit 7")).isEqualTo(7);

@@ -19,7 +19,7 @@ final class Cli {
 
   /// Runs a command with `input` as standard input. Calls are serialized because the process has
   /// only one standard input.
-  int executeWith(byte[] input, String... arguments) {
+  int executeWithInput(byte[] input, String... arguments) {
     synchronized (Cli.class) {
       InputStream before = System.in;
       System.setIn(new ByteArrayInputStream(input));

@@ -25,14 +25,14 @@ class ConfigCommandTest {
 
   private final Cli cli = new Cli();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private String file(String text) throws IOException {
-    return Files.writeString(folder.resolve("c.toml"), text).toString();
+    return Files.writeString(directory.resolve("c.toml"), text).toString();
   }
 
   @Test
-  void whatIsWrongIsSaidAtOnce() throws IOException {
+  void reportsAllErrorsInOneRun() throws IOException {
     String file =
         file(VALID.replace("= 7", "= 0").replace("\"on\"", "\"perhaps\"") + "bootstrp = []\n");
     assertThat(cli.execute("config", "check", "-c", file)).isEqualTo(1);
@@ -45,7 +45,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void aConfigurationWithWarningsIsValid() throws IOException {
+  void acceptsConfigurationWithWarnings() throws IOException {
     String file = file(VALID + "[perf]\napply_channel_len = 1\n");
     assertThat(cli.execute("config", "check", "-c", file)).isZero();
     assertThat(cli.out()).isEqualTo("the configuration is valid: " + file + "\n");
@@ -53,7 +53,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void certificatesThatNoNodeCouldUseAreNamed() throws IOException {
+  void warnsAboutUnusableCertificates() throws IOException {
     String file =
         file(
             VALID.replace(
@@ -64,7 +64,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void whatIsInForceIsShownAsTomlThatMeansTheSame() throws IOException {
+  void showPrintsEffectiveSettingsAsEquivalentToml() throws IOException {
     assertThat(cli.execute("config", "check", "--show", "-c", file(VALID), "--db-path", "x"))
         .isZero();
     assertThat(cli.out())

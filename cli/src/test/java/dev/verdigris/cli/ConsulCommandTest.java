@@ -32,18 +32,18 @@ class ConsulCommandTest {
       admin.uds_path = '%1$s/admin.sock'
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void servicesOfConsulGoThroughTheApiIntoTheTables() throws Exception {
-    Files.writeString(folder.resolve("schema.sql"), SCHEMA);
+  void syncWritesConsulServicesToTables() throws Exception {
+    Files.writeString(directory.resolve("schema.sql"), SCHEMA);
     HttpServer consul = consul();
-    try (Agent agent = Agent.start(Config.parse(NODE.formatted(folder), "test", Map.of()))) {
+    try (Agent agent = Agent.start(Config.parse(NODE.formatted(directory), "test", Map.of()))) {
       String api = AddressText.of(agent.apiAddresses().getFirst());
-      Path file = folder.resolve("config.toml");
+      Path file = directory.resolve("config.toml");
       Files.writeString(
           file,
-          NODE.formatted(folder)
+          NODE.formatted(directory)
               + "consul.node = 'n1'\n"
               + "consul.client.address = '127.0.0.1:"
               + consul.getAddress().getPort()
@@ -66,9 +66,9 @@ class ConsulCommandTest {
   }
 
   @Test
-  void withoutASectionItSaysWhatIsMissing() throws Exception {
-    Path file = folder.resolve("config.toml");
-    Files.writeString(file, NODE.formatted(folder));
+  void syncFailsWithoutConsulSection() throws Exception {
+    Path file = directory.resolve("config.toml");
+    Files.writeString(file, NODE.formatted(directory));
     var cli = new Cli();
     assertThat(cli.execute("-c", file.toString(), "consul", "sync")).isOne();
     assertThat(cli.err()).contains("no [consul.client] section");

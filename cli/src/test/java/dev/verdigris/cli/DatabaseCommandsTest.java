@@ -13,11 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DatabaseCommandsTest {
   private static final String ACTOR = "11111111-1111-4111-8111-111111111111";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Cli cli = new Cli();
 
   private String file(String name) {
-    return folder.resolve(name).toString();
+    return directory.resolve(name).toString();
   }
 
   private static void exec(String file, String sql) {
@@ -26,7 +26,7 @@ class DatabaseCommandsTest {
     }
   }
 
-  private void makeCorrosionFile() {
+  private void createCorrosionDatabase() {
     exec(
         file("old.db"),
         "CREATE TABLE crsql_site_id(site_id BLOB, ordinal INTEGER PRIMARY KEY)"
@@ -37,12 +37,14 @@ class DatabaseCommandsTest {
   }
 
   @Test
-  void anImportedDatabaseIsSoundAndWhatIsWrongWithItLaterIsNamed() {
-    makeCorrosionFile();
+  void checkPassesAfterImportAndReportsLaterCorruption() {
+    createCorrosionDatabase();
     assertThat(cli.execute("import", "--from", file("old.db"), "--to", file("new.db"))).isZero();
     assertThat(cli.out())
         .contains(
-            "Actor " + ACTOR, "1 non-replicated tables", "Note: the table crsql_db_versions is missing");
+            "Actor " + ACTOR,
+            "1 non-replicated tables",
+            "Note: the table crsql_db_versions is missing");
     assertThat(cli.execute("db", "check", "--db-path", file("new.db"))).isZero();
     assertThat(cli.out()).contains("Nothing is wrong: 0 rows and 0 clocks in 0 tables");
     exec(file("new.db"), "INSERT INTO __vg_gap VALUES (0, 5, 3)");
@@ -56,30 +58,36 @@ class DatabaseCommandsTest {
   }
 
   @Test
-  void whatIsNoDatabaseOfOursCannotBeChecked() {
+  void rejectsMissingAndForeignDatabaseFiles() {
     assertThat(cli.execute("db", "check", "--db-path", file("none.db"))).isEqualTo(1);
-    assertThat(cli.execute("db", "check", "--db-path", folder.toString())).isEqualTo(1);
+    assertThat(cli.execute("db", "check", "--db-path", directory.toString())).isEqualTo(1);
     assertThat(cli.execute("import", "--from", file("none.db"), "--to", file("new.db")))
         .isEqualTo(1);
-    makeCorrosionFile();
+    createCorrosionDatabase();
     assertThat(cli.execute("db", "check", "--db-path", file("old.db"))).isEqualTo(1);
     assertThat(cli.err().lines())
         .satisfiesExactly(
             line ->
-                assertThat(line).endsWith("none.db does not exist; specify a different file with --db-path"),
+                assertThat(line)
+                    .endsWith("none.db does not exist; specify a different file with --db-path"),
             line ->
                 assertThat(line)
-                    .endsWith(folder + " is a directory, not a file; specify a different file with --db-path"),
-            line -> assertThat(line).endsWith("none.db does not exist; specify a different file with --from"),
+                    .endsWith(
+                        directory
+                            + " is a directory, not a file; specify a different file with"
+                            + " --db-path"),
+            line ->
+                assertThat(line)
+                    .endsWith("none.db does not exist; specify a different file with --from"),
             line -> assertThat(line).endsWith("the database is none of Verdigris"));
   }
 
   @Test
-  void anImportNeverReplacesAFile() {
-    makeCorrosionFile();
+  void importDoesNotOverwriteExistingFile() {
+    createCorrosionDatabase();
     String from = file("old.db");
     assertThat(cli.execute("import", "--from", from, "--to", from)).isEqualTo(1);
     assertThat(cli.err()).contains("an import replaces nothing").hasLineCount(1);
-    assertThat(Files.exists(folder.resolve("old.db.importing"))).isFalse();
+    assertThat(Files.exists(directory.resolve("old.db.importing"))).isFalse();
   }
 }

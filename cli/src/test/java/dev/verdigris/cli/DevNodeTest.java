@@ -48,8 +48,8 @@ class DevNodeTest {
   private final Cli cli = new Cli();
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException, InterruptedException {
-    node = new DevProcess(folder);
+  static void startNode(@TempDir Path directory) throws IOException, InterruptedException {
+    node = new DevProcess(directory);
   }
 
   @AfterAll
@@ -58,7 +58,7 @@ class DevNodeTest {
   }
 
   @Test
-  void rowsArePrintedByteByByte() {
+  void queryPrintsRowsInExactListFormat() {
     assertThat(
             node.exec(
                 "INSERT INTO things VALUES (1, 'a|b', 1.0, x'00FF'), " + "(2, NULL, 2.5e-8, x'')"))
@@ -93,30 +93,30 @@ class DevNodeTest {
   }
 
   @Test
-  void valuesStandAloneUnlessAScriptWasWrittenForCorrosion() {
-    String[] ask = {"sync", "generate", "--admin-path", node.adminSocket()};
-    assertThat(cli.execute(ask)).isZero();
+  void logLinesGoToStandardErrorUnlessCorrosionCompat() {
+    String[] arguments = {"sync", "generate", "--admin-path", node.adminSocket()};
+    assertThat(cli.execute(arguments)).isZero();
     assertThat(cli.err()).startsWith(" INFO verdigris::admin: ").hasLineCount(1);
-    var old = new Cli();
+    var compat = new Cli();
     assertThat(
-            old.execute(
-                Stream.concat(Stream.of("--corrosion-compat"), Stream.of(ask))
+            compat.execute(
+                Stream.concat(Stream.of("--corrosion-compat"), Stream.of(arguments))
                     .toArray(String[]::new)))
         .isZero();
-    assertThat(old.out()).matches("(?s) INFO corrosion::admin: [^\n]+\n\\{\n.*");
-    assertThat(old.err()).isEmpty();
+    assertThat(compat.out()).matches("(?s) INFO corrosion::admin: [^\n]+\n\\{\n.*");
+    assertThat(compat.err()).isEmpty();
     assertThat(node.exec("--corrosion-compat", "DELETE FROM things WHERE id < 0"))
         .isEqualTo(" INFO corrosion: Rows affected: 0\n");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void sqlIsReadFromAPipeAsEditorsSaveIt(String charset) throws IOException {
+  void readsPipedSqlWithByteOrderMark(String charset) throws IOException {
     String sql = "\ufeff-- who?\r\nSELECT 'Z\u00fcrich'\r\n";
     for (String[] operand : new String[][] {{}, {"-"}}) {
       var query = new Cli();
       assertThat(
-              query.executeWith(
+              query.executeWithInput(
                   sql.getBytes(Charset.forName(charset)),
                   Stream.concat(Stream.of("query", "--api-addr", node.api), Stream.of(operand))
                       .toArray(String[]::new)))
@@ -127,22 +127,22 @@ class DevNodeTest {
   }
 
   @Test
-  void whatIsNoSqlOnTheStandardInputIsSaid() throws IOException {
-    var old = new Cli();
+  void rejectsEmptyOrMisencodedStandardInput() throws IOException {
+    var latin1 = new Cli();
     assertThat(
-            old.executeWith(
+            latin1.executeWithInput(
                 "SELECT 'Z\u00fcrich'".getBytes(StandardCharsets.ISO_8859_1),
                 "exec",
                 "--api-addr",
                 node.api))
         .isEqualTo(1);
-    assertThat(old.err()).contains("the standard input line 1 holds a character", "as UTF-8");
-    assertThat(cli.executeWith(new byte[0], "query", "--api-addr", node.api)).isEqualTo(1);
+    assertThat(latin1.err()).contains("the standard input line 1 holds a character", "as UTF-8");
+    assertThat(cli.executeWithInput(new byte[0], "query", "--api-addr", node.api)).isEqualTo(1);
     assertThat(cli.err()).contains("there is no SQL on standard input");
   }
 
   @Test
-  void outputThatCannotBeWrittenIsAnError() throws IOException, InterruptedException {
+  void failsWhenOutputCannotBeWritten() throws IOException, InterruptedException {
     Path full = Path.of("/dev/full");
     assumeTrue(Files.exists(full));
     Process query =
@@ -155,7 +155,7 @@ class DevNodeTest {
   }
 
   @Test
-  void whatTheNodeRefusesIsAnErrorOfTheCommand() {
+  void failsWhenNodeRejectsStatement() {
     assertThat(cli.execute("exec", "--api-addr", node.api, "INSERT INTO absent VALUES (1)"))
         .isEqualTo(1);
     assertThat(cli.execute("query", "--api-addr", node.api, "SELEC 1")).isEqualTo(1);
@@ -164,7 +164,7 @@ class DevNodeTest {
   }
 
   @Test
-  void theAdminSocketAnswersInJsonAfterAtMostOneLine() {
+  void adminOutputIsJsonAfterAtMostOneBlankLine() {
     String socket = node.adminSocket();
     assertThat(cli.execute("sync", "generate", "--admin-path", socket)).isZero();
     List<String> lines = cli.out().lines().toList();
@@ -179,7 +179,7 @@ class DevNodeTest {
   }
 
   @Test
-  void aWatchedQueryGoesOnUntilItsProcessIsEnded() throws IOException, InterruptedException {
+  void watchStreamsChangesUntilTerminated() throws IOException, InterruptedException {
     String sql = "SELECT name FROM watched";
     Process watching =
         new ProcessBuilder(
@@ -213,19 +213,19 @@ class DevNodeTest {
   }
 
   @Test
-  void aFollowerGoesOnWhereItWasWhenItsNodeWasKilled(@TempDir Path folder)
+  void subscriberResumesAfterNodeIsKilled(@TempDir Path directory)
       throws IOException, InterruptedException {
-    try (var own = new DevProcess(folder);
+    try (var separateNode = new DevProcess(directory);
         Subscription names =
-            new VerdigrisClient(URI.create("http://" + own.api), null)
+            new VerdigrisClient(URI.create("http://" + separateNode.api), null)
                 .subscribe(Statement.of("SELECT name FROM things"))) {
       Iterator<LiveEvent> events = names.iterator();
       assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
       assertThat(events.next()).isEqualTo(new LiveEvent.Complete(0));
-      own.exec("INSERT INTO things (id, name) VALUES (1, 'before')");
+      separateNode.exec("INSERT INTO things (id, name) VALUES (1, 'before')");
       assertThat(events.next()).isEqualTo(inserted("before", 1));
-      own.restart();
-      own.exec("INSERT INTO things (id, name) VALUES (2, 'after')");
+      separateNode.restart();
+      separateNode.exec("INSERT INTO things (id, name) VALUES (2, 'after')");
       assertThat(events.next()).isEqualTo(inserted("after", 2));
     }
   }
@@ -235,21 +235,21 @@ class DevNodeTest {
   }
 
   @Test
-  void theNodeEndsWithItsInputAndItsDataIsItsOwnersAlone(@TempDir Path folder)
+  void nodeHasPrivateDataDirectoryAndExitsOnEof(@TempDir Path directory)
       throws IOException, InterruptedException {
-    try (var own = new DevProcess(folder)) {
+    try (var separateNode = new DevProcess(directory)) {
       assertThat(
               PosixFilePermissions.toString(
-                  Files.getPosixFilePermissions(folder.resolve("verdigris-data"))))
+                  Files.getPosixFilePermissions(directory.resolve("verdigris-data"))))
           .isEqualTo("rwx------");
-      own.process().getOutputStream().close();
-      assertThat(own.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(own.process().exitValue()).isZero();
+      separateNode.process().getOutputStream().close();
+      assertThat(separateNode.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(separateNode.process().exitValue()).isZero();
     }
   }
 
   @Test
-  void theFileOfARunningNodeIsMadeAsSmallAsItsRows() {
+  void vacuumRunsOnRunningNodeAndValidatesMaxWait() {
     String[] socket = {"--admin-path", node.adminSocket()};
     assertThat(cli.execute("db", "vacuum", socket[0], socket[1])).as(cli.err()).isZero();
     assertThat(cli.out())
@@ -260,7 +260,7 @@ class DevNodeTest {
   }
 
   @Test
-  void howMuchIsLoggedChangesWhileTheNodeRuns() {
+  void changesLogFilterAtRuntime() {
     String[] socket = {"--admin-path", node.adminSocket()};
     assertThat(cli.execute("log", "set", "http=debug", socket[0], socket[1])).isZero();
     assertThat(cli.out()).isEqualTo(" INFO verdigris::admin: the log filter is http=debug\n");
@@ -272,10 +272,11 @@ class DevNodeTest {
   }
 
   @Test
-  void commandsInItsFolderFindTheNodeWhereverItListens(@TempDir Path other) throws IOException {
+  void findsDevNodeInWorkingDirectoryOnAnyPort(@TempDir Path other) throws IOException {
     Path absent = other.resolve("config.toml");
     VerdigrisClient found =
-        new Target(new CliEnvironment(absent, node.folder, Map.of()), null, null, null, null).api();
+        new Target(new CliEnvironment(absent, node.directory, Map.of()), null, null, null, null)
+            .api();
     assertThat(
             found
                 .transact(List.of(Statement.of("DELETE FROM watched WHERE id < 0")), null)
@@ -286,15 +287,16 @@ class DevNodeTest {
     var stopped = new Target(new CliEnvironment(absent, other, Map.of()), null, null, null, null);
     assertThatThrownBy(stopped::api)
         .as("must not fall back to a node in another directory")
-        .isInstanceOf(CommandFailed.class)
+        .isInstanceOf(CommandFailedException.class)
         .hasMessageStartingWith("no node is running in this directory");
   }
 
   @Test
-  void variablesSayWhatNoOptionOfADevelopmentNodeDoes(@TempDir Path folder) throws IOException {
+  void prefixedVariablesConfigureDevNodeUnlessOverriddenByOption(@TempDir Path directory)
+      throws IOException {
     Config config =
         DevNode.config(
-            folder,
+            directory,
             Map.of(
                 "VERDIGRIS__GOSSIP__BOOTSTRAP",
                 "127.0.0.1:1",
@@ -307,23 +309,25 @@ class DevNodeTest {
             List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:5", "--api-addr")));
     assertThat(config.gossip().bootstrap()).hasToString("[127.0.0.1:1]");
     assertThat(config.gossip().bindAddr().getPort()).isEqualTo(2);
-    assertThat(config.gossip().memberId()).as("an unprefixed variable may belong to another program").isNull();
+    assertThat(config.gossip().memberId())
+        .as("an unprefixed variable may belong to another program")
+        .isNull();
     assertThat(config.api().bindAddrs().getFirst().getPort()).isEqualTo(5);
   }
 
   @Test
-  void aSchemaFolderThatIsMadeLaterIsFoundByReload(@TempDir Path folder)
+  void reloadFindsSchemaDirectoryCreatedAfterStartup(@TempDir Path directory)
       throws IOException, AgentException, InterruptedException {
     Config config =
         DevNode.config(
-            folder,
+            directory,
             Map.of(),
             List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
     try (Agent _ = Agent.start(config)) {
-      Files.createDirectory(folder.resolve("schema"));
+      Files.createDirectory(directory.resolve("schema"));
       Files.writeString(
-          folder.resolve("schema/a.sql"), "CREATE TABLE a (id INTEGER NOT NULL PRIMARY KEY);");
-      assertThat(cli.execute("reload", "--admin-path", DevNode.adminSocket(folder).toString()))
+          directory.resolve("schema/a.sql"), "CREATE TABLE a (id INTEGER NOT NULL PRIMARY KEY);");
+      assertThat(cli.execute("reload", "--admin-path", DevNode.adminSocket(directory).toString()))
           .as(cli.err())
           .isZero();
       assertThat(cli.out()).contains("schema applied, changed: a");
@@ -331,40 +335,42 @@ class DevNodeTest {
   }
 
   @Test
-  void aNodeWhoseGossipPortAnotherTakesMeanwhileGossipsElsewhere(@TempDir Path folder)
+  void retriesWithAnotherGossipPortWhenPortIsTaken(@TempDir Path directory)
       throws IOException, AgentException, InterruptedException {
     String variable = "VERDIGRIS__GOSSIP__BIND_ADDR";
-    var around =
-        new CliEnvironment(folder.resolve("config.toml"), folder, Map.of(variable, "127.0.0.1:0"));
-    var start =
-        new NodeStart(
-            new Target(around, null, ApiAddress.parse("127.0.0.1:0"), null, null),
+    var context =
+        new CliEnvironment(
+            directory.resolve("config.toml"), directory, Map.of(variable, "127.0.0.1:0"));
+    var launcher =
+        new NodeLauncher(
+            new Target(context, null, ApiAddress.parse("127.0.0.1:0"), null, null),
             true,
             false,
             null);
     try (var other = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
-      Config chosenBefore =
+      Config initialConfig =
           DevNode.config(
-              folder,
+              directory,
               Map.of(variable, "127.0.0.1:" + other.getLocalPort()),
               List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
-      try (Agent agent = start.startAtFreePort(chosenBefore, ServiceManager.awaits(Map.of()))) {
+      try (Agent agent =
+          launcher.startAtFreePort(initialConfig, ServiceManager.fromEnvironment(Map.of()))) {
         assertThat(agent.gossipAddress().getPort()).isNotEqualTo(other.getLocalPort());
       }
     }
   }
 
   @Test
-  void aPortThatIsTakenIsSaid() throws IOException {
+  void reportsApiPortInUse() throws IOException {
     try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       String address = "127.0.0.1:" + taken.getLocalPort();
       Process second =
           new ProcessBuilder(JavaCommand.with(List.of("agent", "--dev", "--api-addr", address)))
-              .directory(node.folder.toFile())
+              .directory(node.directory.toFile())
               .redirectErrorStream(true)
               .start();
-      String said = new String(second.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(said).contains("cannot serve HTTP at " + address, "--api-addr");
+      String output = new String(second.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(output).contains("cannot serve HTTP at " + address, "--api-addr");
     }
   }
 }

@@ -16,39 +16,39 @@ import java.util.List;
 final class DevProcess implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-  final Path folder;
+  final Path directory;
   final String api;
   private Process process;
 
   /// @param directory the working directory, which receives the schema and the data
-  DevProcess(Path folder) throws IOException, InterruptedException {
-    this.folder = folder;
+  DevProcess(Path directory) throws IOException, InterruptedException {
+    this.directory = directory;
     api = "127.0.0.1:" + Ports.free(1).getFirst().api();
-    Files.createDirectory(folder.resolve("schema"));
+    Files.createDirectory(directory.resolve("schema"));
     Files.writeString(
-        folder.resolve("schema/tables.sql"),
+        directory.resolve("schema/tables.sql"),
         """
         CREATE TABLE things (
             id INTEGER NOT NULL PRIMARY KEY, name TEXT, weight REAL, data BLOB
         );
         CREATE TABLE watched (id INTEGER NOT NULL PRIMARY KEY, name TEXT);
         """);
-    process = started();
+    process = startAndAwaitReady();
   }
 
-  private Process started() throws IOException, InterruptedException {
-    Process begun =
+  private Process startAndAwaitReady() throws IOException, InterruptedException {
+    Process child =
         new ProcessBuilder(
                 JavaCommand.with(List.of("agent", "--dev", "--until-eof", "--api-addr", api)))
-            .directory(folder.toFile())
+            .directory(directory.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("log").toFile())
+            .redirectOutput(directory.resolve("log").toFile())
             .start();
     String ready = "Its data is in";
     Waiting.until(
-        () -> log().contains(ready) || !begun.isAlive(), Duration.ofMillis(20), START_TIMEOUT);
+        () -> log().contains(ready) || !child.isAlive(), Duration.ofMillis(20), START_TIMEOUT);
     assertThat(log()).contains(ready);
-    return begun;
+    return child;
   }
 
   Process process() {
@@ -58,11 +58,11 @@ final class DevProcess implements AutoCloseable {
   /// Kills the node and starts it again with the same data.
   void restart() throws IOException, InterruptedException {
     close();
-    process = started();
+    process = startAndAwaitReady();
   }
 
   String adminSocket() {
-    return folder.resolve("verdigris-data/admin.sock").toString();
+    return directory.resolve("verdigris-data/admin.sock").toString();
   }
 
   /// Runs `exec` against the node.
@@ -78,7 +78,7 @@ final class DevProcess implements AutoCloseable {
 
   private String log() {
     try {
-      return Files.readString(folder.resolve("log"));
+      return Files.readString(directory.resolve("log"));
     } catch (IOException _) {
       return "";
     }

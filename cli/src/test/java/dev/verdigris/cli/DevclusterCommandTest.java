@@ -19,21 +19,21 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests `devcluster` with real node processes.
 @Order(1)
 class DevclusterCommandTest {
-  private static final Duration PAUSE = Duration.ofMillis(50);
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final Cli cli = new Cli();
 
   @Test
-  void aClusterIsWrittenAndReadAndStoppedAndComesBackWithItsRows()
-      throws IOException, InterruptedException {
-    Path topology = Files.writeString(folder.resolve("two.txt"), "near -> far 60ms");
-    String state = folder.resolve("its state").toString();
+  void clusterReplicatesRowsAndKeepsThemAcrossRuns() throws IOException, InterruptedException {
+    Path topology = Files.writeString(directory.resolve("two.txt"), "near -> far 60ms");
+    String state = directory.resolve("its state").toString();
     String far;
     try (var run =
-        new Run(Map.of(), "devcluster", "simple", topology.toString(), "--statedir", state)) {
+        new CommandProcess(
+            Map.of(), "devcluster", "simple", topology.toString(), "--statedir", state)) {
       run.await("Try:");
       String near = run.api("near");
       far = run.api("far");
@@ -53,7 +53,7 @@ class DevclusterCommandTest {
     Map<String, String> environment =
         Map.of(
             "CORRO_DEVCLUSTER_STATE_DIR", state, "VERDIGRIS__API__BIND_ADDR", "not for all nodes");
-    try (var again = new Run(environment, "devcluster", topology.toString())) {
+    try (var again = new CommandProcess(environment, "devcluster", topology.toString())) {
       again.await("Try:");
       assertThat(again.api("far")).as("the node keeps its address across runs").isEqualTo(far);
       awaitNote(far);
@@ -61,8 +61,9 @@ class DevclusterCommandTest {
       ProcessHandle victim = again.process.children().findFirst().orElseThrow();
       victim.destroyForcibly();
       again.await("Restart it with: ");
-      assertThat(again.said())
-          .containsPattern("verdigris: (near|far) exited; last lines of .*agent.log:\n.*Agent: ready");
+      assertThat(again.output())
+          .containsPattern(
+              "verdigris: (near|far) exited; last lines of .*agent.log:\n.*Agent: ready");
       again.stop();
     }
   }
@@ -78,8 +79,8 @@ class DevclusterCommandTest {
                   members.execute("cluster", "members", "--config", config);
                   return slow.matcher(members.out()).find();
                 },
-                PAUSE,
-                PATIENCE))
+                POLL_INTERVAL,
+                TIMEOUT))
         .isTrue();
   }
 
@@ -91,16 +92,17 @@ class DevclusterCommandTest {
                   reader.execute("query", "--api-addr", api, "SELECT text FROM note");
                   return reader.out().equals("hello\n");
                 },
-                PAUSE,
-                PATIENCE))
+                POLL_INTERVAL,
+                TIMEOUT))
         .isTrue();
   }
 
   @Test
-  void withoutAStateFolderNothingIsLeft() throws IOException, InterruptedException {
-    try (var run = new Run(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
+  void deletesTemporaryStateDirectoryOnExit() throws IOException, InterruptedException {
+    try (var run = new CommandProcess(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
       run.await("Try:");
-      assertThat(run.said()).contains("--seed 7", "node1 | ", "1 node is running. Ctrl-C stops it");
+      assertThat(run.output())
+          .contains("--seed 7", "node1 | ", "1 node is running. Ctrl-C stops it");
       Path state = Path.of(run.find("  http://\\S+  (\\S+)")).resolveSibling("");
       assertThat(state).isDirectory();
       run.stop();
@@ -109,7 +111,7 @@ class DevclusterCommandTest {
   }
 
   @Test
-  void aCommandLineThatNamesNoNodesMakesNoSense() {
+  void rejectsInvalidTopologyArguments() {
     assertThat(cli.execute("devcluster")).isEqualTo(2);
     assertThat(cli.execute("devcluster", "a.txt", "--nodes", "3")).isEqualTo(2);
     assertThat(cli.execute("devcluster", "a.txt", "b.txt")).isEqualTo(2);
@@ -124,10 +126,10 @@ class DevclusterCommandTest {
   }
 
   @Test
-  void filesThatCannotBeUsedAreNamed() throws IOException {
-    Path bad = Files.writeString(folder.resolve("bad.txt"), "A -> B\nB to C\n");
+  void reportsInvalidOrMissingFiles() throws IOException {
+    Path bad = Files.writeString(directory.resolve("bad.txt"), "A -> B\nB to C\n");
     assertThat(cli.execute("devcluster", bad.toString())).isEqualTo(1);
-    assertThat(cli.execute("devcluster", folder.resolve("none").toString())).isEqualTo(1);
+    assertThat(cli.execute("devcluster", directory.resolve("none").toString())).isEqualTo(1);
     assertThat(cli.execute("devcluster", "--nodes", "1", "-s", "/nonexistent")).isEqualTo(1);
     assertThat(cli.err())
         .contains(
@@ -138,12 +140,12 @@ class DevclusterCommandTest {
   }
 
   /// Runs the command as a child process.
-  private final class Run implements AutoCloseable {
+  private final class CommandProcess implements AutoCloseable {
     final Process process;
     private final Path log;
 
-    Run(Map<String, String> environment, String... arguments) throws IOException {
-      log = Files.createTempFile(folder, "output", "");
+    CommandProcess(Map<String, String> environment, String... arguments) throws IOException {
+      log = Files.createTempFile(directory, "output", "");
       var builder =
           new ProcessBuilder(JavaCommand.with(List.of(arguments)))
               .redirectErrorStream(true)
@@ -152,7 +154,7 @@ class DevclusterCommandTest {
       process = builder.start();
     }
 
-    String said() {
+    String output() {
       try {
         return Files.readString(log);
       } catch (IOException failure) {
@@ -161,13 +163,13 @@ class DevclusterCommandTest {
     }
 
     void await(String text) throws InterruptedException {
-      Waiting.until(() -> said().contains(text) || !process.isAlive(), PAUSE, PATIENCE);
-      assertThat(said()).contains(text);
+      Waiting.until(() -> output().contains(text) || !process.isAlive(), POLL_INTERVAL, TIMEOUT);
+      assertThat(output()).contains(text);
     }
 
     String find(String pattern) {
-      Matcher found = Pattern.compile(pattern).matcher(said());
-      assertThat(found.find()).as(said()).isTrue();
+      Matcher found = Pattern.compile(pattern).matcher(output());
+      assertThat(found.find()).as(output()).isTrue();
       return found.group(1);
     }
 
@@ -180,7 +182,7 @@ class DevclusterCommandTest {
       List<ProcessHandle> nodes = process.children().toList();
       assertThat(nodes).isNotEmpty();
       process.destroy();
-      assertThat(process.waitFor()).as(said()).isZero();
+      assertThat(process.waitFor()).as(output()).isZero();
       assertThat(nodes).noneMatch(ProcessHandle::isAlive);
     }
 

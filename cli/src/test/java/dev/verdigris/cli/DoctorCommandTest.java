@@ -17,15 +17,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `doctor` against a real node, with each fault caused as it would be in production.
 class DoctorCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path config;
   private Agent agent;
 
   @BeforeEach
   void start() throws Exception {
     Files.writeString(
-        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);");
-    config = folder.resolve("config.toml");
+        directory.resolve("schema.sql"),
+        "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);");
+    config = directory.resolve("config.toml");
     writeConfig("127.0.0.1:0", "first");
     agent = Agent.start(Config.load(config, Map.of()));
     writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "first");
@@ -48,7 +49,7 @@ class DoctorCommandTest {
         gossip.plaintext = true
         admin.uds_path = '%1$s/admin.sock'
         """
-            .formatted(folder, api, token));
+            .formatted(directory, api, token));
   }
 
   private void assertFound(int exitCode, String... texts) {
@@ -60,30 +61,30 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aSoundNodeHasNoFaults() {
+  void reportsNoFaultsForHealthyNode() {
     assertFound(0, "notice: the node has no known peers");
   }
 
   @Test
-  void aNodeThatDoesNotRunIsFound() {
+  void reportsStoppedNode() {
     agent.close();
     assertFound(3, "cannot reach the admin socket", "start the node");
   }
 
   @Test
-  void aConfigurationThatIsWrongIsFound() throws Exception {
+  void reportsInvalidConfiguration() throws Exception {
     Files.writeString(config, "db.path = 3\n");
     assertFound(3, "fault: ", "gossip.bind_addr", "config check");
   }
 
   @Test
-  void aTokenThatTheNodeDoesNotKnowIsFound() throws Exception {
+  void reportsRejectedToken() throws Exception {
     writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "second");
     assertFound(3, "rejected the token");
   }
 
   @Test
-  void aProgramThatBlocksTheWriterIsFound() {
+  void reportsWriteLockHeldByAnotherProgram() {
     try (Connection other = open()) {
       other.exec("BEGIN IMMEDIATE");
       assertFound(3, "does not accept writes", "database is locked", "another program has locked");
@@ -91,7 +92,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void rowsThatWereWrittenPastTheNodeAreFound() {
+  void reportsRowsWrittenDirectlyToDatabaseFile() {
     try (Connection other = open()) {
       other.exec(
           "CREATE TEMP TABLE kept AS SELECT name, sql FROM sqlite_schema"
@@ -106,6 +107,6 @@ class DoctorCommandTest {
   }
 
   private Connection open() {
-    return Connection.open(folder.resolve("state.db"), OpenMode.READ_WRITE_CREATE);
+    return Connection.open(directory.resolve("state.db"), OpenMode.READ_WRITE_CREATE);
   }
 }

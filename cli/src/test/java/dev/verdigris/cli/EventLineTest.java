@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class EventLineTest {
   @Test
-  void eventsAreWrittenAsTheApiWritesThem() {
+  void formatsEventsLikeHttpApi() {
     List<@Nullable Object> values = Arrays.asList(null, 1L, 1.0, "\"", new byte[] {0, -1});
     Stream<LiveEvent> events =
         Stream.of(

@@ -27,21 +27,21 @@ class LiveTableTest {
   private volatile Terminal.Size size = new Terminal.Size(5, 40);
   private @Nullable Thread drawing;
 
-  private LiveTable start(@Nullable FirstRows ordered) {
+  private LiveTable start(@Nullable OrderedRowReader ordered) {
     var table = new LiveTable(new PrintWriter(terminal), () -> size, ordered);
     drawing = Thread.ofPlatform().start(table);
     return table;
   }
 
   @AfterEach
-  void end() throws InterruptedException {
+  void stopDrawing() throws InterruptedException {
     if (drawing != null) {
       drawing.interrupt();
       drawing.join();
     }
   }
 
-  private void drawn(String expected) throws InterruptedException {
+  private void awaitOutput(String expected) throws InterruptedException {
     assertThat(
             Waiting.until(
                 () -> terminal.toString().contains(expected),
@@ -51,30 +51,30 @@ class LiveTableTest {
         .isTrue();
   }
 
-  private static void take(LiveTable table, LiveEvent... events) {
-    List.of(events).forEach(table::take);
+  private static void apply(LiveTable table, LiveEvent... events) {
+    List.of(events).forEach(table::apply);
   }
 
   @Test
-  void rowsAreDrawnOverThoseBeforeAndOnlyAsManyAsFit() throws InterruptedException {
+  void redrawsInPlaceAndShowsOnlyRowsThatFit() throws InterruptedException {
     LiveTable table = start(null);
-    drawn("waiting for rows\n");
-    take(
+    awaitOutput("waiting for rows\n");
+    apply(
         table,
         new Start(List.of("n", "text")),
         new Row(1, Arrays.asList(1L, "a\nb\u001b[2J")),
         new Row(2, Arrays.asList(20L, null)),
         new Complete(0));
-    drawn("n   text\n1   a\u00b7b\u00b7[2J\n20\n2 rows at ");
-    take(table, new Change(Kind.INSERT, 3, List.of(3L, "x".repeat(100)), 1));
-    drawn(UP_4);
-    drawn(", 2 shown\n");
-    take(table, new Change(Kind.DELETE, 1, List.of(1L, "a"), 2));
-    drawn("\n3   " + "x".repeat(35) + "\u2026\n2 rows at ");
-    table.interrupted("closed");
-    drawn("\u2026\nnot connected: closed\n");
+    awaitOutput("n   text\n1   a\u00b7b\u00b7[2J\n20\n2 rows at ");
+    apply(table, new Change(Kind.INSERT, 3, List.of(3L, "x".repeat(100)), 1));
+    awaitOutput(UP_4);
+    awaitOutput(", 2 shown\n");
+    apply(table, new Change(Kind.DELETE, 1, List.of(1L, "a"), 2));
+    awaitOutput("\n3   " + "x".repeat(35) + "\u2026\n2 rows at ");
+    table.onDisconnect("closed");
+    awaitOutput("\u2026\nnot connected: closed\n");
     int before = terminal.toString().lastIndexOf("not connected");
-    table.resumed();
+    table.onReconnect();
     assertThat(
             Waiting.until(
                 () -> terminal.toString().indexOf("2 rows at ", before) > 0,
@@ -84,30 +84,30 @@ class LiveTableTest {
   }
 
   @Test
-  void aTerminalOfAnotherSizeIsFilledAnew() throws InterruptedException {
+  void redrawsAfterTerminalResize() throws InterruptedException {
     LiveTable table = start(null);
-    take(table, new Start(List.of("n")), new Row(1, List.of("x".repeat(30))), new Complete(0));
-    drawn("x".repeat(30) + "\n1 row at ");
+    apply(table, new Start(List.of("n")), new Row(1, List.of("x".repeat(30))), new Complete(0));
+    awaitOutput("x".repeat(30) + "\n1 row at ");
     size = new Terminal.Size(5, 20);
-    table.resized();
-    drawn("\n" + "x".repeat(19) + "\u2026\n1 row at ");
+    table.onResize();
+    awaitOutput("\n" + "x".repeat(19) + "\u2026\n1 row at ");
   }
 
   @Test
-  void theOrderOfTheQueryHoldsAfterAChange() throws InterruptedException {
+  void keepsQueryOrderAfterChange() throws InterruptedException {
     List<List<@Nullable Object>> before = List.of(List.of("b"), List.of("c"));
     List<List<@Nullable Object>> after = List.of(List.of("a"), List.of("b"));
     var database = new AtomicReference<>(before);
     LiveTable table = start(count -> Objects.requireNonNull(database.get()).subList(0, count));
-    take(
+    apply(
         table,
         new Start(List.of("n")),
         new Row(1, List.of("c")),
         new Row(2, List.of("b")),
         new Complete(0));
-    drawn("n\nb\nc\n2 rows at ");
+    awaitOutput("n\nb\nc\n2 rows at ");
     database.set(after);
-    take(table, new Change(Kind.INSERT, 3, List.of("a"), 1));
-    drawn("n\na\nb\n3 rows at ");
+    apply(table, new Change(Kind.INSERT, 3, List.of("a"), 1));
+    awaitOutput("n\na\nb\n3 rows at ");
   }
 }

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a live template against an in-process node, using a simulated clock.
 class LiveTemplateTest implements TemplateListener {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String LIST =
       "<% for app in sql(\"SELECT * FROM apps ORDER BY name\") { %>\n"
           + "- <%= app.name %>:<%= app.port %>\n<% } %>";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final List<String> failures = new ArrayList<>();
   private Path source;
   private Path target;
@@ -53,17 +53,18 @@ class LiveTemplateTest implements TemplateListener {
   @BeforeEach
   void start() throws IOException, AgentException, InterruptedException {
     Files.writeString(
-        folder.resolve("t.sql"),
+        directory.resolve("t.sql"),
         "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER);");
     try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    agent = node();
+    agent = startNode();
     api = new VerdigrisClient(URI.create("http://127.0.0.1:" + port), null);
-    source = Files.writeString(folder.resolve("t.rhai"), LIST);
-    target = folder.resolve("out");
+    source = Files.writeString(directory.resolve("t.rhai"), LIST);
+    target = directory.resolve("out");
     live =
-        new LiveTemplate(new Template(source, target, List.of()), api, Delays.DEFAULT, LIMIT, this);
+        new LiveTemplate(
+            new Template(source, target, List.of()), api, Delays.DEFAULT, TIMEOUT, this);
   }
 
   @AfterEach
@@ -72,7 +73,7 @@ class LiveTemplateTest implements TemplateListener {
     agent.close();
   }
 
-  private Agent node() throws AgentException, InterruptedException {
+  private Agent startNode() throws AgentException, InterruptedException {
     return Agent.start(
         Config.parse(
             """
@@ -83,7 +84,7 @@ class LiveTemplateTest implements TemplateListener {
             gossip.plaintext = true
             admin.uds_path = "%1$s/s"
             """
-                .formatted(folder, port),
+                .formatted(directory, port),
             "test",
             Map.of()));
   }
@@ -92,24 +93,24 @@ class LiveTemplateTest implements TemplateListener {
     api.transact(List.of(Statement.of(sql)), null);
   }
 
-  private void pass(Duration time) throws InterruptedException {
+  private void advanceClock(Duration time) throws InterruptedException {
     now += time.toNanos();
     live.step(now);
   }
 
   private void awaitOutput(String text) {
     await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .pollInterval(10, TimeUnit.MILLISECONDS)
         .untilAsserted(
             () -> {
-              pass(Duration.ofSeconds(1));
+              advanceClock(Duration.ofSeconds(1));
               assertThat(target).hasContent(text);
             });
   }
 
   @Test
-  void theFileFollowsTheRowsAndTheTemplate() throws IOException {
+  void outputTracksRowAndTemplateChanges() throws IOException {
     write("INSERT INTO apps VALUES ('web', 80)");
     awaitOutput("- web:80\n");
     write("UPDATE apps SET port = 81");
@@ -124,27 +125,27 @@ class LiveTemplateTest implements TemplateListener {
   }
 
   @Test
-  void nothingIsRenderedWhileNothingChanges() throws InterruptedException {
+  void doesNotRenderWithoutChanges() throws InterruptedException {
     awaitOutput("");
     int before = renderings;
 
     for (int i = 0; i < 100; i++) {
-      pass(Duration.ofHours(1));
+      advanceClock(Duration.ofHours(1));
     }
 
     assertThat(renderings).isEqualTo(before);
   }
 
   @Test
-  void theLastGoodFileStaysUntilTheTemplateMakesSenseAgain() throws Exception {
+  void keepsLastOutputWhileTemplateIsInvalid() throws Exception {
     write("INSERT INTO apps VALUES ('web', 80)");
     awaitOutput("- web:80\n");
     Files.writeString(source, "<% for");
     await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .until(
             () -> {
-              pass(Duration.ofSeconds(1));
+              advanceClock(Duration.ofSeconds(1));
               return !failures.isEmpty();
             });
 
@@ -156,26 +157,26 @@ class LiveTemplateTest implements TemplateListener {
   }
 
   @Test
-  void aQueryThatCannotBeFollowedIsAskedEveryMinute() throws Exception {
+  void pollsNonDeterministicQueryEveryMinute() throws Exception {
     Files.writeString(source, "<%= sql(\"SELECT random() AS r\")[0].r %>");
-    pass(Duration.ZERO);
+    advanceClock(Duration.ZERO);
     String first = Files.readString(target);
 
-    pass(Duration.ofSeconds(59));
+    advanceClock(Duration.ofSeconds(59));
     assertThat(target).hasContent(first);
-    pass(Duration.ofSeconds(2));
+    advanceClock(Duration.ofSeconds(2));
     assertThat(Files.readString(target)).isNotEqualTo(first);
   }
 
   /// Simulates a day with one event every five minutes.
   @Test
-  void afterADayOfChangesEditsAndRestartsTheFileIsAsAFreshOne() throws Exception {
+  void outputMatchesFreshRenderAfterChangesEditsAndRestarts() throws Exception {
     var random = new Random(17);
     for (int i = 0; i < 288; i++) {
       if (i % 72 == 50) {
         agent.close();
-        pass(Duration.ofMinutes(1));
-        agent = node();
+        advanceClock(Duration.ofMinutes(1));
+        agent = startNode();
       }
       String name = "'app-" + random.nextInt(20) + "'";
       switch (random.nextInt(8)) {
@@ -189,26 +190,26 @@ class LiveTemplateTest implements TemplateListener {
                     + i
                     + ") ON CONFLICT DO UPDATE SET port = excluded.port");
       }
-      pass(Duration.ofMinutes(5));
+      advanceClock(Duration.ofMinutes(5));
     }
 
-    awaitOutput(fresh());
+    awaitOutput(renderFromScratch());
     assertThat(live.followed()).isEqualTo(1);
     await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               var cli = new Cli();
-              cli.execute("subs", "list", "--admin-path=" + folder.resolve("s"));
+              cli.execute("subs", "list", "--admin-path=" + directory.resolve("s"));
               assertThat(cli.out())
                   .containsOnlyOnce("\"followers\": 1")
                   .doesNotContainPattern("\"followers\": [2-9]");
             });
   }
 
-  private String fresh() throws IOException, TemplateException, InterruptedException {
-    Path other = folder.resolve("fresh");
-    new Renderer(new Template(source, other, List.of()), api, LIMIT, _ -> {}).render();
+  private String renderFromScratch() throws IOException, TemplateException, InterruptedException {
+    Path other = directory.resolve("fresh");
+    new Renderer(new Template(source, other, List.of()), api, TIMEOUT, _ -> {}).render();
     return Files.readString(other);
   }
 

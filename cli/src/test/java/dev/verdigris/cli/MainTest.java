@@ -16,7 +16,7 @@ class MainTest {
   private final Cli cli = new Cli();
 
   @Test
-  void versionAndHelpAreShownOnTheStandardOutput() {
+  void printsVersionAndHelpToStandardOutput() {
     assertThat(cli.execute("--version")).isZero();
     assertThat(cli.out()).startsWith("verdigris ");
     assertThat(cli.execute("--help")).isZero();
@@ -25,7 +25,7 @@ class MainTest {
   }
 
   @Test
-  void anIncompleteOrUnknownCommandLineFailsWith2() {
+  void usageErrorExitsWith2() {
     assertThat(cli.execute()).isEqualTo(2);
     assertThat(cli.execute("--nope")).isEqualTo(2);
     assertThat(cli.execute("cluster")).isEqualTo(2);
@@ -42,7 +42,7 @@ class MainTest {
   }
 
   @Test
-  void aCommandThatIsNotThereIsNamed() {
+  void reportsUnknownCommandWithSuggestion() {
     assertThat(cli.execute("qery", "SELECT 1")).isEqualTo(2);
     assertThat(cli.execute("sync", "generat")).isEqualTo(2);
     assertThat(cli.err())
@@ -53,20 +53,18 @@ class MainTest {
   }
 
   @Test
-  void aWrongValueIsNamedInPlainWords() {
+  void reportsInvalidValueWithoutJavaTerms() {
     cli.execute("query", "SELECT 1", "--timeout", "abc");
     cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:1", "--timeout", "-1");
     cli.execute("import", "--from", "a", "--actor-id", "abc");
     assertThat(cli.err())
         .contains(
-            "'abc' is not an integer",
-            "--timeout must not be negative",
-            "'abc' is not a UUID")
+            "'abc' is not an integer", "--timeout must not be negative", "'abc' is not a UUID")
         .doesNotContain("java");
   }
 
   @Test
-  void whatFailsIsOneLineAndExitsWith1() {
+  void failurePrintsOneLineAndExitsWith1() {
     assertThat(cli.execute("cluster", "members", "--admin-path", "/nonexistent")).isEqualTo(1);
     assertThat(cli.err())
         .startsWith("verdigris: cannot reach the admin socket /nonexistent")
@@ -75,7 +73,7 @@ class MainTest {
   }
 
   @Test
-  void whereNobodyListensTheRemedyIsNamed() throws IOException {
+  void suggestsRemedyWhenConnectionIsRefused() throws IOException {
     int port;
     try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = closed.getLocalPort();
@@ -85,7 +83,7 @@ class MainTest {
   }
 
   @Test
-  void theNodeMayBeNamedBeforeOrAfterTheCommand() {
+  void acceptsGlobalOptionsBeforeAndAfterSubcommand() {
     cli.execute("--admin-path", "/before", "sync", "generate");
     cli.execute("sync", "--admin-path", "/between", "generate");
     cli.execute("sync", "generate", "--admin-path", "/after");
@@ -97,19 +95,19 @@ class MainTest {
   }
 
   @Test
-  void aDevelopmentNodeTakesNoConfiguration() {
+  void rejectsDevWithConfig() {
     assertThat(cli.execute("agent", "--dev", "-c", "x.toml")).isEqualTo(2);
     assertThat(cli.err()).contains("--dev cannot be combined with --config");
   }
 
   @Test
-  void anAgentWithoutConfigurationSaysWhereItLooked() {
+  void agentReportsPathOfMissingConfiguration() {
     assertThat(cli.execute("agent", "-c", "/nonexistent/x.toml")).isEqualTo(1);
     assertThat(cli.err()).contains("/nonexistent/x.toml");
   }
 
   @Test
-  void helpIsShownByItsOwnCommandToo() {
+  void helpCommandShowsSubcommandHelp() {
     assertThat(cli.execute("help", "db", "check")).isZero();
     assertThat(cli.out()).contains("Usage: verdigris db check", "Examples:\n  verdigris db check");
     assertThat(cli.execute("help", "db", "chekc")).isEqualTo(2);
@@ -117,7 +115,7 @@ class MainTest {
   }
 
   @Test
-  void theExamplesOfTheHelpAreCommandsThereAre() {
+  void allHelpExamplesParse() {
     Pattern word = Pattern.compile("'([^']*)'|\"([^\"]*)\"|([^ ]+)");
     CommandLine all = Main.commandLine();
     for (String example : Examples.BY_COMMAND.values().stream().flatMap(List::stream).toList()) {
@@ -136,17 +134,17 @@ class MainTest {
   }
 
   @Test
-  void recordingTheStartPrintsNothing() {
+  void aotTrainingPrintsNothing() {
     assertThat(cli.execute("train-start", "--rows", "8")).isZero();
     assertThat(cli.out() + cli.err()).isEmpty();
   }
 
   @Test
-  void aCommandLineGetsTheCommandsThatItMayMean() {
-    assertThat(Commands.namedIn("-c", "db", "query", "SELECT 1")).containsOnly("db", "query");
-    assertThat(Commands.namedIn("--help")).isEqualTo(Commands.ALL.keySet());
-    assertThat(Commands.namedIn("qeury")).isEqualTo(Commands.ALL.keySet());
-    assertThat(Commands.namedIn("help", "db")).isEqualTo(Commands.ALL.keySet());
+  void registersOnlyCommandsThatArgumentsMayReferTo() {
+    assertThat(Commands.requiredFor("-c", "db", "query", "SELECT 1")).containsOnly("db", "query");
+    assertThat(Commands.requiredFor("--help")).isEqualTo(Commands.ALL.keySet());
+    assertThat(Commands.requiredFor("qeury")).isEqualTo(Commands.ALL.keySet());
+    assertThat(Commands.requiredFor("help", "db")).isEqualTo(Commands.ALL.keySet());
     CommandLine all = Main.commandLine();
     Commands.ALL.forEach(
         (name, type) ->

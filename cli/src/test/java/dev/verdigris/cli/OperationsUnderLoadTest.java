@@ -35,9 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class OperationsUnderLoadTest {
   private static final int NODES = 3;
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Agent[] agents = new Agent[NODES];
   private final AtomicLong nextId = new AtomicLong(1);
   private List<Ports> ports = List.of();
@@ -46,7 +46,7 @@ class OperationsUnderLoadTest {
   @BeforeEach
   void start() throws Exception {
     Files.writeString(
-        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+        directory.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
     ports = Ports.free(NODES);
     clients =
         ports.stream()
@@ -59,7 +59,7 @@ class OperationsUnderLoadTest {
   }
 
   private void writeConfig(int node) throws IOException {
-    Files.createDirectory(folder.resolve("" + node));
+    Files.createDirectory(directory.resolve("" + node));
     Files.writeString(
         config(node),
         """
@@ -72,7 +72,7 @@ class OperationsUnderLoadTest {
         admin.uds_path = '%1$s/%2$d/admin.sock'
         """
             .formatted(
-                folder,
+                directory,
                 node,
                 ports.get(node).api(),
                 ports.get(node).gossip(),
@@ -82,7 +82,7 @@ class OperationsUnderLoadTest {
   }
 
   private Path config(int node) {
-    return folder.resolve(node + "/config.toml");
+    return directory.resolve(node + "/config.toml");
   }
 
   private void start(int node) throws AgentException, InterruptedException {
@@ -125,50 +125,50 @@ class OperationsUnderLoadTest {
 
   private void awaitEverywhere(Set<Long> expected) {
     for (int node = 0; node < NODES; node++) {
-      int asked = node;
-      await().atMost(SOON).untilAsserted(() -> assertThat(rows(asked)).isEqualTo(expected));
+      int nodeIndex = node;
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(rows(nodeIndex)).isEqualTo(expected));
     }
   }
 
   /// Waits until more writes are acknowledged, which shows that the load continues.
-  private static void awaitMore(Writers writers) {
+  private static void awaitMoreWrites(Writers writers) {
     int before = writers.count();
-    await().atMost(SOON).until(() -> writers.count() >= before + 40);
+    await().atMost(TIMEOUT).until(() -> writers.count() >= before + 40);
   }
 
   @Test
-  void nodesAreRestartedOneByOne() throws Exception {
+  void rollingRestartLosesNoWrites() throws Exception {
     var writers = new Writers(clients, nextId);
     try (writers) {
       for (int node = 0; node < NODES; node++) {
-        awaitMore(writers);
+        awaitMoreWrites(writers);
         agents[node].close();
-        awaitMore(writers);
+        awaitMoreWrites(writers);
         start(node);
         Set<Long> written = writers.acknowledged();
         int started = node;
-        await().atMost(SOON).until(() -> rows(started).containsAll(written));
+        await().atMost(TIMEOUT).until(() -> rows(started).containsAll(written));
       }
     }
     awaitEverywhere(writers.acknowledged());
   }
 
   @Test
-  void aBackupIsMadeANodeRestoredAndTheClusterReseeded() throws Exception {
-    Path backup = folder.resolve("backup.db");
+  void restoreLosesNoWritesAndReseedRollsClusterBack() throws Exception {
+    Path backup = directory.resolve("backup.db");
     var writers = new Writers(clients, nextId);
     Set<Long> beforeBackup;
     try (writers) {
-      awaitMore(writers);
+      awaitMoreWrites(writers);
       beforeBackup = writers.acknowledged();
       int node = 0;
-      await().atMost(SOON).until(() -> rows(node).containsAll(beforeBackup));
+      await().atMost(TIMEOUT).until(() -> rows(node).containsAll(beforeBackup));
       command(0, "backup", backup);
-      awaitMore(writers);
+      awaitMoreWrites(writers);
       agents[1].close();
       command(1, "restore", backup);
       start(1);
-      awaitMore(writers);
+      awaitMoreWrites(writers);
     }
     awaitEverywhere(writers.acknowledged());
 
@@ -184,7 +184,7 @@ class OperationsUnderLoadTest {
     awaitEverywhere(rows);
     var later = new Writers(clients, nextId);
     try (later) {
-      awaitMore(later);
+      awaitMoreWrites(later);
     }
     rows.addAll(later.acknowledged());
     awaitEverywhere(rows);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PrettyJsonTest {
   @Test
-  void everyValueHasItsLineAndNamesKeepTheirOrder() {
+  void printsOneValuePerLineInFieldOrder() {
     var state = new LinkedHashMap<String, Object>();
     state.put("addr", "[::1]:8788");
     state.put("ts", 7398113460000000000L);
@@ -41,7 +41,7 @@ class PrettyJsonTest {
   }
 
   @Test
-  void scalarsStandAlone() {
+  void formatsTopLevelScalars() {
     assertThat(PrettyJson.of(null)).isEqualTo("null");
     assertThat(PrettyJson.of("a \"quoted\" word")).isEqualTo("\"a \\\"quoted\\\" word\"");
   }

@@ -18,7 +18,7 @@ class ShellWordsTest {
         "a\\ b '' \"\\$x\\n\" | a b,,$x\\n",
         "'\\' $HOME *       | \\,$HOME,*",
       })
-  void wordsAreThoseOfAShell(String line, String words) {
+  void splitsWordsLikePosixShell(String line, String words) {
     assertThat(ShellWords.split(line)).isEqualTo(List.of(words.split(",")));
   }
 
@@ -26,7 +26,7 @@ class ShellWordsTest {
   @CsvSource(
       quoteCharacter = '#',
       value = {"a 'b", "a \"b'"})
-  void aQuoteMustBeClosed(String line) {
+  void rejectsUnclosedQuote(String line) {
     assertThatThrownBy(() -> ShellWords.split(line)).hasMessageContaining("Unclosed quote");
   }
 }

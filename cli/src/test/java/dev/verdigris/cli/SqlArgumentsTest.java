@@ -17,7 +17,7 @@ class SqlArgumentsTest {
   private static final String SQL = "-- all = 1, of it\nSELECT 1";
 
   @Test
-  void sqlThatBeginsWithACommentIsNoOption() {
+  void treatsSqlStartingWithCommentAsOperand() {
     for (String sql :
         List.of(
             SQL,
@@ -34,7 +34,7 @@ class SqlArgumentsTest {
   }
 
   @Test
-  void theValueOfAnOptionStaysWhereItIs() {
+  void keepsOptionValuesWithTheirOptions() {
     ParseResult result =
         parse(
             "query",
@@ -51,7 +51,7 @@ class SqlArgumentsTest {
   }
 
   @Test
-  void anUnknownOptionIsStillNamed() {
+  void reportsUnknownOption() {
     for (String option : List.of("--colums", "--colums=a b", "-x", "-1")) {
       assertThatThrownBy(() -> parse("query", option, "SELECT 1"))
           .isInstanceOf(ParameterException.class)
@@ -60,22 +60,22 @@ class SqlArgumentsTest {
   }
 
   @Test
-  void anUnknownOptionWithAValueIsNotTakenForSqlWithoutQuotes() {
+  void reportsUnknownOptionWithValueInsteadOfUnquotedSql() {
     assertThatThrownBy(() -> parse("query", "--fromat", "csv", "SELECT 1", "--columns"))
         .isInstanceOf(ParameterException.class)
         .hasMessage("Unknown option: '--fromat'");
   }
 
   @Test
-  void sqlWithoutQuotesIsSaidToNeedThem() {
+  void rejectsUnquotedSql() {
     assertThatThrownBy(() -> parse("query", "SELECT", "a", "FROM", "b", "--columns"))
         .isInstanceOf(ParameterException.class)
         .hasMessage("The SQL must be one argument, not 4; enclose it in quotes");
   }
 
   @Test
-  void aParameterThatNamesAFileIsText(@TempDir Path folder) throws IOException {
-    String param = "@" + Files.writeString(folder.resolve("secret"), "secret");
+  void doesNotExpandAtFileInParameter(@TempDir Path directory) throws IOException {
+    String param = "@" + Files.writeString(directory.resolve("secret"), "secret");
     assertThat(
             parse("query", "SELECT ?", "--param", param)
                 .matchedOptionValue("--param", List.<String>of()))

@@ -31,10 +31,11 @@ class SqlCommandsTest {
   private final Cli cli = new Cli();
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException, AgentException, InterruptedException {
+  static void start(@TempDir Path directory)
+      throws IOException, AgentException, InterruptedException {
     Path schema =
         Files.writeString(
-            folder.resolve("t.sql"),
+            directory.resolve("t.sql"),
             """
             CREATE TABLE notes (id INTEGER NOT NULL PRIMARY KEY, text TEXT, data BLOB);
             CREATE TABLE sums (id INTEGER NOT NULL PRIMARY KEY, total REAL);
@@ -50,7 +51,7 @@ class SqlCommandsTest {
                 gossip.plaintext = true
                 admin.uds_path = "%1$s/s"
                 """
-                    .formatted(folder, schema),
+                    .formatted(directory, schema),
                 "test",
                 Map.of()));
     api = AddressText.of(agent.apiAddresses().getFirst());
@@ -65,29 +66,29 @@ class SqlCommandsTest {
   ///
   /// @return its standard output
   private static String run(String... arguments) {
-    var own = new Cli();
-    assertThat(own.execute(atNode(arguments))).as(own.err()).isZero();
-    assertThat(own.err()).isEmpty();
-    return own.out();
+    var command = new Cli();
+    assertThat(command.execute(withApiAddress(arguments))).as(command.err()).isZero();
+    assertThat(command.err()).isEmpty();
+    return command.out();
   }
 
-  private int fails(String... arguments) {
-    int code = cli.execute(atNode(arguments));
+  private int runFailing(String... arguments) {
+    int code = cli.execute(withApiAddress(arguments));
     assertThat(cli.out()).isEmpty();
     return code;
   }
 
-  private static String[] atNode(String... arguments) {
+  private static String[] withApiAddress(String... arguments) {
     var all = new ArrayList<>(List.of(arguments));
     all.add(1, "--api-addr=" + api);
     return all.toArray(String[]::new);
   }
 
   @Test
-  void aDumpOfSqliteIsLoadedAsItIs(@TempDir Path folder) throws IOException {
+  void execLoadsUnmodifiedSqliteDump(@TempDir Path directory) throws IOException {
     Path dump =
         Files.writeString(
-            folder.resolve("dump.sql"),
+            directory.resolve("dump.sql"),
             """
             PRAGMA foreign_keys=OFF;
             BEGIN TRANSACTION;
@@ -99,12 +100,14 @@ class SqlCommandsTest {
             INSERT INTO sqlite_sequence VALUES('child',1);
             COMMIT;
             """);
-    assertThat(cli.execute(atNode("exec", "--file", dump.toString()))).as(cli.err()).isZero();
+    assertThat(cli.execute(withApiAddress("exec", "--file", dump.toString())))
+        .as(cli.err())
+        .isZero();
     assertThat(run("query", "SELECT p FROM child JOIN parent ON parent.id = p")).isEqualTo("7\n");
   }
 
   @Test
-  void eachFormatTellsNullFromNothingAndKeepsWholeNumbers() {
+  void formatsPreserveNullsAndLargeIntegers() {
     assertThat(run("query", ROWS)).isEqualTo("9007199254740993|1|x'00ff'||\n");
     assertThat(run("query", "--format", "csv", "--header", ROWS))
         .isEqualTo("whole,real,data,gone,empty\r\n9007199254740993,1,x'00ff',,\"\"\r\n");
@@ -125,10 +128,10 @@ class SqlCommandsTest {
   }
 
   @Test
-  void severalStatementsAreOneTransaction(@TempDir Path folder) throws IOException {
+  void execRunsStatementsInOneTransaction(@TempDir Path directory) throws IOException {
     Path file =
         Files.writeString(
-            folder.resolve("a.sql"),
+            directory.resolve("a.sql"),
             """
             BEGIN TRANSACTION; -- one; and all
             INSERT INTO notes (id, text) VALUES (1, 'a;b');
@@ -143,7 +146,8 @@ class SqlCommandsTest {
              INFO verdigris: Rows affected: 1
              INFO verdigris: Rows affected: 2
             """);
-    assertThat(fails("exec", "DELETE FROM notes WHERE id = 1; INSERT INTO notes (id) VALUES (2)"))
+    assertThat(
+            runFailing("exec", "DELETE FROM notes WHERE id = 1; INSERT INTO notes (id) VALUES (2)"))
         .isEqualTo(1);
     assertThat(cli.err()).contains("UNIQUE");
     assertThat(run("query", "SELECT id FROM notes WHERE id < 3 ORDER BY id; SELECT 'more'"))
@@ -152,7 +156,7 @@ class SqlCommandsTest {
   }
 
   @Test
-  void whatAStatementReturnsIsPrintedInPlaceOfTheCount() {
+  void execPrintsReturnedRowsInsteadOfRowCount() {
     String sql =
         "INSERT INTO notes (id, text) VALUES (200, 'a'), (201, NULL)"
             + " ON CONFLICT DO UPDATE SET data = x'00' RETURNING id, text";
@@ -165,10 +169,10 @@ class SqlCommandsTest {
   }
 
   @Test
-  void rowsForAProgramStandAloneOnTheStandardOutput() {
+  void machineReadableFormatSendsStatusToStandardError() {
     assertThat(
             cli.execute(
-                atNode(
+                withApiAddress(
                     "exec",
                     "--format=ndjson",
                     "--timer",
@@ -181,7 +185,7 @@ class SqlCommandsTest {
   }
 
   @Test
-  void parametersHaveTypesAndNames() {
+  void bindsTypedAndNamedParameters() {
     assertThat(
             run(
                 "exec",
@@ -222,14 +226,14 @@ class SqlCommandsTest {
   }
 
   @Test
-  void valuesThatDoNotFitAreNamed() {
-    assertThat(fails("query", "--param-json", "abc", "SELECT ?")).isEqualTo(2);
-    assertThat(fails("query", "--param-json", "9223372036854775808", "SELECT ?")).isEqualTo(2);
-    assertThat(fails("query", "--param-json", "1e400", "SELECT ?")).isEqualTo(2);
-    assertThat(fails("query", "--param-blob", "0", "SELECT ?")).isEqualTo(2);
-    assertThat(fails("query", "--named", "a=1", "SELECT :a, :b")).isEqualTo(2);
-    assertThat(fails("query", "--named", "a=1", "--named", "c=1", "SELECT :a")).isEqualTo(2);
-    assertThat(fails("exec", "--param", "1", "SELECT ?; SELECT ?")).isEqualTo(2);
+  void rejectsInvalidParameterValues() {
+    assertThat(runFailing("query", "--param-json", "abc", "SELECT ?")).isEqualTo(2);
+    assertThat(runFailing("query", "--param-json", "9223372036854775808", "SELECT ?")).isEqualTo(2);
+    assertThat(runFailing("query", "--param-json", "1e400", "SELECT ?")).isEqualTo(2);
+    assertThat(runFailing("query", "--param-blob", "0", "SELECT ?")).isEqualTo(2);
+    assertThat(runFailing("query", "--named", "a=1", "SELECT :a, :b")).isEqualTo(2);
+    assertThat(runFailing("query", "--named", "a=1", "--named", "c=1", "SELECT :a")).isEqualTo(2);
+    assertThat(runFailing("exec", "--param", "1", "SELECT ?; SELECT ?")).isEqualTo(2);
     assertThat(cli.err())
         .contains(
             "'abc' is not a JSON value",
@@ -242,12 +246,12 @@ class SqlCommandsTest {
   }
 
   @Test
-  void whatCannotBePrintedOrReadTogetherIsRefused(@TempDir Path folder) throws IOException {
-    assertThat(fails("query", "--format", "csv", "SELECT 1; SELECT 2")).isEqualTo(2);
-    assertThat(fails("query", "--format", "xml", "SELECT 1")).isEqualTo(2);
-    assertThat(fails("query", "--file", "a.sql", "SELECT 1")).isEqualTo(2);
-    assertThat(fails("query", "--file", folder.resolve("none").toString())).isEqualTo(1);
-    assertThat(fails("query", " -- nothing\n;")).isEqualTo(1);
+  void rejectsConflictingOptionsAndMissingSql(@TempDir Path directory) throws IOException {
+    assertThat(runFailing("query", "--format", "csv", "SELECT 1; SELECT 2")).isEqualTo(2);
+    assertThat(runFailing("query", "--format", "xml", "SELECT 1")).isEqualTo(2);
+    assertThat(runFailing("query", "--file", "a.sql", "SELECT 1")).isEqualTo(2);
+    assertThat(runFailing("query", "--file", directory.resolve("none").toString())).isEqualTo(1);
+    assertThat(runFailing("query", " -- nothing\n;")).isEqualTo(1);
     assertThat(cli.err())
         .contains(
             "the csv format supports only one result; run the statements separately",
@@ -259,9 +263,9 @@ class SqlCommandsTest {
   }
 
   @Test
-  void aTimeoutThatPassedIsNamed() {
+  void reportsExceededTimeout() {
     assertThat(
-            fails(
+            runFailing(
                 "query",
                 "--timeout",
                 "1",
@@ -272,20 +276,20 @@ class SqlCommandsTest {
   }
 
   @Test
-  void aQueryThatWouldChangeRowsIsSentToExec() {
-    assertThat(fails("query", "DELETE FROM notes")).isEqualTo(1);
+  void suggestsExecForWritesAndQueryForReads() {
+    assertThat(runFailing("query", "DELETE FROM notes")).isEqualTo(1);
     assertThat(cli.err()).contains("verdigris exec");
-    assertThat(fails("exec", "SELECT 1")).isEqualTo(1);
+    assertThat(runFailing("exec", "SELECT 1")).isEqualTo(1);
     assertThat(cli.err()).contains("did you mean to call query?");
   }
 
   @Test
-  void aPipeMayHoldSeveralStatements() {
+  void execReadsSeveralStatementsFromPipe() {
     String sql = "INSERT INTO sums VALUES (1, ?);\r\nINSERT INTO sums VALUES (2, ?);\r\n";
     assertThat(
-            cli.executeWith(
+            cli.executeWithInput(
                 sql.getBytes(StandardCharsets.UTF_8),
-                atNode("exec", "--param-json", "0.5", "--param-json", "1e3")))
+                withApiAddress("exec", "--param-json", "0.5", "--param-json", "1e3")))
         .as(cli.err())
         .isZero();
     assertThat(run("query", "SELECT total FROM sums ORDER BY id")).isEqualTo("0.5\n1000\n");

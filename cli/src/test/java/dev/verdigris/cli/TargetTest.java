@@ -32,14 +32,14 @@ class TargetTest {
       path = "configured.sock"
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void optionsWinOverTheConfiguration() throws IOException {
+  void optionsOverrideConfiguration() throws IOException {
     Files.writeString(defaultConfig(), CONFIG);
     Config config =
         new Target(
-                around(),
+                context(),
                 null,
                 ApiAddress.of(address(9)),
                 Path.of("other.db"),
@@ -52,15 +52,15 @@ class TargetTest {
   }
 
   @Test
-  void theConfigurationSaysWhereTheNodeIs() throws IOException {
+  void usesAddressesFromConfiguration() throws IOException {
     Files.writeString(defaultConfig(), CONFIG);
     assertThat(target(null).adminSocket()).isEqualTo(Path.of("configured.sock"));
-    assertThat(dialled(target(null))).contains("http://127.0.0.1:3");
+    assertThat(connectionError(target(null))).contains("http://127.0.0.1:3");
   }
 
   @Test
-  void aConfigurationThatIsNamedMustBeThere() {
-    var target = target(folder.resolve("absent.toml"));
+  void failsWhenSpecifiedConfigurationIsMissing() {
+    var target = target(directory.resolve("absent.toml"));
     assertThatThrownBy(target::api)
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("absent.toml");
@@ -68,42 +68,44 @@ class TargetTest {
   }
 
   @Test
-  void anAddressIsAllThatIsNeeded() throws IOException {
+  void explicitAddressesNeedNoValidConfiguration() throws IOException {
     Files.writeString(defaultConfig(), "nonsense");
-    var target = new Target(around(), null, ApiAddress.of(address(6)), null, Path.of("a.sock"));
-    assertThat(dialled(target)).contains("http://127.0.0.1:6");
+    var target = new Target(context(), null, ApiAddress.of(address(6)), null, Path.of("a.sock"));
+    assertThat(connectionError(target)).contains("http://127.0.0.1:6");
     assertThat(target.adminSocket()).isEqualTo(Path.of("a.sock"));
   }
 
   @Test
-  void aHostThatNobodyKnowsIsSaid() {
+  void reportsUnknownHost() {
     assertThat(
-            dialled(
-                new Target(around(), null, ApiAddress.parse("no.such.host.invalid:1"), null, null)))
+            connectionError(
+                new Target(
+                    context(), null, ApiAddress.parse("no.such.host.invalid:1"), null, null)))
         .endsWith("unknown host");
   }
 
   @Test
-  void aNodeMayBeNamedWithoutItsConfiguration() throws IOException {
-    var bySocket = new Target(around(), null, null, null, Path.of("a.sock"));
-    assertThat(bySocket.namesNodeOnly()).isTrue();
-    assertThat(target(null).namesNodeOnly()).isFalse();
+  void detectsAdminSocketWithoutConfiguration() throws IOException {
+    var bySocket = new Target(context(), null, null, null, Path.of("a.sock"));
+    assertThat(bySocket.hasOnlyAdminSocket()).isTrue();
+    assertThat(target(null).hasOnlyAdminSocket()).isFalse();
     Files.writeString(defaultConfig(), CONFIG);
-    assertThat(bySocket.namesNodeOnly()).isFalse();
+    assertThat(bySocket.hasOnlyAdminSocket()).isFalse();
   }
 
   @Test
-  void withNothingElseTheDevelopmentNodeOfTheFolderIsMeant() throws IOException {
+  void fallsBackToDevNodeInWorkingDirectory() throws IOException {
     assertThatThrownBy(() -> target(null).api())
-        .isInstanceOf(CommandFailed.class)
+        .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("--api-addr");
     assertThat(target(null).adminSocket()).isEqualTo(Config.Admin.UDS_PATH);
-    Files.createDirectory(folder.resolve("verdigris-data"));
-    assertThat(target(null).adminSocket()).isEqualTo(folder.resolve("verdigris-data/admin.sock"));
+    Files.createDirectory(directory.resolve("verdigris-data"));
+    assertThat(target(null).adminSocket())
+        .isEqualTo(directory.resolve("verdigris-data/admin.sock"));
   }
 
   @Test
-  void aNodeThatListensOnAllAddressesIsDialledOnLoopback() throws IOException {
+  void connectsToLoopbackForWildcardAddress() throws IOException {
     var anywhere = new InetSocketAddress(InetAddress.ofLiteral("::"), 7);
     assertThatThrownBy(
             () -> Target.client(anywhere, null).transact(List.of(Statement.of("SELECT 1")), null))
@@ -112,53 +114,57 @@ class TargetTest {
   }
 
   @Test
-  void theEnvironmentComesBehindTheOptionsAndBeforeTheConfiguration() throws IOException {
+  void environmentOverridesDefaultConfigurationButNotOptions() throws IOException {
     Files.writeString(defaultConfig(), CONFIG);
-    var around =
+    var context =
         new CliEnvironment(
             defaultConfig(),
-            folder,
+            directory,
             Map.of(
                 "VERDIGRIS_API_ADDR", "127.0.0.1:7", "VERDIGRIS_ADMIN_PATH", "environment.sock"));
-    var unnamed = new Target(around, null, null, null, null);
-    assertThat(dialled(unnamed)).contains("http://127.0.0.1:7");
-    assertThat(unnamed.adminSocket()).isEqualTo(Path.of("environment.sock"));
-    assertThat(unnamed.config().api().bindAddrs())
+    var withoutOptions = new Target(context, null, null, null, null);
+    assertThat(connectionError(withoutOptions)).contains("http://127.0.0.1:7");
+    assertThat(withoutOptions.adminSocket()).isEqualTo(Path.of("environment.sock"));
+    assertThat(withoutOptions.config().api().bindAddrs())
         .as("a starting node ignores the variable")
         .containsExactly(address(3), address(4));
-    var named = new Target(around, null, ApiAddress.of(address(6)), null, Path.of("option.sock"));
-    assertThat(dialled(named)).contains("http://127.0.0.1:6");
-    assertThat(named.adminSocket()).isEqualTo(Path.of("option.sock"));
-    var configured = new Target(around, defaultConfig(), null, null, null);
-    assertThat(dialled(configured)).as("--config takes precedence over the environment").contains("http://127.0.0.1:3");
-    var wrong =
+    var withOptions =
+        new Target(context, null, ApiAddress.of(address(6)), null, Path.of("option.sock"));
+    assertThat(connectionError(withOptions)).contains("http://127.0.0.1:6");
+    assertThat(withOptions.adminSocket()).isEqualTo(Path.of("option.sock"));
+    var configured = new Target(context, defaultConfig(), null, null, null);
+    assertThat(connectionError(configured))
+        .as("--config takes precedence over the environment")
+        .contains("http://127.0.0.1:3");
+    var invalid =
         new Target(
-            new CliEnvironment(defaultConfig(), folder, Map.of("VERDIGRIS_API_ADDR", "nonsense")),
+            new CliEnvironment(
+                defaultConfig(), directory, Map.of("VERDIGRIS_API_ADDR", "nonsense")),
             null,
             null,
             null,
             null);
-    assertThatThrownBy(wrong::api).hasMessageStartingWith("VERDIGRIS_API_ADDR: 'nonsense'");
+    assertThatThrownBy(invalid::api).hasMessageStartingWith("VERDIGRIS_API_ADDR: 'nonsense'");
   }
 
   @Test
-  void theTokenOfTheEnvironmentIsShownUnlessTheNamedConfigurationHasOne() throws IOException {
-    var around =
-        new CliEnvironment(defaultConfig(), folder, Map.of("VERDIGRIS_API_TOKEN", "given"));
-    var unnamed = new Target(around, null, null, null, null);
-    var named = new Target(around, defaultConfig(), null, null, null);
+  void usesEnvironmentTokenUnlessSpecifiedConfigurationHasOne() throws IOException {
+    var context =
+        new CliEnvironment(defaultConfig(), directory, Map.of("VERDIGRIS_API_TOKEN", "given"));
+    var withoutOptions = new Target(context, null, null, null, null);
+    var withOptions = new Target(context, defaultConfig(), null, null, null);
 
     Files.writeString(defaultConfig(), CONFIG);
-    assertThat(unnamed.token()).isEqualTo("given");
-    assertThat(named.token()).isEqualTo("given");
+    assertThat(withoutOptions.token()).isEqualTo("given");
+    assertThat(withOptions.token()).isEqualTo("given");
     Files.writeString(defaultConfig(), CONFIG + "[api.authorization]\nbearer-token = 'own'");
-    assertThat(unnamed.token()).isEqualTo("given");
-    assertThat(named.token()).isEqualTo("own");
+    assertThat(withoutOptions.token()).isEqualTo("given");
+    assertThat(withOptions.token()).isEqualTo("own");
     assertThat(target(null).token()).isEqualTo("own");
   }
 
   @Test
-  void anAddressIsWrittenAsPeopleDo() {
+  void parsesValidAddressesAndRejectsInvalidOnes() {
     Map.of(
             "localhost:8080",
             "http://localhost:8080",
@@ -171,7 +177,7 @@ class TargetTest {
             "http://a:80",
             "http://a:80")
         .forEach((text, node) -> assertThat(ApiAddress.parse(text).node()).hasToString(node));
-    for (String wrong :
+    for (String invalid :
         List.of(
             "",
             ":",
@@ -185,34 +191,34 @@ class TargetTest {
             "http://u:p@a",
             "ftp://a:1",
             "a b:1")) {
-      assertThatThrownBy(() -> ApiAddress.parse(wrong))
-          .as(wrong)
+      assertThatThrownBy(() -> ApiAddress.parse(invalid))
+          .as(invalid)
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("such as 127.0.0.1:8080");
     }
-    assertThat(ApiAddress.parse(":7").toListenAt()).isEqualTo(address(7));
+    assertThat(ApiAddress.parse(":7").toBindAddress()).isEqualTo(address(7));
   }
 
   private Path defaultConfig() {
-    return folder.resolve("config.toml");
+    return directory.resolve("config.toml");
   }
 
-  private CliEnvironment around() {
-    return new CliEnvironment(defaultConfig(), folder, Map.of());
+  private CliEnvironment context() {
+    return new CliEnvironment(defaultConfig(), directory, Map.of());
   }
 
   private Target target(@Nullable Path config) {
-    return new Target(around(), config, null, null, null);
+    return new Target(context(), config, null, null, null);
   }
 
   /// Returns the connection error, which contains the resolved address. Nothing listens on the ports
   /// that these tests use.
-  private static String dialled(Target target) {
+  private static String connectionError(Target target) {
     try {
       target.api().transact(List.of(Statement.of("SELECT 1")), null);
       return "connected";
-    } catch (ClientException refused) {
-      return String.valueOf(refused.getMessage());
+    } catch (ClientException failure) {
+      return String.valueOf(failure.getMessage());
     }
   }
 

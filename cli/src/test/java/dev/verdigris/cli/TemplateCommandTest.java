@@ -21,14 +21,15 @@ class TemplateCommandTest {
   private static Agent agent;
   private static String api;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Cli cli = new Cli();
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException, AgentException, InterruptedException {
+  static void start(@TempDir Path directory)
+      throws IOException, AgentException, InterruptedException {
     Path schema =
         Files.writeString(
-            folder.resolve("t.sql"),
+            directory.resolve("t.sql"),
             """
             CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER, load REAL,
                 healthy INTEGER, data BLOB);
@@ -44,7 +45,7 @@ class TemplateCommandTest {
                 gossip.plaintext = true
                 admin.uds_path = "%1$s/s"
                 """
-                    .formatted(folder, schema),
+                    .formatted(directory, schema),
                 "test",
                 Map.of()));
     api = AddressText.of(agent.apiAddresses().getFirst());
@@ -65,17 +66,17 @@ class TemplateCommandTest {
   }
 
   private int render(String template) throws IOException {
-    Files.writeString(folder.resolve("t.rhai"), template);
+    Files.writeString(directory.resolve("t.rhai"), template);
     return cli.execute(
-        "template", "--once", "--api-addr=" + api, folder + "/t.rhai:" + folder + "/out");
+        "template", "--once", "--api-addr=" + api, directory + "/t.rhai:" + directory + "/out");
   }
 
   private String output() throws IOException {
-    return Files.readString(folder.resolve("out"));
+    return Files.readString(directory.resolve("out"));
   }
 
   @Test
-  void rowsOfTheNodeComeIntoTheFile() throws IOException {
+  void rendersQueryRowsToFile() throws IOException {
     assertThat(
             render(
                 """
@@ -101,13 +102,13 @@ class TemplateCommandTest {
   }
 
   @Test
-  void theCommandRunsOnlyWhenTheFileHasChanged() throws IOException {
-    Path template = Files.writeString(folder.resolve("a.rhai"), "<%= sql(\"SELECT 1\").len %>");
-    Path runs = folder.resolve("runs");
-    String word = template + ":" + folder + "/a:sh -c 'echo a:b >> \"$0\"' " + runs;
+  void runsCommandOnlyWhenOutputChanges() throws IOException {
+    Path template = Files.writeString(directory.resolve("a.rhai"), "<%= sql(\"SELECT 1\").len %>");
+    Path runs = directory.resolve("runs");
+    String spec = template + ":" + directory + "/a:sh -c 'echo a:b >> \"$0\"' " + runs;
 
     for (int i = 0; i < 2; i++) {
-      assertThat(cli.execute("template", "-o", "--api-addr=" + api, word)).isZero();
+      assertThat(cli.execute("template", "-o", "--api-addr=" + api, spec)).isZero();
     }
 
     assertThat(runs).hasContent("a:b");
@@ -115,22 +116,22 @@ class TemplateCommandTest {
   }
 
   @Test
-  void aCommandThatFailsIsTold() throws IOException {
-    Path template = Files.writeString(folder.resolve("a.rhai"), "text");
+  void reportsFailedCommand() throws IOException {
+    Path template = Files.writeString(directory.resolve("a.rhai"), "text");
 
     assertThat(
             cli.execute(
                 "template",
                 "-o",
                 "--api-addr=" + api,
-                template + ":" + folder + "/a:sh -c 'exit 4'"))
+                template + ":" + directory + "/a:sh -c 'exit 4'"))
         .isEqualTo(1);
 
     assertThat(cli.err()).contains("/a ended with exit status 4");
   }
 
   @Test
-  void aQueryThatMakesNoSenseHasItsPlaceAndCanBeCaught() throws IOException {
+  void queryErrorHasSourcePositionAndCanBeCaught() throws IOException {
     render("kept");
 
     assertThat(render("a\n<%= sql(\"SELECT nope\") %>")).isEqualTo(1);
@@ -142,17 +143,17 @@ class TemplateCommandTest {
   }
 
   @Test
-  void aNodeThatIsAwayLeavesTheFileAsItIs() throws IOException {
+  void keepsOutputWhenNodeIsUnreachable() throws IOException {
     render("kept");
 
-    Files.writeString(folder.resolve("t.rhai"), "<% try { sql(\"SELECT 1\") } catch { } %>lost");
+    Files.writeString(directory.resolve("t.rhai"), "<% try { sql(\"SELECT 1\") } catch { } %>lost");
 
     assertThat(
             cli.execute(
                 "template",
                 "--once",
                 "--api-addr=127.0.0.1:1",
-                folder + "/t.rhai:" + folder + "/out"))
+                directory + "/t.rhai:" + directory + "/out"))
         .isEqualTo(1);
 
     assertThat(cli.err()).contains("/t.rhai: cannot communicate with http://127.0.0.1:1");
@@ -160,27 +161,27 @@ class TemplateCommandTest {
   }
 
   @Test
-  void oneTemplateThatFailsDoesNotStopTheOthers() throws IOException {
-    Path good = Files.writeString(folder.resolve("good.rhai"), "good");
+  void failingTemplateDoesNotStopOthers() throws IOException {
+    Path good = Files.writeString(directory.resolve("good.rhai"), "good");
 
     assertThat(
             cli.execute(
                 "template",
                 "--once",
                 "--api-addr=" + api,
-                folder + "/nothing:" + folder + "/x",
-                good + ":" + folder + "/out"))
+                directory + "/nothing:" + directory + "/x",
+                good + ":" + directory + "/out"))
         .isEqualTo(1);
 
     assertThat(output()).isEqualTo("good");
-    assertThat(cli.err()).contains("there is no " + folder + "/nothing");
+    assertThat(cli.err()).contains("there is no " + directory + "/nothing");
   }
 
   @Test
-  void withoutOnceTheFilesAreKeptUntilTheCommandIsInterrupted() throws Exception {
+  void keepsOutputUpdatedUntilInterrupted() throws Exception {
     Path template =
         Files.writeString(
-            folder.resolve("t.rhai"),
+            directory.resolve("t.rhai"),
             "<%= sql(\"SELECT port FROM apps WHERE name = 'live'\").to_json() %>");
     Thread command =
         Thread.ofPlatform()
@@ -189,15 +190,15 @@ class TemplateCommandTest {
                     cli.execute(
                         "template",
                         "--api-addr=" + api,
-                        template + ":" + folder + "/out",
-                        folder + "/missing:" + folder + "/other"));
+                        template + ":" + directory + "/out",
+                        directory + "/missing:" + directory + "/other"));
     awaitOutput("[]");
 
     new Cli()
         .execute("exec", "--api-addr=" + api, "INSERT INTO apps (name, port) VALUES ('live', 1)");
 
     awaitOutput("[{\"port\":1}]");
-    assertThat(cli.err()).contains("there is no " + folder + "/missing; retrying in 1 s");
+    assertThat(cli.err()).contains("there is no " + directory + "/missing; retrying in 1 s");
     command.interrupt();
     assertThat(command.join(Duration.ofSeconds(30))).isTrue();
   }
@@ -205,18 +206,16 @@ class TemplateCommandTest {
   private void awaitOutput(String text) {
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(folder.resolve("out")).hasContent(text));
+        .untilAsserted(() -> assertThat(directory.resolve("out")).hasContent(text));
   }
 
   @Test
-  void whatNamesNoFilesIsRefused() {
+  void rejectsInvalidTemplateArguments() {
     assertThat(cli.execute("template", "--once", "a")).isEqualTo(2);
     assertThat(cli.execute("template", "--once", "a:b", "c:b")).isEqualTo(2);
     assertThat(cli.execute("template", "--once", "a:b:echo '")).isEqualTo(2);
     assertThat(cli.err())
         .contains(
-            "'a' is not SRC:DST or SRC:DST:CMD",
-            "Two templates would write b",
-            "Unclosed quote '");
+            "'a' is not SRC:DST or SRC:DST:CMD", "Two templates would write b", "Unclosed quote '");
   }
 }

@@ -21,15 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsCommandTest {
   private final Cli cli = new Cli();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void anAuthorityIssuesWhatANodeNeeds()
+  void generatesCaServerAndClientCredentials()
       throws TlsException, IOException, CertificateParsingException {
     assertThat(tls("ca")).isZero();
     assertThat(tls("server", "127.0.0.1", "::1")).isZero();
     assertThat(tls("client")).isZero();
-    try (var files = Files.list(folder)) {
+    try (var files = Files.list(directory)) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder(
               "ca_cert.pem",
@@ -52,7 +52,7 @@ class TlsCommandTest {
   }
 
   @Test
-  void whatExistsIsReplacedOnlyOnDemand() throws IOException {
+  void overwritesFilesOnlyWithForce() throws IOException {
     tls("ca");
     String before = Files.readString(file("ca_key.pem"));
     assertThat(tls("ca")).isEqualTo(1);
@@ -63,7 +63,7 @@ class TlsCommandTest {
   }
 
   @Test
-  void aServerNeedsAnAddressAndAnAuthority() {
+  void serverCertificateRequiresIpAddressAndCa() {
     assertThat(tls("server", "localhost")).isEqualTo(2);
     assertThat(cli.err()).contains("'localhost' is not an IP address");
     assertThat(tls("server", "127.0.0.1")).isEqualTo(1);
@@ -72,7 +72,7 @@ class TlsCommandTest {
   }
 
   @Test
-  void aCertificateHasTheNamesAndTheLifetimeThatAreAskedFor() throws Exception {
+  void certificateHasRequestedNamesAndValidity() throws Exception {
     tls("ca");
     assertThat(tls("server", "127.0.0.1", "--dns", "db.example", "--days", "7")).isZero();
     var server = CertificateFiles.readCertificates(file("server_cert.pem")).getFirst();
@@ -83,7 +83,7 @@ class TlsCommandTest {
   }
 
   @Test
-  void aUsersCertificateHasTheirNameAlsoWhenItIsRenewed() throws TlsException {
+  void renewedUserCertificateKeepsItsName() throws TlsException {
     tls("ca");
     tls("client", "--name", "app.example");
     assertThat(
@@ -91,7 +91,7 @@ class TlsCommandTest {
                 "tls",
                 "renew",
                 "--out",
-                folder.toString(),
+                directory.toString(),
                 "--ca-key",
                 file("ca_key.pem").toString(),
                 "--ca-cert",
@@ -107,16 +107,16 @@ class TlsCommandTest {
   }
 
   @Test
-  void aRenewedCertificateIsForTheSameNames() throws TlsException {
+  void renewedServerCertificateKeepsItsNames() throws TlsException {
     tls("ca");
     tls("server", "127.0.0.1", "::1");
     tls("client");
-    var former = CertificateFiles.readCertificates(file("server_cert.pem")).getFirst();
+    var original = CertificateFiles.readCertificates(file("server_cert.pem")).getFirst();
     String[] renew = {
       "tls",
       "renew",
       "--out",
-      folder.toString(),
+      directory.toString(),
       "--ca-key",
       file("ca_key.pem").toString(),
       "--ca-cert",
@@ -124,8 +124,8 @@ class TlsCommandTest {
     };
     assertThat(cli.execute(renew)).isZero();
     var server = Credentials.load(file("server_cert.pem"), file("server_key.pem")).certificate();
-    assertThat(server.getSerialNumber()).isNotEqualTo(former.getSerialNumber());
-    assertThat(CertificateNames.of(server)).isEqualTo(CertificateNames.of(former));
+    assertThat(server.getSerialNumber()).isNotEqualTo(original.getSerialNumber());
+    assertThat(CertificateNames.of(server)).isEqualTo(CertificateNames.of(original));
     assertThat(cli.execute("tls", "inspect", file("server_cert.pem").toString())).isZero();
     assertThat(cli.out()).contains("names:       127.0.0.1, 0:0:0:0:0:0:0:1", "days left)");
     assertThat(
@@ -133,7 +133,7 @@ class TlsCommandTest {
                 "tls",
                 "renew",
                 "--out",
-                folder.resolve("none").toString(),
+                directory.resolve("none").toString(),
                 renew[4],
                 renew[5],
                 renew[6],
@@ -143,7 +143,7 @@ class TlsCommandTest {
   }
 
   @Test
-  void whatIsRevokedIsAddedToTheListThatIsThere() {
+  void revokeAppendsToExistingList() {
     tls("ca");
     for (String name : List.of("a", "b")) {
       tls("client", "--name", name, "--force");
@@ -170,7 +170,8 @@ class TlsCommandTest {
   }
 
   private int tls(String kind, String... more) {
-    var arguments = new ArrayList<>(List.of("tls", kind, "generate", "--out", folder.toString()));
+    var arguments =
+        new ArrayList<>(List.of("tls", kind, "generate", "--out", directory.toString()));
     if (!kind.equals("ca")) {
       arguments.addAll(
           List.of(
@@ -184,6 +185,6 @@ class TlsCommandTest {
   }
 
   private Path file(String name) {
-    return folder.resolve(name);
+    return directory.resolve(name);
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Clients that continuously insert rows into the table `t` and record which were acknowledged. A
 /// failed insert is retried on the next node.
 final class Writers implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
   private static final long THINK_NANOS = 30_000_000;
 
   private final List<VerdigrisClient> nodes;
@@ -52,7 +52,7 @@ final class Writers implements AutoCloseable {
           .get(node)
           .transact(
               List.of(Statement.of("INSERT INTO t (id) VALUES (?) ON CONFLICT DO NOTHING", id)),
-              PATIENCE);
+              WRITE_TIMEOUT);
       return true;
     } catch (ClientException _) {
       return false;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DescribeJarTest {
   @ParameterizedTest
   @ValueSource(strings = {"jdk-25", "jdk-17"}) // the JDK that runs Maven
-  void theDescriptorIsPackedByAJdkThatCanReadIt(String maven, @TempDir Path machine)
+  void addsModuleDescriptorWithRecentEnoughJdk(String maven, @TempDir Path machine)
       throws Exception {
     Path older = Shell.jdk(machine.resolve("jdk-17"), "17.0.15", "exit 0");
     Shell.executable(older.resolve("bin/jar"), "echo too old; exit 1");

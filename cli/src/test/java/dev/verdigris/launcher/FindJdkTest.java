@@ -36,7 +36,7 @@ class FindJdkTest {
   }
 
   @Test
-  void withoutAnyItSaysWhatItLookedAtAndWhatItFound() throws Exception {
+  void listsSearchedLocationsWhenNoJdkQualifies() throws Exception {
     var result = find();
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.out()).isEmpty();
@@ -49,15 +49,15 @@ class FindJdkTest {
   }
 
   @Test
-  void theOldestThatWillDoIsTaken() throws Exception {
+  void selectsOldestSuitableJdk() throws Exception {
     jdk("seen/a-27", "27");
-    var wanted = jdk("seen/b-25", "25.0.3");
+    var expected = jdk("seen/b-25", "25.0.3");
     jdk("seen/c-26", "26-ea");
-    assertFound(wanted);
+    assertFound(expected);
   }
 
   @Test
-  void javaHomeIsTakenBeforeAnOlderOneIfItWillDo() throws Exception {
+  void prefersJavaHomeWhenSuitable() throws Exception {
     var other = jdk("seen/jdk-25", "25");
     environment.put("JAVA_HOME", jdk("elsewhere/jdk-26", "26").toString());
     assertFound(machine.resolve("elsewhere/jdk-26"));
@@ -66,13 +66,13 @@ class FindJdkTest {
   }
 
   @Test
-  void aVariableLikeJava25HomeIsEnough() throws Exception {
+  void findsJdkFromJava25Home() throws Exception {
     environment.put("JAVA25_HOME", jdk("elsewhere/my jdk", "25").toString());
     assertFound(machine.resolve("elsewhere/my jdk"));
   }
 
   @Test
-  void verdigrisJavaHomeDecidesAloneAndIsNotPassedOverInSilence() throws Exception {
+  void verdigrisJavaHomeTakesPrecedenceAndFailsWhenInvalid() throws Exception {
     jdk("seen/jdk-25", "25");
     environment.put("VERDIGRIS_JAVA_HOME", jdk("elsewhere/jdk-26", "26").toString());
     assertFound(machine.resolve("elsewhere/jdk-26"));
@@ -83,7 +83,7 @@ class FindJdkTest {
   }
 
   @Test
-  void theJavaOnThePathIsFoundThroughLinks() throws Exception {
+  void followsSymlinksFromJavaOnPath() throws Exception {
     var home = jdk("elsewhere/jdk-25", "25");
     Files.createSymbolicLink(machine.resolve("alternative"), home.resolve("bin/java"));
     Files.createSymbolicLink(machine.resolve("bin/java"), Path.of("../alternative"));
@@ -93,7 +93,7 @@ class FindJdkTest {
   }
 
   @Test
-  void aHomeInMavensToolchainsIsFound() throws Exception {
+  void findsJdkInMavenToolchains() throws Exception {
     var home = jdk("elsewhere/jdk-25", "25");
     Files.createDirectories(machine.resolve("home/.m2"));
     Files.writeString(
@@ -103,7 +103,7 @@ class FindJdkTest {
   }
 
   @Test
-  void withoutAReleaseFileJavaIsAsked() throws Exception {
+  void runsJavaForVersionWhenReleaseFileIsMissing() throws Exception {
     var home =
         Shell.jdk(
             machine.resolve("seen/jdk-25"),
@@ -114,7 +114,7 @@ class FindJdkTest {
   }
 
   @Test
-  void aRuntimeWithoutACompilerRunsButDoesNotBuild() throws Exception {
+  void acceptsJreForRunningButNotBuilding() throws Exception {
     var home = jdk("seen/jre-25", "25");
     Files.delete(home.resolve("bin/javac"));
     assertThat(find("--runtime").out().strip()).isEqualTo(home.toString());
@@ -122,13 +122,13 @@ class FindJdkTest {
   }
 
   @Test
-  void mavenIsToldAboutAJdkItWouldNotSee() throws Exception {
+  void suggestsVariableForJdkThatMavenCannotFind() throws Exception {
     var hidden = jdk("unseen/jdk-25", "25");
     String current = machine.resolve("seen/jdk-17").toString();
     assertFound(hidden);
-    var blind = find("--for-maven", current);
-    assertThat(blind.exitCode()).isEqualTo(1);
-    assertThat(blind.err()).contains("export JAVA25_HOME=" + hidden);
+    var withoutVariable = find("--for-maven", current);
+    assertThat(withoutVariable.exitCode()).isEqualTo(1);
+    assertThat(withoutVariable.err()).contains("export JAVA25_HOME=" + hidden);
     environment.put("JAVA25_HOME", hidden.toString());
     assertThat(find("--for-maven", current)).isEqualTo(new Shell.Result(0, "", ""));
   }

@@ -31,31 +31,31 @@ class LauncherTest {
       exit 7\
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path app = Path.of("");
   private Path recordings = Path.of("");
   private Map<String, String> environment = Map.of();
 
   @BeforeEach
-  void aDistribution() throws Exception {
-    app = folder.resolve("my app");
+  void createDistribution() throws Exception {
+    app = directory.resolve("my app");
     Files.createDirectories(app.resolve("bin"));
     Files.createDirectories(app.resolve("lib"));
     var build = Shell.root().resolve("build");
     Shell.install(app.resolve("bin/verdigris"), Files.readString(build.resolve("launcher")));
     Shell.install(app.resolve("bin/find-jdk"), Files.readString(build.resolve("find-jdk")));
     Files.writeString(app.resolve("lib/verdigris.jar"), "jar");
-    recordings = folder.resolve("recordings");
+    recordings = directory.resolve("recordings");
     environment =
         new HashMap<>(
             Map.of(
-                "VERDIGRIS_JAVA_HOME", Shell.jdk(folder.resolve("jdk"), "25", JAVA).toString(),
+                "VERDIGRIS_JAVA_HOME", Shell.jdk(directory.resolve("jdk"), "25", JAVA).toString(),
                 "RECORDINGS", recordings.toString(),
-                "HOME", folder.resolve("home").toString()));
+                "HOME", directory.resolve("home").toString()));
   }
 
   @Test
-  void argumentsAndExitCodePassUntouched() throws Exception {
+  void passesArgumentsAndExitCodeUnchanged() throws Exception {
     var result = run("query", "SELECT * FROM t", "", "*", "$HOME", "a\\b");
     assertThat(result.exitCode()).isEqualTo(7);
     assertThat(result.err()).isEmpty();
@@ -67,7 +67,7 @@ class LauncherTest {
   }
 
   @Test
-  void theFirstRunRecordsACacheInSilenceAndAllRunsUseIt() throws Exception {
+  void firstRunSilentlyRecordsCacheThatAllRunsUse() throws Exception {
     for (int i = 0; i < 3; i++) {
       var result = run("--version");
       assertThat(result.out()).contains("-XX:AOTCache=" + app.toRealPath() + "/cache/");
@@ -77,7 +77,7 @@ class LauncherTest {
   }
 
   @Test
-  void aReplacedJarLeadsToANewCache() throws Exception {
+  void recordsNewCacheAfterJarChanges() throws Exception {
     run("--version");
     Files.writeString(app.resolve("lib/verdigris.jar"), "another jar");
     run("--version");
@@ -85,7 +85,7 @@ class LauncherTest {
   }
 
   @Test
-  void aCacheThatCannotBeMadeIsNotTriedAgainAndNotMentioned() throws Exception {
+  void failedRecordingIsSilentAndNotRetried() throws Exception {
     environment.put("BROKEN", "yes");
     for (int i = 0; i < 2; i++) {
       var result = run("--version");
@@ -96,7 +96,7 @@ class LauncherTest {
   }
 
   @Test
-  void aRunBesideARecordingGoesWithoutACache() throws Exception {
+  void runsWithoutCacheDuringConcurrentRecording() throws Exception {
     run("--version");
     try (var caches = Files.list(app.resolve("cache"))) {
       var cache = caches.toList().getFirst();
@@ -108,7 +108,7 @@ class LauncherTest {
   }
 
   @Test
-  void onlyTheNewestCachesAreKept() throws Exception {
+  void limitsNumberOfCaches() throws Exception {
     for (int i = 1; i <= 6; i++) {
       Files.writeString(app.resolve("lib/verdigris.jar"), "x".repeat(i));
       run("--version");
@@ -119,24 +119,24 @@ class LauncherTest {
   }
 
   @Test
-  void ownOptionsComeLastAndLinksAreFollowed() throws Exception {
+  void appendsUserOptionsAndFollowsSymlinks() throws Exception {
     environment.put("VERDIGRIS_JAVA_OPTS", "-Xmx64m -Dglob=*");
-    var link = folder.resolve("link");
+    var link = directory.resolve("link");
     Files.createSymbolicLink(link, Path.of("my app/bin/verdigris"));
     assertThat(Shell.run(link, environment, "x").out()).contains("\n-Xmx64m\n-Dglob=*\n-cp\n");
   }
 
   @Test
-  void longRunningCommandsGetBothCompilers() throws Exception {
+  void enablesC2OnlyForLongRunningCommands() throws Exception {
     assertThat(run("query").out()).contains("TieredStopAtLevel=1");
     assertThat(run("agent", "-c", "x").out()).doesNotContain("TieredStopAtLevel=1");
   }
 
   @Test
-  void argumentsAreUtf8WhereThereIsNoLocale() throws Exception {
+  void fallsBackToUtf8Locale() throws Exception {
     environment.put(
         "VERDIGRIS_JAVA_HOME",
-        Shell.jdk(folder.resolve("prints-locale"), "25", "echo \"$LC_ALL\"").toString());
+        Shell.jdk(directory.resolve("prints-locale"), "25", "echo \"$LC_ALL\"").toString());
     assertThat(run("query").out()).isEqualTo("C.UTF-8\n");
     environment.put("LANG", "C");
     assertThat(run("query").out()).isEqualTo("C.UTF-8\n");
@@ -147,16 +147,19 @@ class LauncherTest {
   }
 
   @Test
-  void noFileOfJavasTakesThePlaceOfAStreamThatIsClosed() throws Exception {
+  void reopensClosedStandardStreams() throws Exception {
     environment.put(
         "VERDIGRIS_JAVA_HOME",
-        Shell.jdk(folder.resolve("checks-descriptors"), "25", "(: 3<&0) && (: 3<&1) && (: 3<&2) && exit 5")
+        Shell.jdk(
+                directory.resolve("checks-descriptors"),
+                "25",
+                "(: 3<&0) && (: 3<&1) && (: 3<&2) && exit 5")
             .toString());
     var launcher = app.resolve("bin/verdigris").toString();
-    var closing =
+    var result =
         Shell.run(
             Path.of("/bin/sh"), environment, "-c", "exec \"$0\" query <&- >&- 2>&-", launcher);
-    assertThat(closing.exitCode()).isEqualTo(5);
+    assertThat(result.exitCode()).isEqualTo(5);
   }
 
   private Shell.Result run(String... arguments) throws Exception {

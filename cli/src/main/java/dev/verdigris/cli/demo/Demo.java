@@ -25,16 +25,16 @@ public final class Demo {
   /// @param changesPerNode the number of transactions on each of the three nodes
   /// @param changesDuringOutage the number of transactions on each remaining node while one is down
   /// @param idleProbes the number of rows written to measure latency on the idle cluster
-  public record Size(int changesPerNode, int changesWhileAway, int idleProbes) {
+  public record Size(int changesPerNode, int changesDuringOutage, int idleProbes) {
     public static final Size DEFAULT = new Size(400, 150, 120);
   }
 
   /// Nodes that have not converged after this time are assumed to have diverged.
-  private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Duration AGREE_PAUSE = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  private record Busy(Work loaded, Work changed, Latencies latencies) {}
+  private record LoadResult(WriteStats loaded, WriteStats changed, Latencies latencies) {}
 
   private final LocalCluster cluster;
   private final List<Table> tables;
@@ -62,37 +62,37 @@ public final class Demo {
   /// @param startNanos the [System#nanoTime] at which the demo started
   /// @return whether all nodes converged
   public boolean run(long startNanos, PrintWriter out) throws IOException, InterruptedException {
-    Report report = play(startNanos);
+    Report report = runPhases(startNanos);
     report.print(out);
-    return report.isEqual();
+    return report.hasConverged();
   }
 
-  private Report play(long startNanos) throws IOException, InterruptedException {
+  private Report runPhases(long startNanos) throws IOException, InterruptedException {
     Progress.Step starting = progress.step("starting " + NODES + " nodes", 0);
     cluster.start();
     starting.finish();
     List<NodeProcess> nodes = cluster.nodes();
     try (var live = new LiveView(nodes.getLast())) {
-      progress.beside(live::toString);
-      return play(startNanos, nodes, live);
+      progress.setStatus(live::toString);
+      return runPhases(startNanos, nodes, live);
     }
   }
 
-  private Report play(long startNanos, List<NodeProcess> nodes, LiveView live)
+  private Report runPhases(long startNanos, List<NodeProcess> nodes, LiveView live)
       throws IOException, InterruptedException {
     var probe = new LatencyProbe(nodes);
 
-    Busy busy = keepBusy(nodes, probe);
+    LoadResult busy = runUnderLoad(nodes, probe);
     Progress.Step idling = progress.step("measuring while idle", 0);
     Latencies idle = probe.measure(size.idleProbes());
     idling.finish();
 
     NodeProcess victim = nodes.get(1);
     Traffic before = Traffic.of(victim.status());
-    Absence absence = loseAndRecover(victim);
+    Outage outage = killAndRecover(victim);
     Progress.Step comparing = progress.step("comparing", 0);
     awaitEqualDigests();
-    boolean isLiveRight = Waiting.until(live::isRight, AGREE_PAUSE, AGREE_TIMEOUT);
+    boolean isLiveCorrect = Waiting.until(live::isCorrect, POLL_INTERVAL, CONVERGENCE_TIMEOUT);
     comparing.finish();
     var perNode = new ArrayList<Report.PerNode>();
     for (NodeProcess node : nodes) {
@@ -107,85 +107,89 @@ public final class Demo {
         busy.changed(),
         busy.latencies(),
         idle,
-        new Report.Live(live.changes(), live.toString(), isLiveRight),
-        absence,
+        new Report.Live(live.changes(), live.toString(), isLiveCorrect),
+        outage,
         perNode,
         since(startNanos));
   }
 
   /// Runs the workload while measuring replication latency.
-  private Busy keepBusy(List<NodeProcess> nodes, LatencyProbe probe) throws InterruptedException {
-    var over = new AtomicBoolean();
+  private LoadResult runUnderLoad(List<NodeProcess> nodes, LatencyProbe probe)
+      throws InterruptedException {
+    var finished = new AtomicBoolean();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<Latencies> probing = threads.submit(() -> probe.measure(over::get));
+      Future<Latencies> probing = threads.submit(() -> probe.measure(finished::get));
       try {
         Progress.Step loading = progress.step("loading rows on node 1", workload.rows());
-        Work loaded = workload.load(nodes.getFirst(), loading);
+        WriteStats loaded = workload.load(nodes.getFirst(), loading);
         loading.finish();
         Progress.Step changing =
             progress.step(
                 "updating and deleting on all nodes", (long) size.changesPerNode() * nodes.size());
-        Work changed = workload.change(nodes, size.changesPerNode(), changing);
+        WriteStats changed = workload.change(nodes, size.changesPerNode(), changing);
         changing.finish();
-        over.set(true);
-        return new Busy(loaded, changed, Tasks.result(probing));
+        finished.set(true);
+        return new LoadResult(loaded, changed, Tasks.result(probing));
       } finally {
-        over.set(true);
+        finished.set(true);
       }
     }
   }
 
-  private Absence loseAndRecover(NodeProcess victim) throws IOException, InterruptedException {
+  private Outage killAndRecover(NodeProcess victim) throws IOException, InterruptedException {
     NodeStatus last = victim.status();
     victim.kill();
     List<NodeProcess> others = cluster.nodes().stream().filter(node -> node != victim).toList();
     Progress.Step writing =
         progress.step(
             "writing while " + victim.name() + " is down",
-            1 + (long) size.changesWhileAway() * others.size());
-    Work missed = workload.changeWithLargeTransaction(others, size.changesWhileAway(), writing);
+            1 + (long) size.changesDuringOutage() * others.size());
+    WriteStats missed =
+        workload.changeWithLargeTransaction(others, size.changesDuringOutage(), writing);
     writing.finish();
-    awaitSameBooks(others);
+    awaitSameVersions(others);
     NodeStatus goal = others.getFirst().status();
 
-    Progress.Step returning =
+    Progress.Step recovering =
         progress.step(victim.name() + " starts and catches up", last.versionsBehind(goal));
     long started = System.nanoTime();
     victim.start();
     victim.awaitReady();
     Duration start = since(started);
     long ready = System.nanoTime();
-    boolean there = Waiting.until(() -> holds(victim.status(), goal), AGREE_PAUSE, AGREE_TIMEOUT);
-    if (!there) {
-      throw victim.failed("has not caught up after " + AGREE_TIMEOUT.toSeconds() + " s");
+    boolean caughtUp =
+        Waiting.until(() -> hasCaughtUp(victim.status(), goal), POLL_INTERVAL, CONVERGENCE_TIMEOUT);
+    if (!caughtUp) {
+      throw victim.failed("has not caught up after " + CONVERGENCE_TIMEOUT.toSeconds() + " s");
     }
     Duration catchUp = since(ready);
-    returning.finish();
-    return new Absence(victim.name(), missed, last.versionsBehind(goal), start, catchUp);
+    recovering.finish();
+    return new Outage(victim.name(), missed, last.versionsBehind(goal), start, catchUp);
   }
 
-  private static boolean holds(NodeStatus node, NodeStatus goal) {
+  private static boolean hasCaughtUp(NodeStatus node, NodeStatus goal) {
     return node.isComplete() && node.versionsBehind(goal) == 0;
   }
 
   /// Waits until all of `nodes` have the same versions. A timeout is not an error here, because the
   /// report shows the difference.
-  private static void awaitSameBooks(List<NodeProcess> nodes) throws InterruptedException {
+  private static void awaitSameVersions(List<NodeProcess> nodes) throws InterruptedException {
     Waiting.until(
         () -> {
           List<NodeStatus> all = nodes.stream().map(NodeProcess::status).toList();
-          return all.stream().allMatch(one -> all.stream().allMatch(other -> holds(one, other)));
+          return all.stream()
+              .allMatch(one -> all.stream().allMatch(other -> hasCaughtUp(one, other)));
         },
-        AGREE_PAUSE,
-        AGREE_TIMEOUT);
+        POLL_INTERVAL,
+        CONVERGENCE_TIMEOUT);
   }
 
   private void awaitEqualDigests() throws InterruptedException {
-    awaitSameBooks(cluster.nodes());
+    awaitSameVersions(cluster.nodes());
     Waiting.until(
         () -> cluster.nodes().stream().map(NodeProcess::digest).distinct().count() == 1,
-        AGREE_PAUSE,
-        AGREE_TIMEOUT);
+        POLL_INTERVAL,
+        CONVERGENCE_TIMEOUT);
   }
 
   private static Duration since(long startNanos) {

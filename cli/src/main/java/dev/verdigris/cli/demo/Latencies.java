@@ -14,11 +14,11 @@ record Latencies(List<Duration> sorted, Duration resolution) {
   }
 
   /// @param fraction the quantile, from 0 to 1
-  Duration quantile(double share) {
+  Duration quantile(double fraction) {
     if (sorted.isEmpty()) {
       return Duration.ZERO;
     }
-    int rank = (int) Math.ceil(share * sorted.size());
+    int rank = (int) Math.ceil(fraction * sorted.size());
     return sorted.get(Math.max(0, rank - 1));
   }
 
@@ -32,21 +32,21 @@ record Latencies(List<Duration> sorted, Duration resolution) {
 
   /// Collects samples. This class is not thread-safe.
   static final class Recorder {
-    private final List<Duration> all = new ArrayList<>();
-    private Duration looking = Duration.ZERO;
-    private long looks;
+    private final List<Duration> samples = new ArrayList<>();
+    private Duration pollingTime = Duration.ZERO;
+    private long polls;
 
     void add(Duration latency) {
-      all.add(latency.isNegative() ? Duration.ZERO : latency);
+      samples.add(latency.isNegative() ? Duration.ZERO : latency);
     }
 
-    void addLooks(long count, Duration took) {
-      looks += count;
-      looking = looking.plus(took);
+    void addPolls(long count, Duration elapsed) {
+      polls += count;
+      pollingTime = pollingTime.plus(elapsed);
     }
 
-    Latencies done() {
-      return new Latencies(all, looks == 0 ? Duration.ZERO : looking.dividedBy(looks));
+    Latencies build() {
+      return new Latencies(samples, polls == 0 ? Duration.ZERO : pollingTime.dividedBy(polls));
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.verdigris.cli.demo;
 
 import dev.verdigris.cli.input.Column;
 import dev.verdigris.cli.input.Table;
-import dev.verdigris.cli.nodes.NodeFailed;
+import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
@@ -33,10 +33,10 @@ final class LatencyProbe {
   private static final Duration SEEN_TIMEOUT = Duration.ofMinutes(1);
 
   /// The delay between polls, which keeps polling from overloading the node.
-  private static final Duration LOOK_PAUSE = Duration.ofMillis(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
   /// The result of polling one node. `seenNanos` is a [System#nanoTime] value.
-  private record Sighting(long seenNanos, long looks, Duration looking) {}
+  private record PollResult(long seenNanos, long polls, Duration pollingTime) {}
 
   private final List<NodeProcess> nodes;
   private long lastId;
@@ -46,12 +46,12 @@ final class LatencyProbe {
   }
 
   /// Takes samples until `isDone` returns true.
-  Latencies measure(BooleanSupplier enough) throws InterruptedException {
+  Latencies measure(BooleanSupplier isDone) throws InterruptedException {
     var recorder = new Latencies.Recorder();
-    while (!enough.getAsBoolean()) {
+    while (!isDone.getAsBoolean()) {
       probe(recorder);
     }
-    return recorder.done();
+    return recorder.build();
   }
 
   Latencies measure(int rows) throws InterruptedException {
@@ -63,10 +63,10 @@ final class LatencyProbe {
     long id = ++lastId;
     NodeProcess writer = nodes.get((int) (id % nodes.size()));
     var committed = new long[1];
-    var tasks = new ArrayList<Callable<@Nullable Sighting>>();
+    var tasks = new ArrayList<Callable<@Nullable PollResult>>();
     for (NodeProcess node : nodes) {
       if (node != writer) {
-        tasks.add(() -> look(node, id));
+        tasks.add(() -> pollUntilVisible(node, id));
       }
     }
     tasks.add(
@@ -77,32 +77,32 @@ final class LatencyProbe {
           committed[0] = System.nanoTime();
           return null;
         });
-    for (Sighting sighting : Tasks.all(tasks)) {
-      if (sighting != null) {
-        recorder.add(Duration.ofNanos(sighting.seenNanos() - committed[0]));
-        recorder.addLooks(sighting.looks(), sighting.looking());
+    for (PollResult result : Tasks.runAll(tasks)) {
+      if (result != null) {
+        recorder.add(Duration.ofNanos(result.seenNanos() - committed[0]));
+        recorder.addPolls(result.polls(), result.pollingTime());
       }
     }
   }
 
-  private static Sighting look(NodeProcess node, long id) {
+  private static PollResult pollUntilVisible(NodeProcess node, long id) {
     var query = Statement.of("SELECT 1 FROM probe WHERE id = ?", id);
     var rows = new RowCount();
     long start = System.nanoTime();
-    for (long looks = 1; ; looks++) {
+    for (long polls = 1; ; polls++) {
       node.client().query(query, null, rows);
       long now = System.nanoTime();
       if (rows.count > 0) {
-        return new Sighting(now, looks, Duration.ofNanos(now - start));
+        return new PollResult(now, polls, Duration.ofNanos(now - start));
       }
       if (now - start > SEEN_TIMEOUT.toNanos()) {
-        throw new NodeFailed(
+        throw new NodeFailedException(
             node.name()
                 + " has not received a row that was committed "
                 + SEEN_TIMEOUT.toSeconds()
                 + " s ago");
       }
-      LockSupport.parkNanos(LOOK_PAUSE.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

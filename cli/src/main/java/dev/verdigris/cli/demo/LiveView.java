@@ -25,10 +25,10 @@ final class LiveView implements AutoCloseable {
   LiveView(NodeProcess node) {
     this.node = node;
     this.subscription = node.client().subscribe(QUERY);
-    Thread.ofVirtual().name("live-view").start(() -> subscription.forEach(this::take));
+    Thread.ofVirtual().name("live-view").start(() -> subscription.forEach(this::apply));
   }
 
-  private synchronized void take(LiveEvent event) {
+  private synchronized void apply(LiveEvent event) {
     rows.take(event);
     changes += event instanceof LiveEvent.Change ? 1 : 0;
   }
@@ -45,7 +45,7 @@ final class LiveView implements AutoCloseable {
   }
 
   /// Returns whether the live result equals the result of running the query again.
-  boolean isRight() {
+  boolean isCorrect() {
     var fresh = new ArrayList<List<@Nullable Object>>();
     node.client()
         .query(

@@ -17,7 +17,7 @@ public final class Progress {
 
   private final PrintWriter out;
   private final boolean terminal;
-  private volatile Supplier<String> beside = () -> "";
+  private volatile Supplier<String> status = () -> "";
 
   /// @param terminal whether the output is a terminal, where a line can be redrawn
   public Progress(PrintWriter out, boolean terminal) {
@@ -26,8 +26,8 @@ public final class Progress {
   }
 
   /// Sets the text that is shown next to the progress bar.
-  void beside(Supplier<String> text) {
-    beside = text;
+  void setStatus(Supplier<String> text) {
+    status = text;
   }
 
   /// @param total the count that [Step#advance] reaches at completion; 0 if unknown
@@ -73,7 +73,7 @@ public final class Progress {
                 + "] "
                 + 100 * Math.min(done, total) / total
                 + " %  "
-                + beside.get());
+                + status.get());
       }
       out.print(WRAPPING);
       out.flush();

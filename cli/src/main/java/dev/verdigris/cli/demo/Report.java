@@ -17,26 +17,26 @@ import java.util.Locale;
 /// @param nodes the results per node, in order
 record Report(
     List<String> sources,
-    Work loaded,
-    Work changed,
+    WriteStats loaded,
+    WriteStats changed,
     Latencies busy,
     Latencies idle,
     Live live,
-    Absence absence,
+    Outage outage,
     List<PerNode> nodes,
-    Duration took) {
+    Duration elapsed) {
   /// @param result the final result of the live query
   /// @param isCorrect whether running the query again gave the same result
-  record Live(long changes, String result, boolean isRight) {}
+  record Live(long changes, String result, boolean isCorrect) {}
 
   record PerNode(String name, Traffic traffic, ContentDigest digest) {}
 
-  boolean isEqual() {
-    return nodes.stream().map(PerNode::digest).distinct().count() == 1 && live.isRight();
+  boolean hasConverged() {
+    return nodes.stream().map(PerNode::digest).distinct().count() == 1 && live.isCorrect();
   }
 
   void print(PrintWriter out) {
-    Work missed = absence.missed();
+    WriteStats missed = outage.missed();
     out.println();
     line(out, "rows", count(loaded.rows()) + " from " + String.join(" and ", sources));
     line(out, "loading, one node", work(loaded));
@@ -52,7 +52,10 @@ record Report(
         "samples");
     latencies(out, "while busy", busy);
     latencies(out, "when idle", idle);
-    line(out, "", "(measured from the writer's response; polled every " + millis(idle.resolution()) + ")");
+    line(
+        out,
+        "",
+        "(measured from the writer's response; polled every " + millis(idle.resolution()) + ")");
     out.println();
     line(
         out,
@@ -60,13 +63,13 @@ record Report(
         count(live.changes())
             + " changes, then "
             + live.result()
-            + (live.isRight() ? "" : ", which is wrong"));
+            + (live.isCorrect() ? "" : ", which is wrong"));
     out.println();
     line(
         out,
-        absence.node() + " killed",
+        outage.node() + " killed",
         "missed "
-            + count(absence.versions())
+            + count(outage.versions())
             + " versions: "
             + work(missed)
             + ", "
@@ -78,8 +81,8 @@ record Report(
         String.format(
             Locale.ROOT,
             "%.2f s after it was ready; startup took %.2f s",
-            seconds(absence.catchUp()),
-            seconds(absence.start())));
+            seconds(outage.catchUp()),
+            seconds(outage.start())));
     out.println();
     out.printf(
         Locale.ROOT,
@@ -104,27 +107,27 @@ record Report(
     out.printf(
         Locale.ROOT,
         "%s Total time: %.1f s.%n",
-        isEqual() ? "All nodes converged." : "The nodes differ: this is a bug in verdigris.",
-        seconds(took));
+        hasConverged() ? "All nodes converged." : "The nodes differ: this is a bug in verdigris.",
+        seconds(elapsed));
     out.flush();
   }
 
-  private static void latencies(PrintWriter out, String when, Latencies of) {
+  private static void latencies(PrintWriter out, String label, Latencies samples) {
     out.printf(
         Locale.ROOT,
         "  %-22s%10s%10s%10s%,10d%n",
-        when,
-        millis(of.quantile(0.5)),
-        millis(of.quantile(0.99)),
-        millis(of.max()),
-        of.count());
+        label,
+        millis(samples.quantile(0.5)),
+        millis(samples.quantile(0.99)),
+        millis(samples.max()),
+        samples.count());
   }
 
   private static void line(PrintWriter out, String title, String text) {
     out.printf(Locale.ROOT, "  %-22s  %s%n", title, text);
   }
 
-  private static String work(Work work) {
+  private static String work(WriteStats work) {
     return count(work.transactions())
         + " transactions, "
         + count(Math.round(work.transactionsPerSecond()))

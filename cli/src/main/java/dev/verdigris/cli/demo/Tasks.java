@@ -13,7 +13,7 @@ final class Tasks {
   private Tasks() {}
 
   /// @throws RuntimeException the exception of the first failed task, after all tasks have ended
-  static <T extends @Nullable Object> List<T> all(List<Callable<T>> tasks)
+  static <T extends @Nullable Object> List<T> runAll(List<Callable<T>> tasks)
       throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var results = new ArrayList<T>();

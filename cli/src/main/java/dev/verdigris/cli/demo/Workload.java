@@ -51,44 +51,44 @@ final class Workload {
   }
 
   /// Inserts every row on one node.
-  Work load(NodeProcess node, Progress.Step progress) {
+  WriteStats load(NodeProcess node, Progress.Step progress) {
     long start = System.nanoTime();
     long transactions = 0;
     for (Table table : tables) {
       List<List<@Nullable Object>> rows = table.rows();
       int scale = Math.max(1, rows.size() / (LOAD_TRANSACTIONS * 14));
-      for (int at = 0; at < rows.size(); ) {
+      for (int offset = 0; offset < rows.size(); ) {
         int batch = BATCH_ROWS[(int) (transactions % BATCH_ROWS.length)] * scale;
         var statements =
-            rows.subList(at, Math.min(rows.size(), at + batch)).stream()
+            rows.subList(offset, Math.min(rows.size(), offset + batch)).stream()
                 .map(row -> new Statement(table.insertSql(), row))
                 .toList();
         node.client().transact(statements, null);
         transactions++;
-        at += statements.size();
+        offset += statements.size();
         progress.advance(statements.size());
       }
     }
-    return new Work(transactions, rows(), since(start));
+    return new WriteStats(transactions, rows(), since(start));
   }
 
   /// Updates and deletes rows on all nodes concurrently, which occasionally causes conflicts.
   /// Updating a deleted row inserts it again.
-  Work change(List<NodeProcess> nodes, int transactionsPerNode, Progress.Step progress)
+  WriteStats change(List<NodeProcess> nodes, int transactionsPerNode, Progress.Step progress)
       throws InterruptedException {
     long start = System.nanoTime();
-    var writers = new ArrayList<Callable<Work>>();
+    var writers = new ArrayList<Callable<WriteStats>>();
     for (int i = 0; i < nodes.size(); i++) {
       NodeProcess node = nodes.get(i);
       RandomGenerator random = random(i);
       writers.add(() -> change(node, random, transactionsPerNode, progress));
     }
-    return sum(Tasks.all(writers)).in(since(start));
+    return sum(Tasks.runAll(writers)).withElapsed(since(start));
   }
 
   /// Like `change`, but first runs one transaction of [#LARGE_TRANSACTION_ROWS] rows on the first
   /// node.
-  Work changeWithLargeTransaction(
+  WriteStats changeWithLargeTransaction(
       List<NodeProcess> nodes, int transactionsPerNode, Progress.Step progress)
       throws InterruptedException {
     long start = System.nanoTime();
@@ -98,11 +98,11 @@ final class Workload {
         .transact(List.of(Statement.of(LARGE_TRANSACTION, LARGE_TRANSACTION_ROWS)), null);
     progress.advance(1);
     return change(nodes, transactionsPerNode, progress)
-        .plus(new Work(1, LARGE_TRANSACTION_ROWS, Duration.ZERO))
-        .in(since(start));
+        .plus(new WriteStats(1, LARGE_TRANSACTION_ROWS, Duration.ZERO))
+        .withElapsed(since(start));
   }
 
-  private Work change(
+  private WriteStats change(
       NodeProcess node, RandomGenerator random, int transactions, Progress.Step progress) {
     long rows = 0;
     for (int i = 0; i < transactions; i++) {
@@ -117,7 +117,7 @@ final class Workload {
               .sum();
       progress.advance(1);
     }
-    return new Work(transactions, rows, Duration.ZERO);
+    return new WriteStats(transactions, rows, Duration.ZERO);
   }
 
   private Statement statement(NodeProcess node, RandomGenerator random, int number) {
@@ -135,8 +135,8 @@ final class Workload {
     return RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
   }
 
-  private static Work sum(List<Work> parts) {
-    return parts.stream().reduce(new Work(0, 0, Duration.ZERO), Work::plus);
+  private static WriteStats sum(List<WriteStats> parts) {
+    return parts.stream().reduce(new WriteStats(0, 0, Duration.ZERO), WriteStats::plus);
   }
 
   private static Duration since(long startNanos) {

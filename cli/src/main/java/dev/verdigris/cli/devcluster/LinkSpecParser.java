@@ -22,7 +22,7 @@ public final class LinkSpecParser {
   /// @param defaults supplies the properties that `words` omits
   /// @return the link, or null if the syntax is invalid
   /// @throws IllegalArgumentException if a value is out of range
-  static @Nullable Link parse(String words, Link usual) {
+  static @Nullable Link parse(String words, Link defaults) {
     Duration delay = null;
     Double loss = null;
     for (String word : words.split(" +")) {
@@ -34,7 +34,8 @@ public final class LinkSpecParser {
         return null;
       }
     }
-    return new Link(delay == null ? usual.delay() : delay, loss == null ? usual.loss() : loss);
+    return new Link(
+        delay == null ? defaults.delay() : delay, loss == null ? defaults.loss() : loss);
   }
 
   /// Parses a one-way latency, such as `50ms` or `0.2s`.
@@ -50,11 +51,7 @@ public final class LinkSpecParser {
         Duration.ofNanos(number.scaleByPowerOfTen(parts.group(2).equals("s") ? 9 : 6).longValue());
     if (delay.compareTo(DELAY_MAX) > 0) {
       throw new IllegalArgumentException(
-          "a latency of "
-              + word
-              + " exceeds the limit of "
-              + DELAY_MAX.toMillis()
-              + "ms one way");
+          "a latency of " + word + " exceeds the limit of " + DELAY_MAX.toMillis() + "ms one way");
     }
     return delay;
   }

@@ -16,19 +16,19 @@ public final class RandomTopology {
   /// nodes.
   ///
   /// @param seed the random seed; the same seed gives the same topology
-  public static Topology draw(int nodes, long seed, Link usual) {
+  public static Topology generate(int nodes, long seed, Link defaultLink) {
     var random = new SplittableRandom(seed);
     var joins = new LinkedHashMap<String, Set<String>>();
     joins.put(name(1), Set.of());
     for (int i = 2; i <= nodes; i++) {
-      var through = new TreeSet<String>();
-      through.add(name(random.nextInt(1, i)));
+      var bootstrapPeers = new TreeSet<String>();
+      bootstrapPeers.add(name(random.nextInt(1, i)));
       if (random.nextBoolean()) {
-        through.add(name(random.nextInt(1, i)));
+        bootstrapPeers.add(name(random.nextInt(1, i)));
       }
-      joins.put(name(i), through);
+      joins.put(name(i), bootstrapPeers);
     }
-    return new Topology(joins, Map.of(), usual);
+    return new Topology(joins, Map.of(), defaultLink);
   }
 
   private static String name(int number) {

@@ -33,7 +33,11 @@ final class SampleStatement {
   /// @param hasSchema whether there are schema files; otherwise clients create tables with DDL
   /// @param needsDelay whether replication may take longer than the second command takes to start
   static String writeAndRead(
-      String program, NodeProcess writer, NodeProcess reader, boolean hasSchema, boolean isFar) {
+      String program,
+      NodeProcess writer,
+      NodeProcess reader,
+      boolean hasSchema,
+      boolean needsDelay) {
     String write =
         "\"CREATE TABLE IF NOT EXISTS note (id INTEGER PRIMARY KEY, text TEXT);"
             + " INSERT INTO note (text) VALUES ('hello')\"";
@@ -54,7 +58,7 @@ final class SampleStatement {
             write,
             reader.api().getAuthority(),
             read,
-            isFar ? "sleep 2 && " : "");
+            needsDelay ? "sleep 2 && " : "");
   }
 
   /// @return the table name and the statement; empty if no table is simple enough

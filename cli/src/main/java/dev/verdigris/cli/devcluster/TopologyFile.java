@@ -32,70 +32,72 @@ public final class TopologyFile {
 
   /// @param defaultLink the properties of links for which the file specifies none
   /// @throws TopologyException if a line is invalid or there are too many nodes
-  public static Topology read(Path file, Link usual) throws TextFileException {
-    return parse(TextFile.read(file), file.toString(), usual);
+  public static Topology read(Path file, Link defaultLink) throws TextFileException {
+    return parse(TextFile.read(file), file.toString(), defaultLink);
   }
 
-  static Topology parse(String text, String file, Link usual) {
-    var read = new TopologyFile();
+  static Topology parse(String text, String file, Link defaultLink) {
+    var parser = new TopologyFile();
     int number = 0;
     for (String line : text.lines().toList()) {
       number++;
       // Accept any Unicode whitespace, because lines may be copied from web pages.
       String link = line.replaceFirst("#.*", "").replaceAll("(?U)\\s+", " ").strip();
       if (!link.isEmpty()) {
-        read.add(link, file + " line " + number, usual);
+        parser.add(link, file + " line " + number, defaultLink);
       }
     }
-    if (read.joins.isEmpty()) {
+    if (parser.joins.isEmpty()) {
       throw new TopologyException(file + " defines no nodes; add a line such as A -> B");
     }
-    return new Topology(read.joins, read.links, usual);
+    return new Topology(parser.joins, parser.links, defaultLink);
   }
 
-  private void add(String line, String where, Link usual) {
+  private void add(String line, String location, Link defaultLink) {
     Matcher parts = LINE.matcher(line);
     if (!parts.matches()) {
-      throw notALink(line, where);
+      throw invalidLink(line, location);
     }
     String node = parts.group(1);
-    String through = parts.group(2);
-    joins.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(through);
-    joins.computeIfAbsent(through, _ -> new LinkedHashSet<>());
+    String bootstrapPeer = parts.group(2);
+    joins.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(bootstrapPeer);
+    joins.computeIfAbsent(bootstrapPeer, _ -> new LinkedHashSet<>());
     if (joins.size() > LocalCluster.NODES_MAX) {
       throw new TopologyException(
-          where + ": the topology exceeds the limit of " + LocalCluster.NODES_MAX + " nodes");
+          location + ": the topology exceeds the limit of " + LocalCluster.NODES_MAX + " nodes");
     }
     if (parts.group(3) != null) {
-      Link link = link(parts.group(3), where, usual);
+      Link link = link(parts.group(3), location, defaultLink);
       if (link == null) {
-        throw notALink(line, where);
+        throw invalidLink(line, location);
       }
-      Link before = links.putIfAbsent(new Pair(node, through), link);
-      if (before != null && !before.equals(link)) {
+      Link previous = links.putIfAbsent(new Pair(node, bootstrapPeer), link);
+      if (previous != null && !previous.equals(link)) {
         throw new TopologyException(
-            where
+            location
                 + ": an earlier line specifies different properties for the link between "
                 + node
                 + " and "
-                + through);
+                + bootstrapPeer);
       }
     }
   }
 
-  private static @Nullable Link link(String words, String where, Link usual) {
+  private static @Nullable Link link(String words, String location, Link defaultLink) {
     try {
-      return LinkSpecParser.parse(words, usual);
-    } catch (IllegalArgumentException tooMuch) {
-      throw new TopologyException(where + ": " + tooMuch.getMessage());
+      return LinkSpecParser.parse(words, defaultLink);
+    } catch (IllegalArgumentException outOfRange) {
+      throw new TopologyException(location + ": " + outOfRange.getMessage());
     }
   }
 
-  private static TopologyException notALink(String line, String where) {
+  private static TopologyException invalidLink(String line, String location) {
     return new TopologyException(
-        where
+        location
             + ": '"
             + line
-            + "' is not a valid link. Write A -> B, optionally followed by a latency such as 50ms, a loss rate such as 1% and a # comment. Names may contain letters, digits, - and _");
+            + "' is not a valid link. Write A -> B, optionally followed by a latency such as 50ms,"
+            + " a loss rate such as 1% and a # comment. Names may contain letters, digits, - and"
+            + " _");
   }
 }

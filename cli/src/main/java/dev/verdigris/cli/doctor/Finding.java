@@ -20,7 +20,7 @@ public record Finding(Level level, String problem, String fix) {
     return new Finding(Level.NOTICE, problem, fix);
   }
 
-  static String count(long number, String one, String more) {
-    return number + " " + (number == 1 ? one : more);
+  static String count(long number, String singular, String plural) {
+    return number + " " + (number == 1 ? singular : plural);
   }
 }

@@ -17,18 +17,18 @@ final class ColumnNames {
 
   /// Returns a column name for each field. The names are unique even when compared
   /// case-insensitively, as SQLite does.
-  static List<String> of(List<String> wanted) {
-    if (wanted.size() > COLUMNS_MAX) {
+  static List<String> of(List<String> fieldNames) {
+    if (fieldNames.size() > COLUMNS_MAX) {
       throw new InputException(
-          "the input has " + wanted.size() + " columns, but the limit is " + COLUMNS_MAX);
+          "the input has " + fieldNames.size() + " columns, but the limit is " + COLUMNS_MAX);
     }
-    var taken = new TreeSet<String>();
-    taken.add(KEY);
+    var used = new TreeSet<String>();
+    used.add(KEY);
     var names = new ArrayList<String>();
-    for (String text : wanted) {
+    for (String text : fieldNames) {
       String base = text.isBlank() ? "column" : text.strip().replace("\0", "");
       String name = base;
-      for (int i = 2; !taken.add(name.toLowerCase(Locale.ROOT)); i++) {
+      for (int i = 2; !used.add(name.toLowerCase(Locale.ROOT)); i++) {
         name = base + "_" + i;
       }
       names.add(name);
@@ -36,7 +36,7 @@ final class ColumnNames {
     return names;
   }
 
-  static List<Column> numbered(List<Column> columns) {
+  static List<Column> withGeneratedKey(List<Column> columns) {
     var all = new ArrayList<Column>();
     all.add(Column.key(KEY, "INTEGER"));
     all.addAll(columns);

@@ -16,12 +16,12 @@ final class Csv {
   private Csv() {}
 
   static Table parse(String text, String source) {
-    CsvShape shape = CsvShape.of(text);
+    CsvDialect dialect = CsvDialect.detect(text);
     var records = new ArrayList<CsvRecord>();
-    try (CsvReader<CsvRecord> reader = CsvShape.reader(text, shape.separator())) {
+    try (CsvReader<CsvRecord> reader = CsvDialect.reader(text, dialect.separator())) {
       for (CsvRecord record : reader) {
-        if (record.getStartingLineNumber() >= shape.headerLine() && !CsvShape.isBlank(record)) {
-          Inputs.requireRoom(records.size() - 1, source);
+        if (record.getStartingLineNumber() >= dialect.headerLine() && !CsvDialect.isBlank(record)) {
+          Inputs.checkRowLimit(records.size() - 1, source);
           records.add(record);
         }
       }
@@ -34,19 +34,21 @@ final class Csv {
       throw new InputException(source + " is empty; its first line must contain the column names");
     }
     Table table = table(records, source);
-    return shape.headerLine() == 1 ? table : table.readAs("header in line " + shape.headerLine());
+    return dialect.headerLine() == 1
+        ? table
+        : table.withSourceNote("header in line " + dialect.headerLine());
   }
 
   private static Table table(List<CsvRecord> records, String source) {
     List<String> header = records.getFirst().getFields();
-    int width = records.stream().mapToInt(Csv::filled).max().orElse(0);
+    int width = records.stream().mapToInt(Csv::usedFieldCount).max().orElse(0);
     List<Column> columns =
         ColumnNames.of(header.subList(0, Math.min(width, header.size()))).stream()
             .map(name -> Column.of(name, "TEXT"))
             .toList();
     var rows = new ArrayList<List<@Nullable Object>>();
     for (CsvRecord record : records.subList(1, records.size())) {
-      if (filled(record) > columns.size() || record.getFieldCount() < columns.size()) {
+      if (usedFieldCount(record) > columns.size() || record.getFieldCount() < columns.size()) {
         throw new InputException(
             source
                 + " is not CSV: line "
@@ -63,11 +65,11 @@ final class Csv {
       row.addAll(record.getFields().subList(0, columns.size()));
       rows.add(row);
     }
-    return new Table("input", source, ColumnNames.numbered(columns), rows);
+    return new Table("input", source, ColumnNames.withGeneratedKey(columns), rows);
   }
 
   /// Returns the number of fields up to and including the last non-blank one.
-  private static int filled(CsvRecord record) {
+  private static int usedFieldCount(CsvRecord record) {
     int count = record.getFieldCount();
     while (count > 0 && record.getField(count - 1).isBlank()) {
       count--;

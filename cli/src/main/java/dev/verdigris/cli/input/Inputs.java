@@ -21,7 +21,7 @@ public final class Inputs {
   /// Returns this machine's services database and, if dpkg is installed, its package list.
   ///
   /// @throws InputException if neither exists
-  public static List<Table> ofThisMachine() {
+  public static List<Table> fromSystemFiles() {
     var tables = new ArrayList<Table>();
     if (Files.isReadable(SERVICES)) {
       tables.add(Services.parse(text(SERVICES), SERVICES.toString()));
@@ -57,7 +57,7 @@ public final class Inputs {
     if (table.rows().isEmpty()) {
       throw new InputException(file + " contains no rows");
     }
-    return input.isGuessed() ? table.readAs("read as Windows-1252") : table;
+    return input.isGuessed() ? table.withSourceNote("read as Windows-1252") : table;
   }
 
   /// Decodes invalid UTF-8 as U+FFFD, because system files may contain names in older encodings.
@@ -65,10 +65,9 @@ public final class Inputs {
     return new String(TableText.bytes(file), StandardCharsets.UTF_8);
   }
 
-  static void requireRoom(int rows, String source) {
+  static void checkRowLimit(int rows, String source) {
     if (rows >= ROWS_MAX) {
-      throw new InputException(
-          source + " has more than " + ROWS_MAX + " rows; use a smaller file");
+      throw new InputException(source + " has more than " + ROWS_MAX + " rows; use a smaller file");
     }
   }
 }

@@ -29,7 +29,7 @@ final class Ndjson {
     for (String line : text.lines().toList()) {
       number++;
       if (!line.isBlank()) {
-        Inputs.requireRoom(objects.size(), source);
+        Inputs.checkRowLimit(objects.size(), source);
         Map<String, @Nullable Object> object = object(line, source + " line " + number);
         names.addAll(object.keySet());
         objects.add(object);
@@ -47,14 +47,14 @@ final class Ndjson {
       names.forEach(name -> row.add(object.get(name)));
       rows.add(row);
     }
-    return new Table("input", source, ColumnNames.numbered(columns), rows);
+    return new Table("input", source, ColumnNames.withGeneratedKey(columns), rows);
   }
 
-  private static Map<String, @Nullable Object> object(String line, String place) {
+  private static Map<String, @Nullable Object> object(String line, String location) {
     var object = new LinkedHashMap<String, @Nullable Object>();
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
-        throw new InputException(place + " is not a JSON object; each line must be one");
+        throw new InputException(location + " is not a JSON object; each line must be one");
       }
       while (json.nextToken() != JsonToken.END_OBJECT) {
         String name = json.currentName();
@@ -62,11 +62,11 @@ final class Ndjson {
         object.put(name, value(json));
       }
       if (json.nextToken() != null) {
-        throw new InputException(place + " contains more than one JSON object");
+        throw new InputException(location + " contains more than one JSON object");
       }
     } catch (JacksonException malformed) {
       throw new InputException(
-          place + " has invalid JSON at character " + malformed.getLocation().getColumnNr());
+          location + " has invalid JSON at character " + malformed.getLocation().getColumnNr());
     }
     return object;
   }

@@ -28,7 +28,7 @@ final class Packages {
     for (String line : (text + "\n\n").lines().toList()) {
       if (line.isBlank()) {
         if (fields.containsKey("package")) {
-          Inputs.requireRoom(rows.size(), source);
+          Inputs.checkRowLimit(rows.size(), source);
           rows.put(fields.get("package") + "/" + fields.get("architecture"), row(fields));
         }
         fields.clear();

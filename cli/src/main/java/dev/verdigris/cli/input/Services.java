@@ -33,7 +33,7 @@ final class Services {
               int hash = line.indexOf('#');
               Matcher entry = ENTRY.matcher(hash < 0 ? line : line.substring(0, hash));
               if (entry.matches()) {
-                Inputs.requireRoom(rows.size(), source);
+                Inputs.checkRowLimit(rows.size(), source);
                 var row = new ArrayList<@Nullable Object>();
                 Collections.addAll(
                     row,

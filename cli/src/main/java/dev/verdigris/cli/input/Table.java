@@ -19,13 +19,14 @@ public record Table(
     columns = List.copyOf(columns);
     rows = Collections.unmodifiableList(new ArrayList<>(rows));
     if (columns.stream().noneMatch(Column::isKey) || columns.stream().allMatch(Column::isKey)) {
-      throw new IllegalArgumentException("a table needs a key column and a non-key column, but has " + columns);
+      throw new IllegalArgumentException(
+          "a table needs a key column and a non-key column, but has " + columns);
     }
   }
 
   /// Returns a copy whose source description also states how the file was interpreted.
-  Table readAs(String how) {
-    return new Table(name, source + ", " + how, columns, rows);
+  Table withSourceNote(String note) {
+    return new Table(name, source + ", " + note, columns, rows);
   }
 
   public String createSql() {

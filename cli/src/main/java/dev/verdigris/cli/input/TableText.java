@@ -63,9 +63,9 @@ record TableText(String text, boolean isGuessed) {
 
   /// @param name the file name, for error messages
   static TableText of(byte[] bytes, String name) {
-    String other = otherThanText(bytes);
-    if (other != null) {
-      throw new InputException(name + " is " + other);
+    String binaryFormat = describeBinaryFormat(bytes);
+    if (binaryFormat != null) {
+      throw new InputException(name + " is " + binaryFormat);
     }
     Charset utf16 = unmarkedUtf16(bytes);
     if (utf16 != null) {
@@ -73,9 +73,9 @@ record TableText(String text, boolean isGuessed) {
     }
     try {
       return new TableText(withLineFeeds(TextFile.decode(bytes, name)), false);
-    } catch (TextFileException noUnicode) {
+    } catch (TextFileException notUnicode) {
       if (NOT_WESTERN.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).find()) {
-        throw new InputException(String.valueOf(noUnicode.getMessage()));
+        throw new InputException(String.valueOf(notUnicode.getMessage()));
       }
       return new TableText(withLineFeeds(new String(bytes, WINDOWS)), true);
     }
@@ -83,7 +83,7 @@ record TableText(String text, boolean isGuessed) {
 
   /// Recognizes binary formats that users may pass by mistake. Returns a description with advice, or
   /// null for other content.
-  private static @Nullable String otherThanText(byte[] bytes) {
+  private static @Nullable String describeBinaryFormat(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, 16), StandardCharsets.ISO_8859_1);
     if (start.startsWith("PK\u0003\u0004") || start.startsWith("\u00d0\u00cf\u0011\u00e0")) {
       return "a spreadsheet or a ZIP archive; save the table as CSV";

@@ -33,7 +33,7 @@ public final class JavaCommand {
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(JavaCommand::isForChildren)
+        .filter(JavaCommand::isInheritable)
         .forEach(command::add);
     command.addAll(OPTIONS);
     // Match the launcher's options, because the JVM rejects an AOT cache that was recorded with
@@ -50,7 +50,7 @@ public final class JavaCommand {
 
   /// Returns whether a child can inherit a JVM option. Debugger ports, agents and recordings belong
   /// to one process, and a JVM does not start with two garbage collectors.
-  private static boolean isForChildren(String option) {
+  private static boolean isInheritable(String option) {
     return !option.startsWith("-agent")
         && !option.startsWith("-javaagent")
         && !option.startsWith("-XX:AOTCacheOutput")

@@ -12,7 +12,11 @@ public record Link(Duration delay, double loss) {
 
   public Link {
     if (delay.isNegative() || !(loss >= 0 && loss < 1)) {
-      throw new IllegalArgumentException("the delay must not be negative and the loss must be in [0, 1), but got delay " + delay + ", loss " + loss);
+      throw new IllegalArgumentException(
+          "the delay must not be negative and the loss must be in [0, 1), but got delay "
+              + delay
+              + ", loss "
+              + loss);
     }
   }
 

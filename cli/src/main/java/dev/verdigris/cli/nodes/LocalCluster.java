@@ -1,6 +1,6 @@
 package dev.verdigris.cli.nodes;
 
-import dev.verdigris.cli.nodes.NodeConfigFile.Common;
+import dev.verdigris.cli.nodes.NodeConfigFile.SharedSettings;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
@@ -36,30 +36,31 @@ public final class LocalCluster implements AutoCloseable {
   private static final int STARTING_MAX = 4;
 
   private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration JOIN_PAUSE = Duration.ofMillis(50);
+  private static final Duration JOIN_POLL_INTERVAL = Duration.ofMillis(50);
   private static final int TOKEN_BYTES = 16;
 
-  private final ClusterFolder folder;
+  private final ClusterDirectory directory;
   private final Topology topology;
-  private final Common common;
+  private final SharedSettings settings;
   private final List<NodeProcess> nodes = new ArrayList<>();
   private final long seed;
   private final Thread cleanUp = new Thread(this::close, "clean-up");
-  private @Nullable LossyUdpProxy wires;
+  private @Nullable LossyUdpProxy proxy;
   private boolean kept;
   private volatile boolean closed;
 
-  private LocalCluster(ClusterFolder folder, Topology topology, Common common, long seed) {
-    this.folder = folder;
+  private LocalCluster(
+      ClusterDirectory directory, Topology topology, SharedSettings settings, long seed) {
+    this.directory = directory;
     this.topology = topology;
-    this.common = common;
+    this.settings = settings;
     this.seed = seed;
   }
 
   /// Like [#prepare(Topology, String, boolean, long)], with numbered nodes and direct links.
-  public static LocalCluster prepare(int size, String schemaSql, boolean outlivesUs)
+  public static LocalCluster prepare(int size, String schemaSql, boolean detached)
       throws IOException, TlsException {
-    return prepare(Topology.complete(size, Link.DIRECT), schemaSql, outlivesUs, 0);
+    return prepare(Topology.complete(size, Link.DIRECT), schemaSql, detached, 0);
   }
 
   /// Creates certificates and configuration files in a private temporary directory, without starting
@@ -69,20 +70,21 @@ public final class LocalCluster implements AutoCloseable {
   /// @param detached whether the nodes may keep running after this process exits
   /// @param seed the random seed for packet loss
   public static LocalCluster prepare(
-      Topology topology, String schemaSql, boolean outlivesUs, long seed)
+      Topology topology, String schemaSql, boolean detached, long seed)
       throws IOException, TlsException {
     var bytes = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(bytes);
-    ClusterFolder folder = ClusterFolder.temporary();
-    Path schema = folder.path().resolve("schema");
+    ClusterDirectory directory = ClusterDirectory.temporary();
+    Path schema = directory.path().resolve("schema");
     var cluster =
         new LocalCluster(
-            folder,
+            directory,
             topology,
-            new Common(authority(folder), schema, HexFormat.of().formatHex(bytes)),
+            new SharedSettings(
+                caCertificatePath(directory), schema, HexFormat.of().formatHex(bytes)),
             seed);
-    return cluster.prepared(
-        outlivesUs,
+    return cluster.initialize(
+        detached,
         () -> {
           Files.createDirectory(schema);
           Files.writeString(schema.resolve("tables.sql"), schemaSql);
@@ -97,28 +99,32 @@ public final class LocalCluster implements AutoCloseable {
   ///     DDL
   /// @param seed the random seed for packet loss
   public static LocalCluster open(
-      @Nullable ClusterFolder folder, Topology topology, @Nullable Path schema, long seed)
+      @Nullable ClusterDirectory directory, Topology topology, @Nullable Path schema, long seed)
       throws IOException, TlsException {
-    ClusterFolder home = folder == null ? ClusterFolder.temporary() : folder;
-    return new LocalCluster(home, topology, new Common(authority(home), schema, null), seed)
-        .prepared(false, () -> {});
+    ClusterDirectory stateDirectory = directory == null ? ClusterDirectory.temporary() : directory;
+    return new LocalCluster(
+            stateDirectory,
+            topology,
+            new SharedSettings(caCertificatePath(stateDirectory), schema, null),
+            seed)
+        .initialize(false, () -> {});
   }
 
-  private static Path authority(ClusterFolder folder) {
-    return folder.path().resolve("ca_cert.pem");
+  private static Path caCertificatePath(ClusterDirectory directory) {
+    return directory.path().resolve("ca_cert.pem");
   }
 
   private interface Preparation {
     void run() throws IOException;
   }
 
-  private synchronized LocalCluster prepared(boolean outlivesUs, Preparation first)
+  private synchronized LocalCluster initialize(boolean detached, Preparation preparation)
       throws IOException, TlsException {
     boolean prepared = false;
     try {
       Runtime.getRuntime().addShutdownHook(cleanUp);
-      first.run();
-      addNodes(outlivesUs);
+      preparation.run();
+      addNodes(detached);
       prepared = true;
       return this;
     } finally {
@@ -128,26 +134,28 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private void addNodes(boolean outlivesUs) throws IOException, TlsException {
+  private void addNodes(boolean detached) throws IOException, TlsException {
     Instant now = Instant.now();
-    CertificateAuthority trusted = CertificateAuthority.create(now);
+    CertificateAuthority certificateAuthority = CertificateAuthority.create(now);
     CertificateFiles.writeCertificates(
-        common.authority(), trusted.credentials().chain(), Existing.REPLACE);
+        settings.authority(), certificateAuthority.credentials().chain(), Existing.REPLACE);
     List<InetAddress> loopback = List.of(InetAddress.ofLiteral(Ports.HOST));
     for (String name : topology.nodes()) {
       // Remove spaces so that the path can be pasted into a shell.
-      var files = new NodeFiles(folder.inner(name.replace(" ", "")));
-      trusted
+      var files = new NodeFiles(directory.subdirectory(name.replace(" ", "")));
+      certificateAuthority
           .issueServer(loopback, List.of(), now)
           .save(files.serverCertificate(), files.serverKey(), Existing.REPLACE);
-      trusted.issueClient(now).save(files.clientCertificate(), files.clientKey(), Existing.REPLACE);
-      nodes.add(new NodeProcess(name, files, outlivesUs));
+      certificateAuthority
+          .issueClient(now)
+          .save(files.clientCertificate(), files.clientKey(), Existing.REPLACE);
+      nodes.add(new NodeProcess(name, files, detached));
     }
   }
 
   /// Starts all nodes and waits until they have discovered each other.
   ///
-  /// @throws NodeFailed if a node fails to start
+  /// @throws NodeFailedException if a node fails to start
   public void start() throws IOException, InterruptedException {
     start(nodes.size());
   }
@@ -155,7 +163,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Starts the first `count` nodes and waits until they have discovered each other. The remaining
   /// nodes can be started individually later.
   ///
-  /// @throws NodeFailed if a node fails to start
+  /// @throws NodeFailedException if a node fails to start
   public void start(int count) throws IOException, InterruptedException {
     launch(count);
     awaitJoined(nodes.subList(0, count));
@@ -163,21 +171,21 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Starts all nodes and waits until they serve requests.
   ///
-  /// @throws NodeFailed if a node fails to start
+  /// @throws NodeFailedException if a node fails to start
   public void launch() throws IOException, InterruptedException {
     launch(nodes.size());
   }
 
   private void launch(int count) throws IOException, InterruptedException {
     List<Ports> ports =
-        Ports.free(nodes.stream().map(node -> NodeConfigFile.formerPorts(node.files())).toList());
+        Ports.free(nodes.stream().map(node -> NodeConfigFile.previousPorts(node.files())).toList());
     for (int i = 0; i < nodes.size(); i++) {
-      nodes.get(i).serve(wired(nodes.get(i), ports.get(i)), common.token());
+      nodes.get(i).setAddresses(routeThroughProxy(nodes.get(i), ports.get(i)), settings.token());
     }
     for (NodeProcess node : nodes) {
       writeConfig(node);
     }
-    List<NodeProcess> first = topology.inOrderOfStart(nodes.subList(0, count));
+    List<NodeProcess> first = topology.inStartOrder(nodes.subList(0, count));
     for (int from = 0; from < count; from += STARTING_MAX) {
       List<NodeProcess> next = first.subList(from, Math.min(count, from + STARTING_MAX));
       for (NodeProcess node : next) {
@@ -197,25 +205,25 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Places the proxy in front of the node if any of its links needs latency or loss, and returns
   /// the ports to use.
-  private Ports wired(NodeProcess node, Ports ports) throws IOException {
+  private Ports routeThroughProxy(NodeProcess node, Ports ports) throws IOException {
     if (topology.isDirect()) {
-      return ports.dialledDirectly().diallingFromAny();
+      return ports.withoutProxy().withAnySourcePort();
     }
     if (topology.isDirect(node.name())) {
-      return ports.dialledDirectly();
+      return ports.withoutProxy();
     }
-    if (wires == null) {
-      wires = new LossyUdpProxy(seed);
+    if (proxy == null) {
+      proxy = new LossyUdpProxy(seed);
     }
-    wires.add(
-        ports.dialled(),
+    proxy.add(
+        ports.advertised(),
         ports.gossip(),
-        dialler ->
+        sourcePort ->
             nodes.stream()
-                .filter(peer -> peer.ports().dialler() == dialler)
+                .filter(peer -> peer.ports().source() == sourcePort)
                 .findFirst()
                 .map(peer -> topology.between(node.name(), peer.name()))
-                .orElse(topology.usual()));
+                .orElse(topology.defaultLink()));
     return ports;
   }
 
@@ -224,27 +232,27 @@ public final class LocalCluster implements AutoCloseable {
       try {
         node.awaitReady();
         return;
-      } catch (NodeFailed failure) {
-        boolean isTaken = !node.isRunning() && node.logMentions("in use");
-        if (!isTaken || attempt == PORT_ATTEMPTS_MAX) {
+      } catch (NodeFailedException failure) {
+        boolean isPortInUse = !node.isRunning() && node.logMentions("in use");
+        if (!isPortInUse || attempt == PORT_ATTEMPTS_MAX) {
           throw failure;
         }
       }
       // The other nodes still have the old port, but this node knows their ports and joins them.
-      node.serve(wired(node, Ports.free(1).getFirst()), common.token());
+      node.setAddresses(routeThroughProxy(node, Ports.free(1).getFirst()), settings.token());
       writeConfig(node);
       startUnlessClosed(node);
     }
   }
 
   private void writeConfig(NodeProcess node) throws IOException {
-    Set<String> through = topology.joins().getOrDefault(node.name(), Set.of());
+    Set<String> bootstrapPeers = topology.joins().getOrDefault(node.name(), Set.of());
     List<Ports> peers =
         nodes.stream()
-            .filter(other -> other != node && through.contains(other.name()))
+            .filter(other -> other != node && bootstrapPeers.contains(other.name()))
             .map(NodeProcess::ports)
             .toList();
-    NodeConfigFile.write(node.files(), node.ports(), peers, common);
+    NodeConfigFile.write(node.files(), node.ports(), peers, settings);
   }
 
   /// Waits until all of `members` have discovered each other.
@@ -256,10 +264,11 @@ public final class LocalCluster implements AutoCloseable {
                 node.requireRunning();
                 return node.peers() >= members.size() - 1;
               },
-              JOIN_PAUSE,
+              JOIN_POLL_INTERVAL,
               JOIN_TIMEOUT);
       if (!joined) {
-        throw node.failed("has not discovered all other nodes after " + JOIN_TIMEOUT.toSeconds() + " s");
+        throw node.failed(
+            "has not discovered all other nodes after " + JOIN_TIMEOUT.toSeconds() + " s");
       }
     }
   }
@@ -270,11 +279,11 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Returns the API token. The cluster must have been created with one.
   public String token() {
-    return Objects.requireNonNull(common.token(), "this cluster has no API token");
+    return Objects.requireNonNull(settings.token(), "this cluster has no API token");
   }
 
-  public Path folder() {
-    return folder.path();
+  public Path directory() {
+    return directory.path();
   }
 
   /// Makes [#close] leave the nodes running and their files in place.
@@ -286,7 +295,7 @@ public final class LocalCluster implements AutoCloseable {
   public String stopCommand() {
     var command = new StringBuilder("kill");
     nodes.forEach(node -> command.append(' ').append(node.pid()));
-    return command.append(" && rm -r ").append(folder.path()).toString();
+    return command.append(" && rm -r ").append(directory.path()).toString();
   }
 
   /// Stops all nodes unless [#keep] was called. With a persistent directory, the nodes shut down
@@ -305,11 +314,11 @@ public final class LocalCluster implements AutoCloseable {
     }
     try {
       for (NodeProcess node : nodes) {
-        node.leave();
+        node.requestShutdown();
       }
-      if (!folder.isTemporary()) {
+      if (!directory.isTemporary()) {
         for (NodeProcess node : nodes) {
-          node.awaitEnd(NodeProcess.STOP_TIMEOUT);
+          node.awaitExit(NodeProcess.STOP_TIMEOUT);
         }
       }
       for (NodeProcess node : nodes) {
@@ -318,13 +327,13 @@ public final class LocalCluster implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    if (wires != null) {
-      wires.close();
+    if (proxy != null) {
+      proxy.close();
     }
     try {
-      folder.release();
+      directory.release();
     } catch (IOException failure) {
-      System.err.println("verdigris: cannot remove " + folder.path() + ": " + failure);
+      System.err.println("verdigris: cannot remove " + directory.path() + ": " + failure);
     }
   }
 

@@ -25,11 +25,11 @@ final class LossyUdpProxy implements AutoCloseable {
   private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
   /// The maximum number of delayed packets. Further packets are dropped, as by a congested router.
-  private static final int UNDER_WAY_MAX = 50_000;
+  private static final int IN_FLIGHT_MAX = 50_000;
 
   private final Selector selector;
   private final SplittableRandom random;
-  private final DelayQueue<Packet> underWay = new DelayQueue<>();
+  private final DelayQueue<Packet> inFlight = new DelayQueue<>();
   private final Thread delivery;
   private volatile boolean isClosed;
 
@@ -37,7 +37,7 @@ final class LossyUdpProxy implements AutoCloseable {
   LossyUdpProxy(long seed) throws IOException {
     selector = Selector.open();
     random = new SplittableRandom(seed);
-    Thread.ofPlatform().daemon().name("udp-proxy-receive").start(this::takeIn);
+    Thread.ofPlatform().daemon().name("udp-proxy-receive").start(this::receive);
     delivery = Thread.ofPlatform().daemon().name("udp-proxy-send").start(this::deliver);
   }
 
@@ -46,9 +46,9 @@ final class LossyUdpProxy implements AutoCloseable {
   /// @param advertisedPort the loopback UDP port that peers connect to
   /// @param node the port on which the node listens
   /// @param links returns the link conditions for a peer, given its source port
-  void add(int dialled, int node, IntFunction<Link> links) throws IOException {
-    DatagramChannel channel = open(dialled);
-    var front = new Front(channel, loopback(node), links, new HashMap<>());
+  void add(int advertisedPort, int node, IntFunction<Link> links) throws IOException {
+    DatagramChannel channel = open(advertisedPort);
+    var front = new Frontend(channel, loopback(node), links, new HashMap<>());
     channel.register(selector, SelectionKey.OP_READ, front);
     selector.wakeup();
   }
@@ -67,23 +67,23 @@ final class LossyUdpProxy implements AutoCloseable {
   }
 
   /// A socket of the proxy.
-  private sealed interface End {
+  private sealed interface ProxySocket {
     DatagramChannel channel();
   }
 
   /// The socket that peers connect to in order to reach a node.
   ///
   /// @param backs the node-facing sockets by peer address
-  private record Front(
+  private record Frontend(
       DatagramChannel channel,
       InetSocketAddress node,
       IntFunction<Link> links,
-      Map<InetSocketAddress, Back> backs)
-      implements End {}
+      Map<InetSocketAddress, Backend> backs)
+      implements ProxySocket {}
 
   /// The socket that forwards one peer's packets to the node and receives the node's replies.
-  private record Back(DatagramChannel channel, Front front, InetSocketAddress peer, Link link)
-      implements End {}
+  private record Backend(DatagramChannel channel, Frontend front, InetSocketAddress peer, Link link)
+      implements ProxySocket {}
 
   private record Packet(long atNanos, ByteBuffer bytes, DatagramChannel from, InetSocketAddress to)
       implements Delayed {
@@ -98,14 +98,14 @@ final class LossyUdpProxy implements AutoCloseable {
     }
   }
 
-  private void takeIn() {
+  private void receive() {
     var bytes = ByteBuffer.allocateDirect(PACKET_BYTES_MAX);
     try (selector) {
       while (!isClosed) {
         selector.select(
             key -> {
               try {
-                read((End) key.attachment(), bytes);
+                read((ProxySocket) key.attachment(), bytes);
               } catch (IOException _) {
                 // Treat the error as packet loss.
               }
@@ -119,25 +119,25 @@ final class LossyUdpProxy implements AutoCloseable {
     }
   }
 
-  private void read(End end, ByteBuffer bytes) throws IOException {
-    while (end.channel().receive(bytes.clear()) instanceof InetSocketAddress sender) {
+  private void read(ProxySocket socket, ByteBuffer bytes) throws IOException {
+    while (socket.channel().receive(bytes.clear()) instanceof InetSocketAddress sender) {
       bytes.flip();
-      switch (end) {
-        case Front front -> {
-          Back back = back(front, sender);
+      switch (socket) {
+        case Frontend front -> {
+          Backend back = back(front, sender);
           send(bytes, back.link(), back.channel(), front.node());
         }
-        case Back back -> send(bytes, back.link(), back.front().channel(), back.peer());
+        case Backend back -> send(bytes, back.link(), back.front().channel(), back.peer());
       }
     }
   }
 
-  private Back back(Front front, InetSocketAddress peer) throws IOException {
-    Back known = front.backs().get(peer);
+  private Backend back(Frontend front, InetSocketAddress peer) throws IOException {
+    Backend known = front.backs().get(peer);
     if (known != null) {
       return known;
     }
-    var back = new Back(open(0), front, peer, front.links().apply(peer.getPort()));
+    var back = new Backend(open(0), front, peer, front.links().apply(peer.getPort()));
     front.backs().put(peer, back);
     back.channel().register(selector, SelectionKey.OP_READ, back);
     return back;
@@ -145,16 +145,16 @@ final class LossyUdpProxy implements AutoCloseable {
 
   /// @param bytes the payload, which is copied
   private void send(ByteBuffer bytes, Link link, DatagramChannel from, InetSocketAddress to) {
-    if (random.nextDouble() >= link.loss() && underWay.size() < UNDER_WAY_MAX) {
+    if (random.nextDouble() >= link.loss() && inFlight.size() < IN_FLIGHT_MAX) {
       var packet = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-      underWay.add(new Packet(System.nanoTime() + link.delay().toNanos(), packet, from, to));
+      inFlight.add(new Packet(System.nanoTime() + link.delay().toNanos(), packet, from, to));
     }
   }
 
   private void deliver() {
     try {
       while (true) {
-        Packet packet = underWay.take();
+        Packet packet = inFlight.take();
         try {
           packet.from().send(packet.bytes(), packet.to());
         } catch (IOException _) {

@@ -19,24 +19,24 @@ final class NodeConfigFile {
   /// @param authority the CA certificate
   /// @param schema the schema file or directory; null if clients create tables with DDL
   /// @param token the API token; null if none is required
-  record Common(Path authority, @Nullable Path schema, @Nullable String token) {}
+  record SharedSettings(Path authority, @Nullable Path schema, @Nullable String token) {}
 
   private NodeConfigFile() {}
 
   /// Returns the ports that the node used in its previous run.
-  static Ports formerPorts(NodeFiles files) {
+  static Ports previousPorts(NodeFiles files) {
     if (!Files.exists(files.config())) {
       return Ports.ANY;
     }
     try {
       Config config = Config.load(files.config(), Map.of());
       int gossip = config.gossip().bindAddr().getPort();
-      int dialled = port(config.gossip().externalAddr());
+      int advertised = port(config.gossip().externalAddr());
       return new Ports(
           config.api().bindAddrs().getFirst().getPort(),
           gossip,
           port(config.gossip().clientAddr()),
-          dialled == gossip ? 0 : dialled);
+          advertised == gossip ? 0 : advertised);
     } catch (ConfigException _) {
       return Ports.ANY; // The file is about to be overwritten.
     }
@@ -47,7 +47,7 @@ final class NodeConfigFile {
   }
 
   /// @param peers the bootstrap peers
-  static void write(NodeFiles files, Ports ports, List<Ports> peers, Common common)
+  static void write(NodeFiles files, Ports ports, List<Ports> peers, SharedSettings settings)
       throws IOException {
     String text =
         """
@@ -80,24 +80,24 @@ final class NodeConfigFile {
         uds_path = %s
         """
             .formatted(
-                inner(files, files.database()),
-                common.schema() == null ? "" : quote(common.schema()),
+                relativePath(files, files.database()),
+                settings.schema() == null ? "" : quote(settings.schema()),
                 address(ports.api()),
-                common.token() == null
+                settings.token() == null
                     ? ""
-                    : "authorization.bearer-token = " + quote(common.token()) + "\n",
+                    : "authorization.bearer-token = " + quote(settings.token()) + "\n",
                 address(ports.gossip()),
-                address(ports.dialler()),
-                address(ports.dialled()),
+                address(ports.source()),
+                address(ports.advertised()),
                 peers.stream()
-                    .map(peer -> address(peer.dialled()))
+                    .map(peer -> address(peer.advertised()))
                     .collect(Collectors.joining(", ")),
-                inner(files, files.serverCertificate()),
-                inner(files, files.serverKey()),
-                inner(files, common.authority()),
-                inner(files, files.clientCertificate()),
-                inner(files, files.clientKey()),
-                inner(files, files.adminSocket()));
+                relativePath(files, files.serverCertificate()),
+                relativePath(files, files.serverKey()),
+                relativePath(files, settings.authority()),
+                relativePath(files, files.clientCertificate()),
+                relativePath(files, files.clientKey()),
+                relativePath(files, files.adminSocket()));
     Files.deleteIfExists(files.config());
     Files.createFile(
         files.config(),
@@ -107,8 +107,8 @@ final class NodeConfigFile {
 
   /// Returns a quoted path relative to the node's directory, so that the cluster directory can be
   /// moved.
-  private static String inner(NodeFiles files, Path path) {
-    return quote(files.folder().relativize(path));
+  private static String relativePath(NodeFiles files, Path path) {
+    return quote(files.directory().relativize(path));
   }
 
   private static String address(int port) {

@@ -23,25 +23,25 @@ public final class NodeProcess {
   /// The time that a node is given to shut down gracefully.
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration READY_PAUSE = Duration.ofMillis(20);
+  private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(20);
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
   private static final int LOG_LINES_SHOWN = 12;
   private static final int LOG_BYTES_READ = 64 * 1024;
 
   private final String name;
   private final NodeFiles files;
-  private final boolean outlivesUs;
+  private final boolean detached;
   private volatile @Nullable Ports ports;
   private @Nullable VerdigrisClient client;
   private @Nullable Process process;
-  private boolean yields;
+  private boolean isLowPriority;
 
   /// @param detached whether the node may outlive this process. Otherwise it stops when this process
   ///     exits, even if it is killed
-  NodeProcess(String name, NodeFiles files, boolean outlivesUs) {
+  NodeProcess(String name, NodeFiles files, boolean detached) {
     this.name = name;
     this.files = files;
-    this.outlivesUs = outlivesUs;
+    this.detached = detached;
   }
 
   public String name() {
@@ -55,8 +55,8 @@ public final class NodeProcess {
   /// Sets the node's addresses. Call this before [#start].
   ///
   /// @param token the API token; null if none is required
-  void serve(Ports at, @Nullable String token) {
-    ports = at;
+  void setAddresses(Ports assignedPorts, @Nullable String token) {
+    ports = assignedPorts;
     client = new VerdigrisClient(api(), token);
   }
 
@@ -71,20 +71,20 @@ public final class NodeProcess {
   /// Runs the node at the lowest CPU priority from its next start. Use this for a node that
   /// represents one on a separate machine.
   public synchronized void yieldToOthers() {
-    yields = true;
+    isLowPriority = true;
   }
 
   /// Starts the process without waiting for it to become ready.
   public synchronized void start() throws IOException {
     var arguments = new ArrayList<>(List.of("agent", "--config", files.config().toString()));
-    if (!outlivesUs) {
+    if (!detached) {
       arguments.add("--until-eof");
     }
     var builder =
         new ProcessBuilder(command(arguments))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(files.log().toFile()));
-    if (outlivesUs) {
+    if (detached) {
       builder.redirectInput(Path.of("/dev/null").toFile());
     }
     // Variables such as `VERDIGRIS__API__BIND_ADDR` configure a single node and must not apply to
@@ -96,9 +96,9 @@ public final class NodeProcess {
   /// Returns the command line. A detached node ignores SIGHUP so that it survives the closing of the
   /// terminal.
   private List<String> command(List<String> arguments) {
-    var java = new ArrayList<String>(yields ? List.of("nice", "-n", "19") : List.of());
+    var java = new ArrayList<String>(isLowPriority ? List.of("nice", "-n", "19") : List.of());
     java.addAll(JavaCommand.with(arguments));
-    if (!outlivesUs) {
+    if (!detached) {
       return java;
     }
     var command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' HUP; exec \"$@\"", "sh"));
@@ -108,31 +108,31 @@ public final class NodeProcess {
 
   /// Waits until the node serves requests.
   ///
-  /// @throws NodeFailed if the node exits or the wait times out
+  /// @throws NodeFailedException if the node exits or the wait times out
   public void awaitReady() throws InterruptedException {
     boolean ready =
         Waiting.until(
             () -> {
               requireRunning();
-              return answers();
+              return respondsToPing();
             },
-            READY_PAUSE,
+            READY_POLL_INTERVAL,
             READY_TIMEOUT);
     if (!ready) {
       throw failed("is not ready after " + READY_TIMEOUT.toSeconds() + " s");
     }
   }
 
-  private boolean answers() {
+  private boolean respondsToPing() {
     try {
-      ask("\"Ping\"");
+      sendAdminRequest("\"Ping\"");
       return true;
     } catch (ClientException _) {
       return false;
     }
   }
 
-  /// @throws NodeFailed if the process has exited
+  /// @throws NodeFailedException if the process has exited
   public void requireRunning() {
     if (!isRunning()) {
       throw failed("exited");
@@ -172,7 +172,7 @@ public final class NodeProcess {
   ///
   /// @return the values of the response, in order
   /// @throws ClientException if the node is unreachable or rejects the request
-  List<@Nullable Object> ask(String command) {
+  List<@Nullable Object> sendAdminRequest(String command) {
     var values = new ArrayList<@Nullable Object>();
     try (AdminClient admin = AdminClient.connect(files.adminSocket())) {
       admin.ask(
@@ -195,11 +195,12 @@ public final class NodeProcess {
   /// Fetches the node's statistics and sync state.
   public NodeStatus status() {
     return new NodeStatus(
-        NodeStatus.map(ask("\"Stats\"")), NodeStatus.map(ask("{\"Sync\":\"Generate\"}")));
+        NodeStatus.map(sendAdminRequest("\"Stats\"")),
+        NodeStatus.map(sendAdminRequest("{\"Sync\":\"Generate\"}")));
   }
 
   public ContentDigest digest() {
-    Map<?, ?> digest = NodeStatus.map(ask("\"Digest\""));
+    Map<?, ?> digest = NodeStatus.map(sendAdminRequest("\"Digest\""));
     return new ContentDigest(
         NodeStatus.number(digest, "row_count"),
         String.valueOf(digest.get("rows")),
@@ -210,7 +211,7 @@ public final class NodeProcess {
   ///
   /// @throws ClientException if the node is unreachable
   public int peers() {
-    return (int) NodeStatus.number(NodeStatus.map(ask("\"Stats\"")), "peers");
+    return (int) NodeStatus.number(NodeStatus.map(sendAdminRequest("\"Stats\"")), "peers");
   }
 
   /// Kills the process with SIGKILL, so that it cannot clean up.
@@ -225,7 +226,7 @@ public final class NodeProcess {
   ///
   /// @return the exit code
   public int stop() throws InterruptedException {
-    Process running = running();
+    Process running = currentProcess();
     if (running == null) {
       return 0;
     }
@@ -238,38 +239,38 @@ public final class NodeProcess {
 
   /// Requests a graceful shutdown without waiting. It does not send a signal, because Ctrl-C may
   /// already have sent one and a second signal terminates a node immediately.
-  void leave() {
-    Process ours = running();
-    if (ours == null) {
+  void requestShutdown() {
+    Process child = currentProcess();
+    if (child == null) {
       return;
     }
     try {
-      ours.getOutputStream().close();
-      if (!ours.isAlive()) {
-        ask("\"Shutdown\""); // The user may have restarted it manually.
+      child.getOutputStream().close();
+      if (!child.isAlive()) {
+        sendAdminRequest("\"Shutdown\""); // The user may have restarted it manually.
       }
     } catch (IOException | ClientException _) {
       // The node has already exited.
     }
   }
 
-  private synchronized @Nullable Process running() {
+  private synchronized @Nullable Process currentProcess() {
     return process;
   }
 
   /// Waits up to `limit` for the process to exit.
-  void awaitEnd(Duration limit) throws InterruptedException {
-    Process running = running();
+  void awaitExit(Duration limit) throws InterruptedException {
+    Process running = currentProcess();
     if (running != null) {
       running.waitFor(limit);
     }
   }
 
-  public NodeFailed failed(String what) {
-    return new NodeFailed(
+  public NodeFailedException failed(String problem) {
+    return new NodeFailedException(
         name
             + " "
-            + what
+            + problem
             + "; last lines of "
             + files.log()
             + ":\n"

@@ -38,9 +38,9 @@ public record NodeStatus(Map<?, ?> stats, Map<?, ?> sync) {
 
   /// Returns by how many versions this node is behind `other`, summed over all actors.
   public long versionsBehind(NodeStatus other) {
-    Map<String, Long> own = heads();
+    Map<String, Long> ownHeads = heads();
     return other.heads().entrySet().stream()
-        .mapToLong(head -> Math.max(0, head.getValue() - own.getOrDefault(head.getKey(), 0L)))
+        .mapToLong(head -> Math.max(0, head.getValue() - ownHeads.getOrDefault(head.getKey(), 0L)))
         .sum();
   }
 

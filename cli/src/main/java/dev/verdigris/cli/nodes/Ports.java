@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param source the UDP source port for outgoing connections; 0 for any
 /// @param advertised the UDP port that peers connect to, which equals `gossip` unless there is a
 ///     proxy
-public record Ports(int api, int gossip, int dialler, int dialled) {
+public record Ports(int api, int gossip, int source, int advertised) {
   static final String HOST = "127.0.0.1";
 
   /// Means that no port has been selected yet.
@@ -33,14 +33,14 @@ public record Ports(int api, int gossip, int dialler, int dialled) {
   private static final int ATTEMPTS_MAX = 100;
 
   /// Returns these ports for a node that has no proxy in front of it.
-  Ports dialledDirectly() {
-    return new Ports(api, gossip, dialler, gossip);
+  Ports withoutProxy() {
+    return new Ports(api, gossip, source, gossip);
   }
 
   /// Returns these ports without a fixed source port, which lets the node use several sockets. Use
   /// this when no proxy needs to identify the sender.
-  Ports diallingFromAny() {
-    return new Ports(api, gossip, 0, dialled);
+  Ports withAnySourcePort() {
+    return new Ports(api, gossip, 0, advertised);
   }
 
   /// Finds distinct free ports for the given number of nodes. The ports are not reserved, so another
@@ -51,24 +51,24 @@ public record Ports(int api, int gossip, int dialler, int dialled) {
   }
 
   /// Like [#free(int)], but reuses the ports in `previous` that are still free.
-  static List<Ports> free(List<Ports> former) throws IOException {
+  static List<Ports> free(List<Ports> previous) throws IOException {
     InetAddress loopback = InetAddress.ofLiteral(HOST);
     Binding tcp = port -> new ServerSocket(port, 1, loopback);
     Binding udp = port -> new DatagramSocket(new InetSocketAddress(loopback, port));
-    var held = new ArrayList<Closeable>();
+    var sockets = new ArrayList<Closeable>();
     try {
       var ports = new ArrayList<Ports>();
-      for (Ports before : former) {
+      for (Ports preferredPorts : previous) {
         ports.add(
             new Ports(
-                take(held, before.api(), tcp),
-                take(held, before.gossip(), udp),
-                take(held, before.dialler(), udp),
-                take(held, before.dialled(), udp)));
+                bindFreePort(sockets, preferredPorts.api(), tcp),
+                bindFreePort(sockets, preferredPorts.gossip(), udp),
+                bindFreePort(sockets, preferredPorts.source(), udp),
+                bindFreePort(sockets, preferredPorts.advertised(), udp)));
       }
       return ports;
     } finally {
-      for (Closeable socket : held) {
+      for (Closeable socket : sockets) {
         socket.close();
       }
     }
@@ -76,22 +76,23 @@ public record Ports(int api, int gossip, int dialler, int dialled) {
 
   @FunctionalInterface
   private interface Binding {
-    Closeable at(int port) throws IOException;
+    Closeable bind(int port) throws IOException;
   }
 
   /// @param preferred the port to try first; 0 for no preference
-  private static int take(List<Closeable> held, int wanted, Binding binding) throws IOException {
+  private static int bindFreePort(List<Closeable> sockets, int preferred, Binding binding)
+      throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port =
-          wanted != 0 && attempt == 1
-              ? wanted
+          preferred != 0 && attempt == 1
+              ? preferred
               : ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX + 1);
       try {
-        held.add(binding.at(port));
+        sockets.add(binding.bind(port));
         return port;
-      } catch (BindException taken) {
+      } catch (BindException inUse) {
         if (attempt == ATTEMPTS_MAX) {
-          throw taken;
+          throw inUse;
         }
       }
     }

@@ -16,14 +16,14 @@ import java.util.Set;
 /// @param joins the bootstrap peers of each node by name, in display order
 /// @param links the conditions of specific links
 /// @param defaultLink the conditions of all other links
-public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Link usual) {
+public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Link defaultLink) {
   /// An unordered pair of nodes.
   public record Pair(String one, String other) {
     public Pair {
       if (one.compareTo(other) > 0) {
-        String former = one;
+        String swapped = one;
         one = other;
-        other = former;
+        other = swapped;
       }
     }
   }
@@ -31,15 +31,16 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
   public Topology {
     joins = Collections.unmodifiableMap(new LinkedHashMap<>(joins));
     links = Map.copyOf(links);
-    for (Set<String> through : joins.values()) {
-      if (!joins.keySet().containsAll(through)) {
-        throw new IllegalArgumentException("some bootstrap peers are not in the topology: " + through);
+    for (Set<String> bootstrapPeers : joins.values()) {
+      if (!joins.keySet().containsAll(bootstrapPeers)) {
+        throw new IllegalArgumentException(
+            "some bootstrap peers are not in the topology: " + bootstrapPeers);
       }
     }
   }
 
   /// Returns a topology of numbered nodes in which every node has all others as bootstrap peers.
-  public static Topology complete(int size, Link usual) {
+  public static Topology complete(int size, Link defaultLink) {
     var names = new LinkedHashSet<String>();
     for (int i = 1; i <= size; i++) {
       names.add("node " + i);
@@ -50,7 +51,7 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
       others.remove(name);
       joins.put(name, others);
     }
-    return new Topology(joins, Map.of(), usual);
+    return new Topology(joins, Map.of(), defaultLink);
   }
 
   public List<String> nodes() {
@@ -58,12 +59,12 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
   }
 
   Link between(String one, String other) {
-    return links.getOrDefault(new Pair(one, other), usual);
+    return links.getOrDefault(new Pair(one, other), defaultLink);
   }
 
   /// Returns whether no link has added latency or loss.
   public boolean isDirect() {
-    return usual.isDirect() && links.values().stream().allMatch(Link::isDirect);
+    return defaultLink.isDirect() && links.values().stream().allMatch(Link::isDirect);
   }
 
   /// Returns whether no link of `node` has added latency or loss.
@@ -77,15 +78,16 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
   public List<List<String>> clusters() {
     var clusters = new ArrayList<Set<String>>();
     joins.forEach(
-        (node, through) -> {
+        (node, bootstrapPeers) -> {
           var merged = new LinkedHashSet<String>();
           clusters.removeIf(
               known -> {
-                boolean isJoined = known.contains(node) || !Collections.disjoint(known, through);
+                boolean isJoined =
+                    known.contains(node) || !Collections.disjoint(known, bootstrapPeers);
                 return isJoined && merged.addAll(known);
               });
           merged.add(node);
-          merged.addAll(through);
+          merged.addAll(bootstrapPeers);
           clusters.add(merged);
         });
     return clusters.stream().map(List::copyOf).toList();
@@ -93,10 +95,10 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
 
   /// Sorts `nodes` so that bootstrap peers start before the nodes that join through them, except
   /// within cycles. A node that finds no peer retries only after several seconds.
-  List<NodeProcess> inOrderOfStart(Collection<NodeProcess> nodes) {
+  List<NodeProcess> inStartOrder(Collection<NodeProcess> nodes) {
     var order = new LinkedHashSet<String>();
     var seen = new LinkedHashSet<String>();
-    nodes.forEach(node -> order(node.name(), seen, order));
+    nodes.forEach(node -> visit(node.name(), seen, order));
     List<String> names = List.copyOf(order);
     return nodes.stream()
         .sorted(
@@ -104,9 +106,11 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
         .toList();
   }
 
-  private void order(String node, Set<String> seen, Set<String> order) {
+  private void visit(String node, Set<String> seen, Set<String> order) {
     if (seen.add(node)) {
-      joins.getOrDefault(node, Set.of()).forEach(through -> order(through, seen, order));
+      joins
+          .getOrDefault(node, Set.of())
+          .forEach(bootstrapPeers -> visit(bootstrapPeers, seen, order));
       order.add(node);
     }
   }

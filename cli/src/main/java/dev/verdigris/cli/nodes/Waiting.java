@@ -12,14 +12,14 @@ public final class Waiting {
   ///
   /// @return whether it became true within `timeout`
   /// @throws InterruptedException if the thread is interrupted while waiting
-  public static boolean until(BooleanSupplier condition, Duration pause, Duration limit)
+  public static boolean until(BooleanSupplier condition, Duration interval, Duration timeout)
       throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
+      if (System.nanoTime() - deadline > 0) {
         return false;
       }
-      LockSupport.parkNanos(pause.toNanos());
+      LockSupport.parkNanos(interval.toNanos());
       if (Thread.interrupted()) {
         throw new InterruptedException("interrupted while waiting");
       }

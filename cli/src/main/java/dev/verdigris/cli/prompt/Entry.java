@@ -14,13 +14,13 @@ record Entry(String line, int cursor, String word) implements ParsedLine {
   /// @throws EOFError if the input is incomplete and needs another line
   static ParsedLine parse(String line, int cursor, Parser.ParseContext context) {
     if (context == Parser.ParseContext.ACCEPT_LINE
-        && !Command.isCommand(line)
-        && !Command.isQuit(line)
+        && !DotCommand.isCommand(line)
+        && !DotCommand.isQuit(line)
         && !Step.areComplete(StatementText.split(line))) {
       throw new EOFError(-1, -1, "a statement ends with a semicolon");
     }
     int start = cursor;
-    while (start > 0 && isOfName(line.charAt(start - 1))) {
+    while (start > 0 && isIdentifierChar(line.charAt(start - 1))) {
       start--;
     }
     if (start > 0 && line.charAt(start - 1) == '"') {
@@ -29,7 +29,7 @@ record Entry(String line, int cursor, String word) implements ParsedLine {
     return new Entry(line, cursor, line.substring(start, cursor));
   }
 
-  static boolean isOfName(char c) {
+  static boolean isIdentifierChar(char c) {
     return Character.isLetterOrDigit(c) || c == '_' || c == '$';
   }
 

@@ -15,25 +15,26 @@ final class HistoryFile {
   /// Creates the history file unless it exists.
   ///
   /// @return the path, or null if the environment specifies no suitable directory
-  static @Nullable Path in(Map<String, String> environment) throws IOException {
-    Path folder = folder(environment);
-    if (folder == null) {
+  static @Nullable Path locate(Map<String, String> environment) throws IOException {
+    Path directory = directory(environment);
+    if (directory == null) {
       return null;
     }
-    Path file = folder.resolve("history");
+    Path file = directory.resolve("history");
     Files.createDirectories(
-        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    var ownersAlone = PosixFilePermissions.fromString("rw-------");
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    var ownerOnly = PosixFilePermissions.fromString("rw-------");
     if (Files.exists(file)) {
-      Files.setPosixFilePermissions(file, ownersAlone);
+      Files.setPosixFilePermissions(file, ownerOnly);
     } else {
-      Files.createFile(file, PosixFilePermissions.asFileAttribute(ownersAlone));
+      Files.createFile(file, PosixFilePermissions.asFileAttribute(ownerOnly));
     }
     return file;
   }
 
   /// Follows the XDG Base Directory Specification 0.8.
-  private static @Nullable Path folder(Map<String, String> environment) {
+  private static @Nullable Path directory(Map<String, String> environment) {
     Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
     if (state.isAbsolute()) {
       return state.resolve("verdigris");

@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
 /// The interactive SQL prompt. It reads entries and prints their results until the user quits. After
 /// an error, it prints the message and continues.
 public final class Prompt {
-  private static final Size SIZE_UNKNOWN = Size.of(80, 24);
+  private static final Size FALLBACK_SIZE = Size.of(80, 24);
 
   private final VerdigrisClient api;
-  private final Names names;
-  private final Answers answers;
+  private final SchemaNames names;
+  private final EntryExecutor executor;
 
   /// @param timeout the timeout for each statement; null for the node's default
   /// @param format the initial output format
   public Prompt(VerdigrisClient api, @Nullable Duration timeout, Format format) {
     this.api = api;
-    names = new Names(api);
-    answers = new Answers(api, names, timeout, format);
+    names = new SchemaNames(api);
+    executor = new EntryExecutor(api, names, timeout, format);
   }
 
   /// @param environment the environment variables, which determine the history file
@@ -51,7 +51,7 @@ public final class Prompt {
             .graphemeCluster(false) // probing for support discards type-ahead input
             .build()) {
       if (terminal.getSize().getColumns() == 0) {
-        terminal.setSize(SIZE_UNKNOWN); // for example, when run by another program
+        terminal.setSize(FALLBACK_SIZE); // for example, when run by another program
       }
       run(terminal, history(environment, terminal.writer()));
     }
@@ -59,7 +59,7 @@ public final class Prompt {
 
   private static @Nullable Path history(Map<String, String> environment, PrintWriter out) {
     try {
-      return HistoryFile.in(environment);
+      return HistoryFile.locate(environment);
     } catch (IOException | UnsupportedOperationException failure) {
       out.println("Cannot save the command history: " + failure);
       return null;
@@ -77,14 +77,14 @@ public final class Prompt {
         "Connected to "
             + node
             + ". End SQL with a semicolon. Enter .help for help or .quit to exit.");
-    LineReader lines = lines(terminal, history);
+    LineReader lineReader = lineReader(terminal, history);
     while (true) {
       try {
-        String entry = lines.readLine(node.replace("%", "%%") + "> ");
-        if (Command.isQuit(entry)) {
+        String entry = lineReader.readLine(node.replace("%", "%%") + "> ");
+        if (DotCommand.isQuit(entry)) {
           return;
         }
-        answer(entry, terminal);
+        execute(entry, terminal);
       } catch (UserInterruptException _) {
         // Ctrl-C discards the line.
       } catch (EndOfFileException _) {
@@ -93,7 +93,7 @@ public final class Prompt {
     }
   }
 
-  private LineReader lines(Terminal terminal, @Nullable Path history) {
+  private LineReader lineReader(Terminal terminal, @Nullable Path history) {
     LineReaderBuilder builder =
         LineReaderBuilder.builder()
             .terminal(terminal)
@@ -112,21 +112,21 @@ public final class Prompt {
     return builder.build();
   }
 
-  private void answer(String entry, Terminal terminal) {
+  private void execute(String entry, Terminal terminal) {
     PrintWriter out = terminal.writer();
-    var request = Request.start(out, to -> answers.answer(entry, to));
-    var before = terminal.handle(Signal.INT, _ -> request.giveUp());
+    var request = Request.start(out, writer -> executor.execute(entry, writer));
+    var previousHandler = terminal.handle(Signal.INT, _ -> request.abandon());
     try {
       if (!request.await()) {
         out.println(
-            Answers.changes(entry)
+            EntryExecutor.hasWrites(entry)
                 ? "\nStopped waiting. The node may still commit the transaction."
                 : "\nStopped.");
       }
     } catch (ClientException problem) {
       out.println("Error: " + TerminalText.visible(String.valueOf(problem.getMessage())));
     } finally {
-      terminal.handle(Signal.INT, before);
+      terminal.handle(Signal.INT, previousHandler);
       out.flush();
     }
   }

@@ -37,7 +37,7 @@ final class Request {
   }
 
   /// Abandons the request and makes [#await] return. Any thread may call this method.
-  void giveUp() {
+  void abandon() {
     output.close();
     done.complete(null);
   }

@@ -11,13 +11,13 @@ sealed interface Step {
 
   /// The statements of one transaction: either those between `BEGIN` and `COMMIT`, or consecutive
   /// write statements.
-  record Changes(List<StatementText> statements) implements Step {}
+  record Transaction(List<StatementText> statements) implements Step {}
 
   /// A transaction that ended with `ROLLBACK` and is never sent.
-  record Dropped() implements Step {}
+  record RolledBack() implements Step {}
 
-  Set<String> READING = Set.of("", "SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
-  Set<String> ENDS = Set.of("COMMIT", "END", "ROLLBACK");
+  Set<String> READ_VERBS = Set.of("", "SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
+  Set<String> END_VERBS = Set.of("COMMIT", "END", "ROLLBACK");
 
   /// Returns whether every statement ends with a semicolon and every transaction has ended.
   static boolean areComplete(List<StatementText> statements) {
@@ -30,35 +30,35 @@ sealed interface Step {
 
   static List<Step> of(List<StatementText> statements) {
     var steps = new ArrayList<Step>();
-    var together = new ArrayList<StatementText>();
-    boolean isFramed = false;
+    var batch = new ArrayList<StatementText>();
+    boolean inTransaction = false;
     for (StatementText statement : statements) {
-      if (isFramed ? endsTransaction(statement) : statement.verb().equals("BEGIN")) {
+      if (inTransaction ? endsTransaction(statement) : statement.verb().equals("BEGIN")) {
         if (statement.verb().equals("ROLLBACK")) {
-          together.clear();
-          steps.add(new Dropped());
+          batch.clear();
+          steps.add(new RolledBack());
         }
-        flush(together, steps);
-        isFramed = !isFramed;
-      } else if (!isFramed && READING.contains(statement.verb())) {
-        flush(together, steps);
+        flush(batch, steps);
+        inTransaction = !inTransaction;
+      } else if (!inTransaction && READ_VERBS.contains(statement.verb())) {
+        flush(batch, steps);
         steps.add(new Query(statement));
       } else {
-        together.add(statement);
+        batch.add(statement);
       }
     }
-    flush(together, steps);
+    flush(batch, steps);
     return steps;
   }
 
   private static boolean endsTransaction(StatementText statement) {
-    return ENDS.contains(statement.verb());
+    return END_VERBS.contains(statement.verb());
   }
 
-  private static void flush(List<StatementText> together, List<Step> steps) {
-    if (!together.isEmpty()) {
-      steps.add(new Changes(List.copyOf(together)));
-      together.clear();
+  private static void flush(List<StatementText> batch, List<Step> steps) {
+    if (!batch.isEmpty()) {
+      steps.add(new Transaction(List.copyOf(batch)));
+      batch.clear();
     }
   }
 }

@@ -26,7 +26,7 @@ public final class ServiceManager {
     /// Blocks until every component that the service depends on has responded.
     ///
     /// @return a human-readable status line
-    String condition() throws InterruptedException;
+    String statusLine() throws InterruptedException;
   }
 
   private ServiceManager(@Nullable String socket, @Nullable Duration watchdog) {
@@ -36,14 +36,16 @@ public final class ServiceManager {
 
   /// @param environment the environment, in which systemd sets `NOTIFY_SOCKET`, `WATCHDOG_USEC` and
   ///     `WATCHDOG_PID`
-  public static ServiceManager awaits(Map<String, String> environment) {
+  public static ServiceManager fromEnvironment(Map<String, String> environment) {
     String socket = environment.get("NOTIFY_SOCKET");
     if (socket == null || !socket.startsWith("/") && !socket.startsWith("@")) {
       return new ServiceManager(null, null);
     }
     String process = environment.get("WATCHDOG_PID");
-    boolean ours = process == null || process.equals(String.valueOf(ProcessHandle.current().pid()));
-    return new ServiceManager(socket, ours ? micros(environment.get("WATCHDOG_USEC")) : null);
+    boolean isForThisProcess =
+        process == null || process.equals(String.valueOf(ProcessHandle.current().pid()));
+    return new ServiceManager(
+        socket, isForThisProcess ? micros(environment.get("WATCHDOG_USEC")) : null);
   }
 
   private static @Nullable Duration micros(@Nullable String number) {
@@ -56,28 +58,28 @@ public final class ServiceManager {
   }
 
   /// Reports the current startup activity.
-  public void starting(String status) {
-    tell("STATUS=" + status);
+  public void notifyStarting(String status) {
+    send("STATUS=" + status);
   }
 
   /// Reports that the service is ready and starts the periodic check. Each completed [Check] sends a
   /// keep-alive. If a check hangs, systemd's watchdog kills and restarts the process.
-  public void ready(Check check) {
+  public void notifyReady(Check check) {
     if (socket == null) {
       return;
     }
-    tell("READY=1");
-    Thread.ofVirtual().name("service-manager").start(() -> lookAfter(check));
+    send("READY=1");
+    Thread.ofVirtual().name("service-manager").start(() -> runChecks(check));
   }
 
-  private void lookAfter(Check check) {
+  private void runChecks(Check check) {
     Duration interval =
         watchdog == null
             ? STATUS_INTERVAL
-            : least(STATUS_INTERVAL, watchdog.dividedBy(PINGS_PER_TIMEOUT));
+            : min(STATUS_INTERVAL, watchdog.dividedBy(PINGS_PER_TIMEOUT));
     try {
-      for (String now = check.condition(); !closing; now = check.condition()) {
-        tell("WATCHDOG=1\nSTATUS=" + now);
+      for (String status = check.statusLine(); !closing; status = check.statusLine()) {
+        send("WATCHDOG=1\nSTATUS=" + status);
         Thread.sleep(interval);
       }
     } catch (InterruptedException _) {
@@ -85,17 +87,17 @@ public final class ServiceManager {
     }
   }
 
-  private static Duration least(Duration one, Duration other) {
+  private static Duration min(Duration one, Duration other) {
     return one.compareTo(other) < 0 ? one : other;
   }
 
   /// Reports that the process is stopping, and why.
-  public void stopping(String status) {
+  public void notifyStopping(String status) {
     closing = true;
-    tell("STOPPING=1\nSTATUS=" + status);
+    send("STOPPING=1\nSTATUS=" + status);
   }
 
-  private void tell(String message) {
+  private void send(String message) {
     if (socket != null && !HostCalls.sendDatagram(socket, message)) {
       LOG.log(
           Level.WARNING,

@@ -11,7 +11,7 @@ public final class Signals {
 
   /// Makes any further SIGINT or SIGTERM terminate the process immediately. The JVM would otherwise
   /// wait for the shutdown hooks that the first signal started.
-  public static void nextForces() {
+  public static void forceExitOnNextSignal() {
     HostCalls.restoreDefault(SIGINT);
     HostCalls.restoreDefault(SIGTERM);
   }

@@ -37,7 +37,7 @@ final class CsvPrinter implements RowPrinter {
   @Override
   public void columns(List<String> names) {
     if (header) {
-      csv.writeRecord(names.stream().map(CsvPrinter::safe).toList());
+      csv.writeRecord(names.stream().map(CsvPrinter::escapeFormula).toList());
     }
   }
 
@@ -48,7 +48,7 @@ final class CsvPrinter implements RowPrinter {
       cells.add(
           switch (value) {
             case null -> null;
-            case String text -> safe(text);
+            case String text -> escapeFormula(text);
             default -> {
               var text = new StringBuilder();
               CellText.append(text, value);
@@ -59,7 +59,7 @@ final class CsvPrinter implements RowPrinter {
     csv.writeRecord(cells);
   }
 
-  private static String safe(String text) {
+  private static String escapeFormula(String text) {
     return FORMULA.matcher(text).find() && !NUMBER.matcher(text).matches() ? "'" + text : text;
   }
 

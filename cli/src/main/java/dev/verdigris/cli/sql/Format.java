@@ -34,7 +34,7 @@ public enum Format {
   }
 
   /// Returns whether the results of several queries can be printed one after another.
-  public boolean takesSeveral() {
+  public boolean supportsMultipleResults() {
     return switch (this) {
       case LIST, TABLE -> true;
       case CSV, JSON, NDJSON -> false;

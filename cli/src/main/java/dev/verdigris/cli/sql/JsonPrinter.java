@@ -32,13 +32,13 @@ final class JsonPrinter implements RowPrinter {
   /// an SQLite subquery.
   @Override
   public void columns(List<String> columns) {
-    var taken = new HashSet<>(columns);
+    var used = new HashSet<>(columns);
     var seen = new HashSet<String>();
     names = new ArrayList<>();
     for (String column : columns) {
       String name = column;
       for (int i = 1; name.equals(column) && !seen.add(column); i++) {
-        name = taken.add(column + ":" + i) ? column + ":" + i : column;
+        name = used.add(column + ":" + i) ? column + ":" + i : column;
       }
       names.add(name);
     }
@@ -71,13 +71,13 @@ final class JsonPrinter implements RowPrinter {
   private static void write(JsonGenerator json, @Nullable Object value) {
     switch (value) {
       case null -> json.writeNull();
-      case Long whole -> json.writeNumber(whole);
+      case Long integer -> json.writeNumber(integer);
       case Double real when !Double.isFinite(real) -> json.writeNumber(RealText.of(real));
       case Double real -> json.writeNumber(real);
       case byte[] blob -> {
         json.writeStartArray();
-        for (byte one : blob) {
-          json.writeNumber(one & 0xff);
+        for (byte element : blob) {
+          json.writeNumber(element & 0xff);
         }
         json.writeEndArray();
       }

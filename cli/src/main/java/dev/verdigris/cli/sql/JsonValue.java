@@ -25,24 +25,24 @@ public final class JsonValue {
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       JsonToken first = json.nextToken();
       if (first == null) {
-        throw wrong(text);
+        throw invalidJson(text);
       }
       Object value =
           switch (first) {
             case START_ARRAY, START_OBJECT -> structure(json);
             case VALUE_STRING -> json.getString();
-            case VALUE_NUMBER_INT -> whole(json);
+            case VALUE_NUMBER_INT -> integer(json);
             case VALUE_NUMBER_FLOAT -> real(json);
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             default -> null;
           };
       if (json.nextToken() != null) {
-        throw wrong(text);
+        throw invalidJson(text);
       }
       return value;
     } catch (JacksonException _) {
-      throw wrong(text);
+      throw invalidJson(text);
     }
   }
 
@@ -60,7 +60,7 @@ public final class JsonValue {
     }
   }
 
-  private static SqlInputException wrong(String text) {
+  private static SqlInputException invalidJson(String text) {
     return new SqlInputException(
         "'"
             + text
@@ -68,7 +68,7 @@ public final class JsonValue {
             + " \"text\" or [0,255]; text needs double quotes");
   }
 
-  private static Object whole(JsonParser json) {
+  private static Object integer(JsonParser json) {
     try {
       return json.getLongValue();
     } catch (JacksonException _) {

@@ -17,43 +17,43 @@ import org.jspecify.annotations.Nullable;
 /// All statements share the values: `?` takes the next unused positional value, `?7` takes the
 /// seventh, and `:name` takes the value with that name wherever it appears.
 public final class ParameterValues {
-  private final List<@Nullable Object> inOrder = new ArrayList<>();
+  private final List<@Nullable Object> positional = new ArrayList<>();
   private final Map<String, @Nullable Object> byName = new LinkedHashMap<>();
 
   public ParameterValues() {}
 
   public boolean isEmpty() {
-    return inOrder.isEmpty() && byName.isEmpty();
+    return positional.isEmpty() && byName.isEmpty();
   }
 
   public void add(@Nullable Object value) {
-    inOrder.add(value);
+    positional.add(value);
   }
 
   /// @param assignment `name=value`, where the name may include the `:`, `@` or `$` prefix
   /// @param parser converts the text after `=` to a value
-  public void addNamed(String assignment, Reading reading) {
+  public void addNamed(String assignment, ValueParser parser) {
     int equals = assignment.indexOf('=');
-    String name = bare(assignment.substring(0, Math.max(0, equals)).strip());
+    String name = stripPrefix(assignment.substring(0, Math.max(0, equals)).strip());
     if (name.isEmpty()) {
       throw new SqlInputException("'" + assignment + "' is not NAME=VALUE");
     }
     if (byName.containsKey(name)) {
       throw new SqlInputException("the parameter " + name + " has two values");
     }
-    byName.put(name, reading.read(assignment.substring(equals + 1)));
+    byName.put(name, parser.parse(assignment.substring(equals + 1)));
   }
 
   /// Converts text to an SQL value.
   @FunctionalInterface
-  public interface Reading {
-    @Nullable Object read(String text);
+  public interface ValueParser {
+    @Nullable Object parse(String text);
   }
 
   public List<Statement> bindTo(List<StatementText> statements) {
     if (statements.size() == 1 && byName.isEmpty()) {
       // Leave validation to the node, which gives more precise errors.
-      return List.of(new Statement(statements.getFirst().text(), inOrder));
+      return List.of(new Statement(statements.getFirst().text(), positional));
     }
     var binding = new Binding();
     List<Statement> bound =
@@ -62,7 +62,7 @@ public final class ParameterValues {
     return bound;
   }
 
-  private static String bare(String name) {
+  private static String stripPrefix(String name) {
     return name.startsWith(":") || name.startsWith("@") || name.startsWith("$")
         ? name.substring(1)
         : name;
@@ -71,7 +71,7 @@ public final class ParameterValues {
   /// The state of one pass over the statements.
   private final class Binding {
     private final Set<String> usedNames = new HashSet<>();
-    private int taken;
+    private int consumed;
 
     /// Returns the values for a statement, ordered by the indexes that SQLite assigns to its
     /// parameters.
@@ -82,8 +82,8 @@ public final class ParameterValues {
         if (parameter.length() > 1 && parameter.charAt(0) == '?') {
           int number = number(parameter);
           values.addAll(Collections.nCopies(Math.max(0, number - values.size()), null));
-          values.set(number - 1, inOrder.get(number - 1));
-          taken = Math.max(taken, number);
+          values.set(number - 1, positional.get(number - 1));
+          consumed = Math.max(consumed, number);
         } else if (parameter.equals("?") || seen.putIfAbsent(parameter, 0) == null) {
           values.add(parameter.equals("?") || byName.isEmpty() ? next() : named(parameter));
         }
@@ -94,21 +94,22 @@ public final class ParameterValues {
     private int number(String parameter) {
       String digits = parameter.substring(1);
       int number = digits.length() > 9 ? 0 : Integer.parseInt(digits);
-      if (number < 1 || number > inOrder.size()) {
+      if (number < 1 || number > positional.size()) {
         throw new SqlInputException("there is no value for " + parameter);
       }
       return number;
     }
 
     private @Nullable Object next() {
-      if (taken == inOrder.size()) {
-        throw new SqlInputException("too few parameter values: the SQL needs more than the " + taken + " given");
+      if (consumed == positional.size()) {
+        throw new SqlInputException(
+            "too few parameter values: the SQL needs more than the " + consumed + " given");
       }
-      return inOrder.get(taken++);
+      return positional.get(consumed++);
     }
 
     private @Nullable Object named(String parameter) {
-      String name = bare(parameter);
+      String name = stripPrefix(parameter);
       if (!byName.containsKey(name)) {
         throw new SqlInputException("there is no value for " + parameter);
       }
@@ -117,9 +118,13 @@ public final class ParameterValues {
     }
 
     void requireAllUsed() {
-      if (taken < inOrder.size()) {
+      if (consumed < positional.size()) {
         throw new SqlInputException(
-            "too many parameter values: the SQL uses " + taken + " of the " + inOrder.size() + " given");
+            "too many parameter values: the SQL uses "
+                + consumed
+                + " of the "
+                + positional.size()
+                + " given");
       }
       for (String name : byName.keySet()) {
         if (!usedNames.contains(name)) {

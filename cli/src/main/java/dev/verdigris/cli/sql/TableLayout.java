@@ -20,11 +20,13 @@ public record TableLayout(List<String> lines, int shownColumns) {
   public static TableLayout of(List<List<String>> table, int width) {
     int[] widths = widths(table);
     int shown = widths.length;
-    while (shown > 1 && sum(widths, shown, COLUMN_WIDTH_MIN) > room(widths, shown, width)) {
+    while (shown > 1
+        && sum(widths, shown, COLUMN_WIDTH_MIN) > availableWidth(widths, shown, width)) {
       shown--;
     }
     int columnMax = 1;
-    while (columnMax < width && sum(widths, shown, columnMax + 1) <= room(widths, shown, width)) {
+    while (columnMax < width
+        && sum(widths, shown, columnMax + 1) <= availableWidth(widths, shown, width)) {
       columnMax++;
     }
     var lines = new ArrayList<String>();
@@ -55,7 +57,7 @@ public record TableLayout(List<String> lines, int shownColumns) {
 
   /// Returns the width available to `shown` columns after subtracting the gaps and the marker for
   /// omitted columns.
-  private static int room(int[] widths, int shown, int width) {
+  private static int availableWidth(int[] widths, int shown, int width) {
     return width - GAP * (shown - 1) - (shown < widths.length ? GAP + 1 : 0);
   }
 
@@ -63,11 +65,11 @@ public record TableLayout(List<String> lines, int shownColumns) {
     var line = new StringBuilder();
     for (int i = 0; i < shown; i++) {
       int column = Math.min(widths[i], columnMax);
-      String cell = TerminalText.cut(row.get(i), column);
+      String cell = TerminalText.truncate(row.get(i), column);
       line.append(cell).repeat(' ', column - TerminalText.width(cell) + GAP);
     }
     return shown < widths.length
-        ? line.append(TerminalText.CUT).toString()
+        ? line.append(TerminalText.ELLIPSIS).toString()
         : line.toString().stripTrailing();
   }
 }

@@ -63,30 +63,30 @@ final class TablePrinter implements RowPrinter {
   }
 
   private void printMeasured() {
-    var wide = new int[measured.getFirst().size()];
+    var columnWidths = new int[measured.getFirst().size()];
     for (List<String> row : measured) {
-      for (int i = 0; i < wide.length; i++) {
-        wide[i] = Math.max(wide[i], TerminalText.width(row.get(i)));
+      for (int i = 0; i < columnWidths.length; i++) {
+        columnWidths[i] = Math.max(columnWidths[i], TerminalText.width(row.get(i)));
       }
     }
-    widths = wide;
-    print(measured.getFirst(), wide);
+    widths = columnWidths;
+    print(measured.getFirst(), columnWidths);
     var rule = new ArrayList<String>();
-    for (int width : wide) {
+    for (int width : columnWidths) {
       rule.add("-".repeat(width));
     }
-    print(rule, wide);
-    measured.stream().skip(1).forEach(row -> print(row, wide));
+    print(rule, columnWidths);
+    measured.stream().skip(1).forEach(row -> print(row, columnWidths));
     measured.clear();
   }
 
-  private void print(List<String> cells, int[] wide) {
+  private void print(List<String> cells, int[] columnWidths) {
     var line = new StringBuilder();
     for (int i = 0; i < cells.size(); i++) {
       String cell = cells.get(i);
       line.append(i == 0 ? "" : GAP).append(cell);
       if (i < cells.size() - 1) {
-        line.repeat(' ', Math.max(0, wide[i] - TerminalText.width(cell)));
+        line.repeat(' ', Math.max(0, columnWidths[i] - TerminalText.width(cell)));
       }
     }
     out.append(line.append('\n'));

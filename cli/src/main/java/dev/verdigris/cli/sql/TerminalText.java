@@ -3,7 +3,7 @@ package dev.verdigris.cli.sql;
 /// Prepares text for display in a terminal: on one line, with a known width, and without control
 /// characters.
 public final class TerminalText {
-  public static final String CUT = "\u2026";
+  public static final String ELLIPSIS = "\u2026";
 
   /// The first and last code points of each range of double-width characters, from Markus Kuhn's
   /// `wcwidth`. Emoji are detected with the JDK.
@@ -31,20 +31,20 @@ public final class TerminalText {
   }
 
   /// Returns `text` if it fits in `columns`, and otherwise a prefix of it followed by [#ELLIPSIS].
-  public static String cut(String text, int columns) {
+  public static String truncate(String text, int columns) {
     if (width(text) <= columns) {
       return text;
     }
     var shown = new StringBuilder();
-    int left = columns - 1;
+    int remaining = columns - 1;
     for (int c : text.codePoints().toArray()) {
-      left -= width(c);
-      if (left < 0) {
+      remaining -= width(c);
+      if (remaining < 0) {
         break;
       }
       shown.appendCodePoint(c);
     }
-    return shown.append(CUT).toString();
+    return shown.append(ELLIPSIS).toString();
   }
 
   private static boolean isVisible(int c) {

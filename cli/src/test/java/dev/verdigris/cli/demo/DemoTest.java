@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the complete demo with real processes and a small workload.
 class DemoTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void threeNodesAgreeAfterOneOfThemWasKilledAndNothingIsLeft()
+  void nodesConvergeAfterKillAndFilesAreDeleted()
       throws IOException, TlsException, InterruptedException {
     Path input =
         Files.writeString(
-            folder.resolve("input.csv"),
+            directory.resolve("input.csv"),
             """
             name,note
             a,1
@@ -35,7 +35,7 @@ class DemoTest {
     var out = new StringWriter();
     Path data;
     try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), false)) {
-      data = cluster.folder();
+      data = cluster.directory();
       var progress = new Progress(new PrintWriter(new StringWriter()), false);
       var demo = new Demo(cluster, tables, new Demo.Size(15, 10, 5), progress);
       assertThat(demo.run(System.nanoTime(), new PrintWriter(out))).isTrue();

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class LatenciesTest {
   @Test
-  void quantilesAreOfWhatWasMeasured() {
+  void computesQuantilesAndResolution() {
     var recorder = new Latencies.Recorder();
     IntStream.rangeClosed(1, 200)
         .map(i -> 201 - i)
         .forEach(i -> recorder.add(Duration.ofMillis(i)));
-    recorder.addLooks(4, Duration.ofMillis(10));
-    Latencies latencies = recorder.done();
+    recorder.addPolls(4, Duration.ofMillis(10));
+    Latencies latencies = recorder.build();
     assertThat(latencies.quantile(0.5)).isEqualTo(Duration.ofMillis(100));
     assertThat(latencies.quantile(0.99)).isEqualTo(Duration.ofMillis(198));
     assertThat(latencies.max()).isEqualTo(Duration.ofMillis(200));
@@ -23,14 +23,14 @@ class LatenciesTest {
   }
 
   @Test
-  void whatWasSeenBeforeTheAnswerTookNoTime() {
+  void clampsNegativeLatencyToZero() {
     var recorder = new Latencies.Recorder();
     recorder.add(Duration.ofMillis(-3));
-    assertThat(recorder.done().max()).isZero();
+    assertThat(recorder.build().max()).isZero();
   }
 
   @Test
-  void nothingMeasuredIsZero() {
-    assertThat(new Latencies.Recorder().done().quantile(0.99)).isZero();
+  void quantileOfNoSamplesIsZero() {
+    assertThat(new Latencies.Recorder().build().quantile(0.99)).isZero();
   }
 }

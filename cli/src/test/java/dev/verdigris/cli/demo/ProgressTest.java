@@ -10,7 +10,7 @@ class ProgressTest {
   private final StringWriter out = new StringWriter();
 
   @Test
-  void aTerminalShowsABarThatALineReplaces() {
+  void replacesBarWithSummaryInTerminal() {
     var step = new Progress(new PrintWriter(out), true).step("loading", 10);
     step.finish();
     assertThat(out.toString())
@@ -20,7 +20,7 @@ class ProgressTest {
   }
 
   @Test
-  void elsewhereThereIsOneLinePerStep() {
+  void printsOneLinePerStepWithoutTerminal() {
     var step = new Progress(new PrintWriter(out), false).step("loading", 10);
     step.advance(3);
     assertThat(out.toString()).isEmpty();

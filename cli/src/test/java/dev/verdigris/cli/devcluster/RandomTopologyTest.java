@@ -8,20 +8,20 @@ import org.junit.jupiter.api.Test;
 
 class RandomTopologyTest {
   @Test
-  void allNodesAreConnectedWhateverTheSeed() {
+  void topologyIsConnectedForEverySeed() {
     for (int nodes = 1; nodes <= 32; nodes++) {
       for (long seed = 0; seed < 20; seed++) {
-        Topology drawn = RandomTopology.draw(nodes, seed, Link.DIRECT);
-        assertThat(drawn.nodes()).hasSize(nodes);
-        assertThat(drawn.clusters()).as("%d nodes, seed %d", nodes, seed).hasSize(1);
+        Topology topology = RandomTopology.generate(nodes, seed, Link.DIRECT);
+        assertThat(topology.nodes()).hasSize(nodes);
+        assertThat(topology.clusters()).as("%d nodes, seed %d", nodes, seed).hasSize(1);
       }
     }
   }
 
   @Test
-  void aSeedDrawsTheSameAgain() {
-    assertThat(RandomTopology.draw(9, 7, Link.DIRECT))
-        .isEqualTo(RandomTopology.draw(9, 7, Link.DIRECT))
-        .isNotEqualTo(RandomTopology.draw(9, 8, Link.DIRECT));
+  void sameSeedGeneratesSameTopology() {
+    assertThat(RandomTopology.generate(9, 7, Link.DIRECT))
+        .isEqualTo(RandomTopology.generate(9, 7, Link.DIRECT))
+        .isNotEqualTo(RandomTopology.generate(9, 8, Link.DIRECT));
   }
 }

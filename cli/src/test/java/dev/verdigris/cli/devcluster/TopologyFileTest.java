@@ -21,39 +21,39 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TopologyFileTest {
-  private static final Link USUAL = new Link(Duration.ofMillis(5), 0.5);
+  private static final Link DEFAULT_LINK = new Link(Duration.ofMillis(5), 0.5);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static Topology parse(String text) {
-    return TopologyFile.parse(text, "t.txt", USUAL);
+    return TopologyFile.parse(text, "t.txt", DEFAULT_LINK);
   }
 
   @Test
-  void aNodeJoinsThroughThoseThatItsLinesName() {
+  void parsesBootstrapPeers() {
     Topology star = parse("A -> B\nA -> C\nC -> B\n");
     assertThat(star.nodes()).containsExactly("A", "B", "C");
     assertThat(star.joins())
         .containsExactlyInAnyOrderEntriesOf(
             Map.of("A", Set.of("B", "C"), "B", Set.of(), "C", Set.of("B")));
-    assertThat(star.usual()).isEqualTo(USUAL);
+    assertThat(star.defaultLink()).isEqualTo(DEFAULT_LINK);
     assertThat(parse("A -> A").nodes()).as("a single node").containsExactly("A");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void filesAreReadAsEditorsAndPeopleWriteThem(String charset) throws IOException {
+  void acceptsCommentsWhitespaceAndUnicodeEncodings(String charset) throws IOException {
     String text =
         "\ufeff# three nodes\r\n\r\n  node-1 -> node_2  # near\r\n"
             + "\tnode_2->3\u00a0\r\n3   ->  node-1";
-    Path file = Files.write(folder.resolve("t"), text.getBytes(Charset.forName(charset)));
-    assertThat(TopologyFile.read(file, USUAL).joins())
+    Path file = Files.write(directory.resolve("t"), text.getBytes(Charset.forName(charset)));
+    assertThat(TopologyFile.read(file, DEFAULT_LINK).joins())
         .containsExactlyInAnyOrderEntriesOf(
             Map.of("node-1", Set.of("node_2"), "node_2", Set.of("3"), "3", Set.of("node-1")));
   }
 
   @Test
-  void aLinkMayHaveALatencyAndALossOfItsOwn() {
+  void parsesPerLinkLatencyAndLoss() {
     Topology ring = parse("A -> B 50ms 1%\nB -> C 0.5% # lossy\nC -> A 0.2s\nB -> A");
     assertThat(ring.links())
         .containsExactlyInAnyOrderEntriesOf(
@@ -77,9 +77,10 @@ class TopologyFileTest {
         "A -> B 1ms 2ms | not a valid link",
         "A -> B 2s      | a latency of 2s exceeds the limit of 500ms",
         "A -> B 100%    | less than 100%",
-        "X -> Y 3ms     | an earlier line specifies different properties for the link between X and Y"
+        "X -> Y 3ms     | an earlier line specifies different properties for the link between X and"
+            + " Y"
       })
-  void anotherLineIsRefusedWithItsPlaceAndWhatIsAllowed(String line, String problem) {
+  void rejectsInvalidLineWithLocationAndReason(String line, String problem) {
     assertThatThrownBy(() -> parse("Y -> X 1ms\n" + line + "\nC -> D"))
         .isInstanceOf(TopologyException.class)
         .hasMessageStartingWith("t.txt line 2: ")
@@ -87,7 +88,7 @@ class TopologyFileTest {
   }
 
   @Test
-  void aFileHasSomeNodesAndNotTooMany() {
+  void rejectsEmptyAndOversizedTopologies() {
     assertThatThrownBy(() -> parse("# nothing\n")).hasMessageContaining("t.txt defines no nodes");
     var many = new StringBuilder();
     for (int i = 0; i < 40; i++) {
@@ -98,9 +99,9 @@ class TopologyFileTest {
   }
 
   @Test
-  void aFileThatIsNoTextIsRefused() throws IOException {
+  void rejectsInvalidEncoding() throws IOException {
     Path file =
-        Files.write(folder.resolve("t"), "A -> Z\u00fc".getBytes(StandardCharsets.ISO_8859_1));
-    assertThatThrownBy(() -> TopologyFile.read(file, USUAL)).hasMessageContaining("UTF-8");
+        Files.write(directory.resolve("t"), "A -> Z\u00fc".getBytes(StandardCharsets.ISO_8859_1));
+    assertThatThrownBy(() -> TopologyFile.read(file, DEFAULT_LINK)).hasMessageContaining("UTF-8");
   }
 }

@@ -26,7 +26,7 @@ class RulesTest {
   private static final Map<String, Object> BEHIND =
       Map.of("versions", 30L, "seconds", 45.0, "actors", 2L, "peers", 3L);
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static Agent agent;
   private static AdminClient admin;
 
@@ -42,10 +42,10 @@ class RulesTest {
                 gossip.plaintext = true
                 admin.uds_path = '%1$s/admin.sock'
                 """
-                    .formatted(folder),
+                    .formatted(directory),
                 "test",
                 Map.of()));
-    admin = AdminClient.connect(folder.resolve("admin.sock"));
+    admin = AdminClient.connect(directory.resolve("admin.sock"));
   }
 
   @AfterAll
@@ -54,8 +54,8 @@ class RulesTest {
     agent.close();
   }
 
-  private static Object ask(String command) {
-    var answers = new ArrayList<@Nullable Object>();
+  private static Object send(String command) {
+    var responses = new ArrayList<@Nullable Object>();
     admin.ask(
         command,
         new AdminClient.Replies() {
@@ -64,10 +64,10 @@ class RulesTest {
 
           @Override
           public void json(@Nullable Object value) {
-            answers.add(value);
+            responses.add(value);
           }
         });
-    return Objects.requireNonNull(answers.getFirst());
+    return Objects.requireNonNull(responses.getFirst());
   }
 
   /// Returns a copy of `json` with the value at the path `names` replaced. The field must exist.
@@ -88,15 +88,16 @@ class RulesTest {
   /// Returns the node's statistics with the pause count reset, because a busy test machine may have
   /// paused the node.
   private static Object stats() {
-    return with(ask("\"Stats\""), 0L, "membership", "pauses");
+    return with(send("\"Stats\""), 0L, "membership", "pauses");
   }
 
-  private static List<Finding> peers(Object stats, List<Answer> lags, List<Answer> unreached) {
-    return Peers.examine(new Answer(stats), lags, unreached);
+  private static List<Finding> peers(
+      Object stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
+    return PeerChecks.examine(new AdminResponse(stats), lags, unreached);
   }
 
   private static List<Finding> peers(Object stats) {
-    return peers(stats, List.of(new Answer(ask("{\"Cluster\":\"Lag\"}"))), List.of());
+    return peers(stats, List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of());
   }
 
   private static void assertFound(List<Finding> findings, String problem) {
@@ -107,10 +108,10 @@ class RulesTest {
   }
 
   @Test
-  void aSoundNodeOfItsOwnIsOnlySaidToBeAlone() {
+  void healthySingleNodeOnlyReportsMissingPeers() {
     assertThat(peers(stats())).hasSize(1);
-    assertFound(peers(ask("\"Stats\"")), "no known peers");
-    assertThat(data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of())).isEmpty();
+    assertFound(peers(send("\"Stats\"")), "no known peers");
+    assertThat(data(send("\"Stats\""), send("{\"Schema\":\"State\"}"), List.of())).isEmpty();
   }
 
   @ParameterizedTest
@@ -127,55 +128,58 @@ class RulesTest {
     "broadcast, dropped, messages were dropped",
     "intake, actors_refused, number of actors exceeds"
   })
-  void whatACounterTellsIsFound(String group, String counter, String problem) {
-    assertFound(peers(with(ask("\"Stats\""), 7L, group, counter)), problem);
+  void reportsProblemIndicatedByCounter(String group, String counter, String problem) {
+    assertFound(peers(with(send("\"Stats\""), 7L, group, counter)), problem);
   }
 
   @ParameterizedTest
   @CsvSource({"ours_wrong, most other nodes agree", "ours_unset, never set"})
-  void ourOwnClockIsFoundToBeWrong(String key, String problem) {
-    assertFound(peers(with(ask("\"Stats\""), true, "clocks", key)), problem);
+  void reportsWrongLocalClock(String key, String problem) {
+    assertFound(peers(with(send("\"Stats\""), true, "clocks", key)), problem);
   }
 
   @Test
-  void whoIsBehindOrCannotBeReachedIsNamed() {
-    var self = new Answer(BEHIND);
-    var peer = new Answer(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
-    assertFound(peers(ask("\"Stats\""), List.of(self), List.of()), "this node is behind");
-    assertFound(peers(ask("\"Stats\""), List.of(self, peer), List.of()), "192.0.2.7:8787");
-    var away = new Answer(Map.of("addr", "192.0.2.9:8787", "why", "no answer", "seconds", 70L));
-    assertFound(peers(ask("\"Stats\""), List.of(self), List.of(away)), "no answer");
+  void reportsLaggingAndUnreachableNodes() {
+    var self = new AdminResponse(BEHIND);
+    var peer = new AdminResponse(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
+    assertFound(peers(send("\"Stats\""), List.of(self), List.of()), "this node is behind");
+    assertFound(peers(send("\"Stats\""), List.of(self, peer), List.of()), "192.0.2.7:8787");
+    var unreachable =
+        new AdminResponse(Map.of("addr", "192.0.2.9:8787", "why", "no answer", "seconds", 70L));
+    assertFound(peers(send("\"Stats\""), List.of(self), List.of(unreachable)), "no answer");
   }
 
-  private static List<Finding> data(Object stats, Object schema, List<Answer> queries) {
-    return Data.examine(new Answer(stats).at("store"), new Answer(schema), queries);
+  private static List<Finding> data(Object stats, Object schema, List<AdminResponse> queries) {
+    return DataChecks.examine(
+        new AdminResponse(stats).at("store"), new AdminResponse(schema), queries);
   }
 
   private static List<Finding> store(String key, Object value) {
     return data(
-        with(ask("\"Stats\""), value, "store", key), ask("{\"Schema\":\"State\"}"), List.of());
+        with(send("\"Stats\""), value, "store", key), send("{\"Schema\":\"State\"}"), List.of());
   }
 
   private static List<Finding> schema(String key, Object value) {
-    return data(ask("\"Stats\""), with(ask("{\"Schema\":\"State\"}"), value, key), List.of());
+    return data(send("\"Stats\""), with(send("{\"Schema\":\"State\"}"), value, key), List.of());
   }
 
   @Test
-  void whatIsWrongWithTheDatabaseIsFound() {
+  void reportsDatabaseProblems() {
     assertFound(store("wal_bytes", 5L << 30), "write-ahead log has grown to 5120 MiB");
     assertFound(store("readers_ended", 1L), "queries were cancelled");
-    Object unwell = with(ask("\"Stats\""), "unwell", "store", "health");
+    Object unhealthy = with(send("\"Stats\""), "unwell", "store", "health");
     var store =
         new LinkedHashMap<Object, @Nullable Object>(
-            (Map<?, ?>) Objects.requireNonNull(((Map<?, ?>) unwell).get("store")));
+            (Map<?, ?>) Objects.requireNonNull(((Map<?, ?>) unhealthy).get("store")));
     store.put("unwell_since", "today");
     store.put("unwell_reason", "disk full");
     assertFound(
-        data(with(unwell, store, "store"), ask("{\"Schema\":\"State\"}"), List.of()), "disk full");
+        data(with(unhealthy, store, "store"), send("{\"Schema\":\"State\"}"), List.of()),
+        "disk full");
   }
 
   @Test
-  void whatIsWrongWithTheSchemaAndLiveQueriesIsFound() {
+  void reportsSchemaAndLiveQueryProblems() {
     assertFound(schema("parked", Map.of("CHECK constraint failed", 3L)), "CHECK constraint");
     assertFound(
         schema(
@@ -185,80 +189,85 @@ class RulesTest {
     assertFound(
         schema("refused", Map.of("problem", "no key", "file", "a.sql", "line", 3L)),
         "no key (a.sql:3)");
-    var query = new Answer(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
+    var query = new AdminResponse(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
     assertFound(
-        data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of(query)), "uses 400 ms");
+        data(send("\"Stats\""), send("{\"Schema\":\"State\"}"), List.of(query)), "uses 400 ms");
   }
 
   @Test
-  void conflictsAreFoundWhereThereAreSome() {
-    assertThat(Data.conflicts(new Answer(ask("\"Status\"")))).isEmpty();
-    assertFound(Data.conflicts(new Answer(Map.of("conflicts", 2L))), "2 rows are in conflict");
+  void reportsConflictsOnlyWhenPresent() {
+    assertThat(DataChecks.conflicts(new AdminResponse(send("\"Status\"")))).isEmpty();
+    assertFound(
+        DataChecks.conflicts(new AdminResponse(Map.of("conflicts", 2L))), "2 rows are in conflict");
   }
 
   @Test
-  void aFileThatIsMostlyEmptyIsFound() {
-    Object status = ask("\"Status\"");
-    assertThat(Data.emptiness(new Answer(status))).isEmpty();
+  void reportsMostlyUnusedDatabaseFile() {
+    Object status = send("\"Status\"");
+    assertThat(DataChecks.unusedSpace(new AdminResponse(status))).isEmpty();
     long gib = 1L << 30;
     Object large = with(status, 5 * gib, "database_bytes");
-    assertThat(Data.emptiness(new Answer(with(large, 2 * gib, "database_free_bytes")))).isEmpty();
+    assertThat(
+            DataChecks.unusedSpace(new AdminResponse(with(large, 2 * gib, "database_free_bytes"))))
+        .isEmpty();
     assertFound(
-        Data.emptiness(new Answer(with(large, 3 * gib, "database_free_bytes"))),
+        DataChecks.unusedSpace(new AdminResponse(with(large, 3 * gib, "database_free_bytes"))),
         "3072 of the 5120 MiB");
   }
 
   @Test
-  void aNodeThatHearsNobodyIsNotCalledSlow() {
-    Object cutOff =
+  void isolatedNodeIsNotReportedAsSlow() {
+    Object isolated =
         with(
             with(with(stats(), 1L, "membership", "down"), 1L, "membership", "missed"),
             8L,
             "membership",
             "health");
-    assertThat(peers(cutOff))
+    assertThat(peers(isolated))
         .singleElement()
         .satisfies(found -> assertThat(found.problem()).contains("is isolated: 1 member is down"));
   }
 
   @Test
-  void aMemberThatHasSaidGoodbyeIsNotMissed() {
+  void ignoresMemberThatLeftGracefully() {
     assertThat(peers(with(stats(), 1L, "membership", "down"))).isEmpty();
   }
 
   @Test
-  void aFileThatIsNotKeptFromItsTemplateIsFound() {
+  void reportsFailingTemplate() {
     var template = new LinkedHashMap<String, @Nullable Object>();
     template.put("target", "/etc/proxy.conf");
     template.put("problem", null);
-    assertThat(Templates.examine(new Answer(List.of(template)))).isEmpty();
+    assertThat(TemplateChecks.examine(new AdminResponse(List.of(template)))).isEmpty();
     template.put("problem", "the command ended with exit status 1");
     assertFound(
-        Templates.examine(new Answer(List.of(template))),
-        "/etc/proxy.conf cannot be updated from its template: the command ended with exit status 1");
-    assertThat(Templates.examine(new Answer(ask("{\"Templates\":\"Status\"}")))).isEmpty();
+        TemplateChecks.examine(new AdminResponse(List.of(template))),
+        "/etc/proxy.conf cannot be updated from its template: the command ended with exit status"
+            + " 1");
+    assertThat(TemplateChecks.examine(new AdminResponse(send("{\"Templates\":\"Status\"}"))))
+        .isEmpty();
   }
 
   @Test
-  void backupsThatFailAreFoundUntilOneIsMade() {
+  void reportsFailedBackupUntilOneSucceeds() {
     var backup = new LinkedHashMap<String, @Nullable Object>();
     backup.put("made_at", null);
     backup.put("failed_at", "2026-05-01T12:00:00Z");
     backup.put("failed_reason", "disk full");
-    var stats = new Answer(Map.of("backup", backup));
-    assertFound(Backups.examine(stats), "disk full; no earlier backup is known");
+    var stats = new AdminResponse(Map.of("backup", backup));
+    assertFound(BackupChecks.examine(stats), "disk full; no earlier backup is known");
     backup.put("made_at", "2026-04-01T12:00:00Z");
-    assertFound(Backups.examine(stats), "last successful backup was at 2026-04-01");
+    assertFound(BackupChecks.examine(stats), "last successful backup was at 2026-04-01");
     backup.put("made_at", "2026-05-01T13:00:00Z");
-    assertThat(Backups.examine(stats)).isEmpty();
-    assertThat(Backups.examine(new Answer(ask("\"Stats\"")))).isEmpty();
+    assertThat(BackupChecks.examine(stats)).isEmpty();
+    assertThat(BackupChecks.examine(new AdminResponse(send("\"Stats\"")))).isEmpty();
   }
 
   @Test
-  void aLowLimitOfOpenFilesIsFound() {
+  void reportsLowOpenFileLimit() {
     String line = "Max open files            %s                 524288               files\n";
-    assertFound(OpenFiles.of(line.formatted("1024")), "limited to 1024 open files");
-    assertThat(OpenFiles.of(line.formatted("65536"))).isEmpty();
-    assertThat(OpenFiles.of(line.formatted("unlimited"))).isEmpty();
+    assertFound(OpenFileChecks.of(line.formatted("1024")), "limited to 1024 open files");
+    assertThat(OpenFileChecks.of(line.formatted("65536"))).isEmpty();
+    assertThat(OpenFileChecks.of(line.formatted("unlimited"))).isEmpty();
   }
 }

@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InputsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void csvKeepsWhatQuotesProtect() throws IOException {
+  void preservesQuotedCsvFields() throws IOException {
     Table table =
         Inputs.read(
             file("a.csv", "\ufeffname,\"a \"\"b\"\"\",entry\r\n\"x,\ny\",007,\r\n\r\nü,,3\r\n"));
@@ -57,15 +57,15 @@ class InputsTest {
         "Services;;\n;;\n name ;port;\na,1;80;\nb;81;\n",
         "\"name\", \"port\"\n\"a,1\", \"80\"\nb,81\n",
       })
-  void csvIsReadAsSpreadsheetsAndPeopleWriteIt(String text) throws IOException {
+  void detectsCsvSeparatorAndHeader(String text) throws IOException {
     Table table = Inputs.read(file("a.csv", text));
     assertThat(table.columns()).extracting(Column::name).containsExactly("entry", "name", "port");
     assertThat(table.rows()).containsExactly(List.of(1L, "a,1", "80"), List.of(2L, "b", "81"));
   }
 
   @Test
-  void whatWasGuessedAboutAFileIsSaidWithItsName() throws IOException {
-    Path file = folder.resolve("a.csv");
+  void sourceMentionsDetectedHeaderAndEncoding() throws IOException {
+    Path file = directory.resolve("a.csv");
     Files.write(file, "Orte\nname;ort\na;Z\u00fcrich\n".getBytes(Charset.forName("windows-1252")));
     Table table = Inputs.read(file);
     assertThat(table.rows()).containsExactly(List.of(1L, "a", "Z\u00fcrich"));
@@ -73,7 +73,7 @@ class InputsTest {
   }
 
   @Test
-  void ndjsonTakesTheColumnsOfAllLines() throws IOException {
+  void ndjsonColumnsAreUnionOfAllFields() throws IOException {
     Table table =
         Inputs.read(
             file(
@@ -107,7 +107,8 @@ class InputsTest {
         "a.jsonl  | {\"a\":1}\\n{\"a\" | line 2 has invalid JSON",
         "a.jsonl  | {\"a\":1} {}    | line 1 contains more than one JSON object",
       })
-  void whatCannotBeReadSaysWhyAndWhere(String name, String text, String reason) throws IOException {
+  void rejectsInvalidInputWithReasonAndLocation(String name, String text, String reason)
+      throws IOException {
     Path file = file(name, text.replace("\\n", "\n"));
     assertThatThrownBy(() -> Inputs.read(file))
         .isInstanceOf(InputException.class)
@@ -116,24 +117,24 @@ class InputsTest {
   }
 
   @Test
-  void aPathThatIsNoFileIsNamedWithTheReason() {
-    Path absent = folder.resolve("absent");
+  void rejectsMissingFileAndDirectory() {
+    Path absent = directory.resolve("absent");
     assertThatThrownBy(() -> Inputs.read(absent))
         .isInstanceOf(InputException.class)
         .hasMessage(absent + " does not exist");
-    assertThatThrownBy(() -> Inputs.read(folder))
+    assertThatThrownBy(() -> Inputs.read(directory))
         .isInstanceOf(InputException.class)
-        .hasMessage(folder + " is a directory, not a file");
+        .hasMessage(directory + " is a directory, not a file");
   }
 
   @Test
-  void columnsThatSqliteCannotTellApartAreRenamed() {
+  void renamesBlankAndDuplicateColumns() {
     assertThat(ColumnNames.of(List.of("a", "A", "", " ", "ENTRY", "a_2")))
         .containsExactly("a", "A_2", "column", "column_2", "ENTRY_2", "a_2_2");
   }
 
   @Test
-  void tooManyRowsAreRefused() {
+  void rejectsTooManyRows() {
     String text = "a\n" + "1\n".repeat(Inputs.ROWS_MAX + 1);
     assertThatThrownBy(() -> Csv.parse(text, "big"))
         .isInstanceOf(InputException.class)
@@ -141,7 +142,7 @@ class InputsTest {
   }
 
   @Test
-  void statementsNameTheKey() {
+  void generatedStatementsUsePrimaryKey() {
     Table table = Services.parse("ssh 22/tcp", "services");
     assertThat(table.upsertSql())
         .startsWith(table.insertSql())
@@ -160,6 +161,6 @@ class InputsTest {
   }
 
   private Path file(String name, String text) throws IOException {
-    return Files.writeString(folder.resolve(name), text);
+    return Files.writeString(directory.resolve(name), text);
   }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SystemFilesTest {
   @Test
-  void aServiceHasPortProtocolAliasesAndComment() {
+  void parsesServicesDatabase() {
     Table table =
         Services.parse(
             """
@@ -32,7 +32,7 @@ class SystemFilesTest {
   }
 
   @Test
-  void aPackageHasItsFieldsAndTheLinesThatContinueThem() {
+  void parsesPackageStanzasWithContinuationLines() {
     Table table =
         Packages.parse(
             """

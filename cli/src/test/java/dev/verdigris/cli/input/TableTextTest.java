@@ -15,19 +15,19 @@ class TableTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void unicodeIsReadWithAndWithoutAMark(String charset) {
+  void decodesUnicodeWithAndWithoutByteOrderMark(String charset) {
     assertThat(read(TEXT, charset)).isEqualTo(new TableText(TEXT, false));
     assertThat(read("\ufeff" + TEXT, charset)).isEqualTo(new TableText(TEXT, false));
   }
 
   @Test
-  void whatIsOlderCountsAsWindows1252AndIsSaidToBeAGuess() {
+  void fallsBackToWindows1252AndMarksGuess() {
     assertThat(read(TEXT + "5 \u20ac", "windows-1252"))
         .isEqualTo(new TableText(TEXT + "5 \u20ac", true));
   }
 
   @Test
-  void whatIsNoTextOfWesternEuropeIsRefusedNotGuessed() {
+  void rejectsOtherLegacyEncodings() {
     for (String other : List.of("windows-1251", "GBK")) {
       String text = other.equals("GBK") ? "\u4e1c\u4eac" : "\u041c\u043e\u0441\u043a\u0432\u0430";
       assertThatThrownBy(() -> read(text, other))
@@ -40,7 +40,7 @@ class TableTextTest {
   }
 
   @Test
-  void linesEndInALineFeedUnlessTheyEndInDifferentWays() {
+  void normalizesCrLfUnlessLineEndingsAreMixed() {
     assertThat(read(TEXT.replace("\n", "\r\n"), "UTF-8").text()).isEqualTo(TEXT);
     assertThat(read("a,\"b\nc\"\r\n", "UTF-8").text()).isEqualTo("a,\"b\nc\"\r\n");
   }
@@ -52,7 +52,7 @@ class TableTextTest {
     "'a\u0000b', x line 1 holds a NUL character",
     "'\u0081', save the file as UTF-8",
   })
-  void whatIsNoTextIsNamed(String bytes, String reason) {
+  void rejectsBinaryInputWithReason(String bytes, String reason) {
     assertThatThrownBy(() -> read(bytes, "ISO-8859-1"))
         .isInstanceOf(InputException.class)
         .hasMessageContaining(reason);

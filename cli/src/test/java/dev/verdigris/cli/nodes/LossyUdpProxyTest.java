@@ -20,55 +20,56 @@ class LossyUdpProxyTest {
   private static final Duration DELAY = Duration.ofMillis(20);
 
   @Test
-  void packetsAndTheirAnswersTakeTheLengthOfTheWire() throws IOException {
+  void delaysPacketsInBothDirections() throws IOException {
     try (var node = socket();
         var peer = socket();
-        var wires = new LossyUdpProxy(1)) {
-      int dialled = Ports.free(1).getFirst().dialled();
-      wires.add(dialled, node.getLocalPort(), _ -> new Link(DELAY, 0));
-      long begin = System.nanoTime();
-      peer.send(packet("ping", new InetSocketAddress(LOOPBACK, dialled)));
-      DatagramPacket asked = receive(node);
-      assertThat(text(asked)).isEqualTo("ping");
-      assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(DELAY.toNanos());
-      assertThat(asked.getPort())
+        var proxy = new LossyUdpProxy(1)) {
+      int proxyPort = Ports.free(1).getFirst().advertised();
+      proxy.add(proxyPort, node.getLocalPort(), _ -> new Link(DELAY, 0));
+      long startNanos = System.nanoTime();
+      peer.send(packet("ping", new InetSocketAddress(LOOPBACK, proxyPort)));
+      DatagramPacket request = receive(node);
+      assertThat(text(request)).isEqualTo("ping");
+      assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(DELAY.toNanos());
+      assertThat(request.getPort())
           .as("the node sees the proxy as the sender")
           .isNotEqualTo(peer.getLocalPort());
 
-      node.send(packet("pong", asked.getSocketAddress()));
-      DatagramPacket answer = receive(peer);
-      assertThat(text(answer)).isEqualTo("pong");
-      assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(2 * DELAY.toNanos());
-      assertThat(answer.getPort()).isEqualTo(dialled);
+      node.send(packet("pong", request.getSocketAddress()));
+      DatagramPacket reply = receive(peer);
+      assertThat(text(reply)).isEqualTo("pong");
+      assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(2 * DELAY.toNanos());
+      assertThat(reply.getPort()).isEqualTo(proxyPort);
     }
   }
 
   @Test
-  void eachPeerHasAWireOfItsOwnOnWhichPacketsMayBeLost() throws IOException {
+  void appliesPacketLossPerPeer() throws IOException {
     try (var node = socket();
         var near = socket();
         var far = socket();
-        var wires = new LossyUdpProxy(1)) {
-      int dialled = Ports.free(1).getFirst().dialled();
-      wires.add(
-          dialled,
+        var proxy = new LossyUdpProxy(1)) {
+      int proxyPort = Ports.free(1).getFirst().advertised();
+      proxy.add(
+          proxyPort,
           node.getLocalPort(),
-          dialler -> dialler == far.getLocalPort() ? new Link(Duration.ZERO, 0.5) : Link.DIRECT);
-      var to = new InetSocketAddress(LOOPBACK, dialled);
+          sourcePort ->
+              sourcePort == far.getLocalPort() ? new Link(Duration.ZERO, 0.5) : Link.DIRECT);
+      var to = new InetSocketAddress(LOOPBACK, proxyPort);
       for (int i = 0; i < 100; i++) {
         far.send(packet("far", to));
         near.send(packet("near", to));
       }
-      int ofNear = 0;
-      int ofFar = 0;
-      while (ofNear < 100) {
+      int fromNear = 0;
+      int fromFar = 0;
+      while (fromNear < 100) {
         if (text(receive(node)).equals("near")) {
-          ofNear++;
+          fromNear++;
         } else {
-          ofFar++;
+          fromFar++;
         }
       }
-      assertThat(ofFar).isBetween(20, 80);
+      assertThat(fromFar).isBetween(20, 80);
     }
   }
 
@@ -81,9 +82,9 @@ class LossyUdpProxyTest {
     return new DatagramPacket(bytes, bytes.length, to);
   }
 
-  private static DatagramPacket receive(DatagramSocket at) throws IOException {
+  private static DatagramPacket receive(DatagramSocket socket) throws IOException {
     var packet = new DatagramPacket(new byte[100], 100);
-    at.receive(packet);
+    socket.receive(packet);
     return packet;
   }
 

@@ -14,7 +14,7 @@ class NodeProcessTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);";
 
   @Test
-  void aNodeThatIsTerminatedLeavesAndExitsWith0AndKeepsItsRows()
+  void terminatedNodeExitsCleanlyAndKeepsRows()
       throws IOException, TlsException, InterruptedException {
     try (var cluster = LocalCluster.prepare(1, SCHEMA, false)) {
       cluster.start();
@@ -32,14 +32,13 @@ class NodeProcessTest {
   }
 
   @Test
-  void aNodeThatCannotStartSaysWhyInItsLog()
-      throws IOException, TlsException, InterruptedException {
+  void startupFailureIncludesLogTail() throws IOException, TlsException, InterruptedException {
     try (var cluster = LocalCluster.prepare(1, SCHEMA, false)) {
       NodeProcess node = cluster.nodes().getFirst();
       Files.writeString(node.files().config(), "[db]\npath = 'x'\n");
       node.start();
       assertThatThrownBy(node::awaitReady)
-          .isInstanceOf(NodeFailed.class)
+          .isInstanceOf(NodeFailedException.class)
           .hasMessageContaining("node 1 exited")
           .hasMessageContaining("api.bind_addr is missing");
     }

@@ -10,22 +10,22 @@ import org.junit.jupiter.api.Test;
 
 class PortsTest {
   @Test
-  void aNodeKeepsItsPortsUnlessSomebodyElseHasThem() throws IOException {
-    Ports former = Ports.free(1).getFirst();
-    assertThat(Ports.free(List.of(former))).containsExactly(former);
-    try (var _ = new ServerSocket(former.api(), 1, InetAddress.ofLiteral(Ports.HOST))) {
-      Ports others = Ports.free(List.of(former)).getFirst();
-      assertThat(others.api()).isNotEqualTo(former.api());
-      assertThat(others.gossip()).isEqualTo(former.gossip());
+  void reusesPreviousPortsUnlessInUse() throws IOException {
+    Ports previous = Ports.free(1).getFirst();
+    assertThat(Ports.free(List.of(previous))).containsExactly(previous);
+    try (var _ = new ServerSocket(previous.api(), 1, InetAddress.ofLiteral(Ports.HOST))) {
+      Ports others = Ports.free(List.of(previous)).getFirst();
+      assertThat(others.api()).isNotEqualTo(previous.api());
+      assertThat(others.gossip()).isEqualTo(previous.gossip());
     }
   }
 
   @Test
-  void noPortIsGivenTwice() throws IOException {
+  void assignsDistinctPorts() throws IOException {
     List<Ports> all = Ports.free(8);
     assertThat(all).extracting(Ports::api).doesNotHaveDuplicates();
     assertThat(all)
-        .flatExtracting(Ports::gossip, Ports::dialler, Ports::dialled)
+        .flatExtracting(Ports::gossip, Ports::source, Ports::advertised)
         .doesNotHaveDuplicates();
   }
 }

@@ -13,16 +13,16 @@ class TopologyTest {
   /// @param joins two-letter strings, each consisting of a node's name and the name of its bootstrap
   ///     peer
   private static Topology of(String... joins) {
-    var through = new LinkedHashMap<String, Set<String>>();
+    var bootstrapPeers = new LinkedHashMap<String, Set<String>>();
     for (String join : joins) {
-      through.put(join.substring(0, 1), Set.of(join.substring(1)));
-      through.putIfAbsent(join.substring(1), Set.of());
+      bootstrapPeers.put(join.substring(0, 1), Set.of(join.substring(1)));
+      bootstrapPeers.putIfAbsent(join.substring(1), Set.of());
     }
-    return new Topology(through, Map.of(), Link.DIRECT);
+    return new Topology(bootstrapPeers, Map.of(), Link.DIRECT);
   }
 
   @Test
-  void whoIsNotJoinedIsAClusterOfItsOwn() {
+  void unlinkedNodesFormSeparateClusters() {
     assertThat(of("AB", "CD", "DB", "EF").clusters())
         .satisfiesExactlyInAnyOrder(
             first -> assertThat(first).containsExactlyInAnyOrder("A", "B", "C", "D"),
@@ -30,15 +30,15 @@ class TopologyTest {
   }
 
   @Test
-  void nodesStartAfterThoseThroughWhomTheyJoin() {
+  void nodesStartAfterTheirBootstrapPeers() {
     Topology chain = of("AB", "BC", "CD");
     List<NodeProcess> nodes =
         chain.nodes().stream()
             .map(name -> new NodeProcess(name, new NodeFiles(Path.of(name)), false))
             .toList();
-    assertThat(chain.inOrderOfStart(nodes))
+    assertThat(chain.inStartOrder(nodes))
         .extracting(NodeProcess::name)
         .containsExactly("D", "C", "B", "A");
-    assertThat(of("AB", "BA").inOrderOfStart(nodes.subList(0, 2))).hasSize(2);
+    assertThat(of("AB", "BA").inStartOrder(nodes.subList(0, 2))).hasSize(2);
   }
 }

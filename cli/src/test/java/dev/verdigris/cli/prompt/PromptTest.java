@@ -39,10 +39,11 @@ class PromptTest {
   private static VerdigrisClient api;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException, AgentException, InterruptedException {
+  static void start(@TempDir Path directory)
+      throws IOException, AgentException, InterruptedException {
     Path schema =
         Files.writeString(
-            folder.resolve("t.sql"),
+            directory.resolve("t.sql"),
             """
             CREATE TABLE apps (id INTEGER NOT NULL PRIMARY KEY, name TEXT, "open ports" TEXT);
             CREATE TABLE hosts (address TEXT NOT NULL PRIMARY KEY);
@@ -58,7 +59,7 @@ class PromptTest {
                 gossip.plaintext = true
                 admin.uds_path = "%1$s/s"
                 """
-                    .formatted(folder, schema),
+                    .formatted(directory, schema),
                 "test",
                 Map.of()));
     api =
@@ -71,12 +72,12 @@ class PromptTest {
     agent.close();
   }
 
-  private static Terminal terminal(String typed, ByteArrayOutputStream seen) throws IOException {
+  private static Terminal terminal(String typed, ByteArrayOutputStream output) throws IOException {
     return new DumbTerminal(
         "test",
         "dumb",
         new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
-        seen,
+        output,
         StandardCharsets.UTF_8);
   }
 
@@ -84,19 +85,18 @@ class PromptTest {
   ///
   /// @return the terminal output
   private static String type(String typed, @Nullable Path history) throws IOException {
-    var seen = new ByteArrayOutputStream();
-    try (Terminal terminal = terminal(typed, seen)) {
+    var output = new ByteArrayOutputStream();
+    try (Terminal terminal = terminal(typed, output)) {
       new Prompt(api, null, Format.TABLE).run(terminal, history);
     }
-    return seen.toString(StandardCharsets.UTF_8).replace("\r", "");
+    return output.toString(StandardCharsets.UTF_8).replace("\r", "");
   }
 
   @Test
-  void statementsAreAnsweredOneAfterTheOtherWhateverGoesWrong(@TempDir Path state)
-      throws IOException {
+  void executesEntriesInOrderAndContinuesAfterErrors(@TempDir Path state) throws IOException {
     Path history =
-        Objects.requireNonNull(HistoryFile.in(Map.of("XDG_STATE_HOME", state.toString())));
-    String seen =
+        Objects.requireNonNull(HistoryFile.locate(Map.of("XDG_STATE_HOME", state.toString())));
+    String output =
         type(
             """
             INSERT INTO apps (id, name)
@@ -116,7 +116,7 @@ class PromptTest {
             SELECT 'too late';
             """,
             history);
-    assertThat(seen)
+    assertThat(output)
         .contains(
             api.node().getAuthority() + "> ",
             "2 rows changed in ",
@@ -135,39 +135,45 @@ class PromptTest {
   }
 
   @Test
-  void whoDoesNotKnowHowAStatementEndsCanLeaveAllTheSame() throws IOException {
-    String seen = type("SELECT 6 * 7 AS product;\nclear\n.quit\n;\nSELECT 'too late';\n", null); assertThat(seen).contains("product\n-------\n42\n1 row in ").doesNotContain("too late", "Error");
+  void quitExitsInMiddleOfUnfinishedStatement() throws IOException {
+    String output = type("SELECT 6 * 7 AS product;\nclear\n.quit\n;\nSELECT 'too late';\n", null);
+    assertThat(output)
+        .contains("product\n-------\n42\n1 row in ")
+        .doesNotContain("too late", "Error");
   }
 
   @Test
-  void aNodeThatDoesNotAnswerIsSaidAtOnce() {
-    var nobody = new VerdigrisClient(URI.create("http://127.0.0.1:1"), null);
-    assertThatThrownBy(() -> new Prompt(nobody, null, Format.TABLE).run(Map.of()))
+  void failsAtStartupWhenNodeIsUnreachable() {
+    var unreachable = new VerdigrisClient(URI.create("http://127.0.0.1:1"), null);
+    assertThatThrownBy(() -> new Prompt(unreachable, null, Format.TABLE).run(Map.of()))
         .isInstanceOf(ClientException.class)
         .hasMessageContaining("127.0.0.1:1");
   }
 
   @Test
-  void tablesColumnsAndKeywordsAreCompletedWhereTheyMayStand() throws IOException {
-    assertThat(completed("SELECT * FROM ")).containsExactly("apps", "hosts");
-    assertThat(completed("SELECT a.| FROM apps a")).containsExactly("id", "name", "\"open ports\"");
-    assertThat(completed("SELECT \"op| FROM apps")).containsExactly("\"open ports\"");
-    assertThat(completed("SELECT * FROM hosts WHERE add")).containsExactly("address", "add");
-    assertThat(completed("SELECT addr")).as("the statement mentions no table yet").containsExactly("address");
-    assertThat(completed("SEL")).containsExactly("SELECT");
-    assertThat(completed("sel")).containsExactly("select");
-    assertThat(completed("SELECT 'sel")).isEmpty();
-    assertThat(completed(".f")).containsExactly("format");
-    assertThat(completed(".format ")).contains("ndjson");
+  void completesTablesColumnsAndKeywordsByContext() throws IOException {
+    assertThat(completions("SELECT * FROM ")).containsExactly("apps", "hosts");
+    assertThat(completions("SELECT a.| FROM apps a"))
+        .containsExactly("id", "name", "\"open ports\"");
+    assertThat(completions("SELECT \"op| FROM apps")).containsExactly("\"open ports\"");
+    assertThat(completions("SELECT * FROM hosts WHERE add")).containsExactly("address", "add");
+    assertThat(completions("SELECT addr"))
+        .as("the statement mentions no table yet")
+        .containsExactly("address");
+    assertThat(completions("SEL")).containsExactly("SELECT");
+    assertThat(completions("sel")).containsExactly("select");
+    assertThat(completions("SELECT 'sel")).isEmpty();
+    assertThat(completions(".f")).containsExactly("format");
+    assertThat(completions(".format ")).contains("ndjson");
   }
 
   /// @param typed the input, with `|` at the cursor position; without one, the cursor is at the end
-  private static List<String> completed(String typed) throws IOException {
+  private static List<String> completions(String typed) throws IOException {
     int cursor = typed.contains("|") ? typed.indexOf('|') : typed.length();
     var found = new ArrayList<Candidate>();
     try (Terminal terminal = terminal("", new ByteArrayOutputStream())) {
       LineReader reader = LineReaderBuilder.builder().terminal(terminal).build();
-      new Completion(new Names(api))
+      new Completion(new SchemaNames(api))
           .complete(
               reader, Entry.parse(typed.replace("|", ""), cursor, ParseContext.COMPLETE), found);
     }

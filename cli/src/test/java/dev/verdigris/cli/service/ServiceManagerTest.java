@@ -27,36 +27,36 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ServiceManagerTest {
   @Test
-  void eachSignOfLifeFollowsAnAnswerOfTheService(@TempDir Path folder) throws Throwable {
-    Path socket = folder.resolve("notify");
+  void sendsKeepAliveOnlyAfterCheckCompletes(@TempDir Path directory) throws Throwable {
+    Path socket = directory.resolve("notify");
     try (var systemd = new Systemd(socket)) {
       var manager =
-          ServiceManager.awaits(
+          ServiceManager.fromEnvironment(
               Map.of("NOTIFY_SOCKET", socket.toString(), "WATCHDOG_USEC", "4000"));
-      manager.starting("opening");
-      assertThat(systemd.hears()).isEqualTo("STATUS=opening");
+      manager.notifyStarting("opening");
+      assertThat(systemd.receive()).isEqualTo("STATUS=opening");
 
-      var answers = new SynchronousQueue<String>();
-      manager.ready(answers::take);
-      assertThat(systemd.hears()).isEqualTo("READY=1");
-      answers.put("well");
-      assertThat(systemd.hears()).isEqualTo("WATCHDOG=1\nSTATUS=well");
-      answers.put("full \u00fc");
-      assertThat(systemd.hears()).isEqualTo("WATCHDOG=1\nSTATUS=full \u00fc");
+      var statuses = new SynchronousQueue<String>();
+      manager.notifyReady(statuses::take);
+      assertThat(systemd.receive()).isEqualTo("READY=1");
+      statuses.put("well");
+      assertThat(systemd.receive()).isEqualTo("WATCHDOG=1\nSTATUS=well");
+      statuses.put("full \u00fc");
+      assertThat(systemd.receive()).isEqualTo("WATCHDOG=1\nSTATUS=full \u00fc");
 
-      manager.stopping("closing");
-      assertThat(systemd.hears())
+      manager.notifyStopping("closing");
+      assertThat(systemd.receive())
           .as("no keep-alive is sent while the check is blocked")
           .isEqualTo("STOPPING=1\nSTATUS=closing");
     }
   }
 
   @Test
-  void namesInTheAbstractNamespaceAreReached() throws Throwable {
+  void supportsAbstractNamespaceSocket() throws Throwable {
     String name = "@verdigris-test-" + ProcessHandle.current().pid();
     try (var systemd = new Systemd(Path.of(name))) {
-      ServiceManager.awaits(Map.of("NOTIFY_SOCKET", name)).starting("x");
-      assertThat(systemd.hears()).isEqualTo("STATUS=x");
+      ServiceManager.fromEnvironment(Map.of("NOTIFY_SOCKET", name)).notifyStarting("x");
+      assertThat(systemd.receive()).isEqualTo("STATUS=x");
     }
   }
 
@@ -89,7 +89,7 @@ class ServiceManagerTest {
       assertThat(bound).isZero();
     }
 
-    String hears() throws Throwable {
+    String receive() throws Throwable {
       MemorySegment bytes = arena.allocate(BYTES_MAX);
       long length =
           (long)

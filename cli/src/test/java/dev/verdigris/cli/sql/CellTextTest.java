@@ -26,12 +26,12 @@ class CellTextTest {
     "Infinity, 9e999",
     "-Infinity, -9e999",
   })
-  void aRealHasNoFractionOfZeroAndAnExponentOnlyIfItIsInfinite(double real, String shown) {
-    assertThat(CellText.of(real)).isEqualTo(shown);
+  void formatsFiniteRealWithoutExponentOrZeroFraction(double real, String expected) {
+    assertThat(CellText.of(real)).isEqualTo(expected);
   }
 
   @Test
-  void aRealReadsBackAsTheSameNumber() {
+  void realRoundTrips() {
     long seed = System.nanoTime();
     var random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {
@@ -44,15 +44,15 @@ class CellTextTest {
   }
 
   @Test
-  void everyTypeHasItsForm() {
-    assertThat(shown(null)).isEmpty();
-    assertThat(shown(Long.MIN_VALUE)).isEqualTo("-9223372036854775808");
-    assertThat(shown("a|b\n'c'")).isEqualTo("a|b\n'c'");
-    assertThat(shown(new byte[] {0, (byte) 0xff, 0x1a})).isEqualTo("x'00ff1a'");
-    assertThat(shown(new byte[0])).isEqualTo("x''");
+  void formatsNullIntegerTextAndBlob() {
+    assertThat(format(null)).isEmpty();
+    assertThat(format(Long.MIN_VALUE)).isEqualTo("-9223372036854775808");
+    assertThat(format("a|b\n'c'")).isEqualTo("a|b\n'c'");
+    assertThat(format(new byte[] {0, (byte) 0xff, 0x1a})).isEqualTo("x'00ff1a'");
+    assertThat(format(new byte[0])).isEqualTo("x''");
   }
 
-  private static String shown(@Nullable Object value) {
+  private static String format(@Nullable Object value) {
     var out = new StringBuilder();
     CellText.append(out, value);
     return out.toString();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FormatTest {
   @Test
-  void textThatASpreadsheetWouldRunIsMarkedAsText() {
+  void csvEscapesSpreadsheetFormulas() {
     for (String formula : List.of("=1+1", "@SUM(1)", "+A1", "-A1", " \t=1", "\uff1d1", "+49 30")) {
       assertThat(csv(formula)).startsWith("'" + formula);
     }
@@ -24,13 +24,13 @@ class FormatTest {
   }
 
   @Test
-  void csvQuotesWhatItsReadersWouldMistake() {
+  void csvQuotesSpecialCharactersAndEmptyStrings() {
     assertThat(csv("a,b", "a\"b", "a\nb", "a b", null, "", 1L))
         .isEqualTo("\"a,b\",\"a\"\"b\",\"a\nb\",a b,,\"\",1\r\n");
   }
 
   @Test
-  void columnsOfOneNameAreAllThereInJson() {
+  void jsonRenamesDuplicateColumns() {
     var out = new StringWriter();
     RowPrinter printer = Format.NDJSON.printer(new PrintWriter(out), false);
     printer.columns(List.of("id", "id", "id:1", "id"));
@@ -40,7 +40,7 @@ class FormatTest {
   }
 
   @Test
-  void anInfiniteRealIsANumberThatReadersTakeForOne() {
+  void allFormatsPrintInfinityAsNumber() {
     for (Format format : Format.values()) {
       assertThat(printed(format, Double.NEGATIVE_INFINITY))
           .contains("-9e999")
@@ -49,7 +49,7 @@ class FormatTest {
   }
 
   @Test
-  void aTableShowsAllTextOnOneLineAndTellsNullFromItsName() {
+  void tableReplacesControlCharactersAndQuotesNullString() {
     assertThat(printed(Format.TABLE, "\u6771\u4eac", "a\nb\u001b[2J", null, "NULL", "x"))
         .isEqualTo(
             """
@@ -60,7 +60,7 @@ class FormatTest {
   }
 
   @Test
-  void aTableOfAnyLengthIsPrintedAsItComes() {
+  void tableStreamsRowsAfterMeasuringWidths() {
     var out = new StringWriter();
     RowPrinter printer = Format.TABLE.printer(new PrintWriter(out), false);
     printer.columns(List.of("n", "m"));

@@ -13,7 +13,7 @@ class TableLayoutTest {
           List.of("\u6771\u4eac\u306e\u30b5\u30fc\u30d3\u30b9", "\ud83d\ude80", "7"));
 
   @Test
-  void whatFitsIsShownAsItIs() {
+  void showsTableUnchangedWhenItFits() {
     assertThat(TableLayout.of(SERVICES, 41))
         .isEqualTo(
             new TableLayout(
@@ -26,7 +26,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void theWidestColumnsAreCutFirstAndEachCutIsMarked() {
+  void truncatesWidestColumnsFirstWithEllipsis() {
     assertThat(TableLayout.of(SERVICES, 25))
         .isEqualTo(
             new TableLayout(
@@ -38,7 +38,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void aColumnWithoutRoomIsLeftOutAndNeverLooksLikeAnotherValue() {
+  void omitsColumnsThatDoNotFitAndMarksEveryTruncation() {
     assertThat(TableLayout.of(SERVICES, 18))
         .isEqualTo(
             new TableLayout(

@@ -37,8 +37,8 @@ public final class AdminClient implements AutoCloseable {
   ///
   /// @throws ClientException if no node listens on the socket or permission is denied
   public static AdminClient connect(Path path) {
-    try (SocketPath way = SocketPath.to(path)) {
-      return new AdminClient(SocketChannel.open(way.address()));
+    try (SocketPath socketPath = SocketPath.to(path)) {
+      return new AdminClient(SocketChannel.open(socketPath.address()));
     } catch (IOException failure) {
       throw new ClientException(
           0,
@@ -62,7 +62,7 @@ public final class AdminClient implements AutoCloseable {
       while (out.hasRemaining()) {
         socket.write(out);
       }
-      while (!take(readFrame(), replies)) {
+      while (!handleFrame(readFrame(), replies)) {
         // Keep reading until the frame that ends the response.
       }
     } catch (IOException failure) {
@@ -70,7 +70,7 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
-  private static boolean take(byte[] frame, Replies replies) {
+  private static boolean handleFrame(byte[] frame, Replies replies) {
     Object reply;
     try (JsonParser json = Json.parser(new ByteArrayInputStream(frame))) {
       reply = json.nextToken() == null ? null : JsonTree.read(json);

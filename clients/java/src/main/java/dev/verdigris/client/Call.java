@@ -12,21 +12,21 @@ interface Call {
   ///
   /// @return the response body, which the caller must close
   /// @throws ClientException if the node rejects the request
-  InputStream make() throws IOException;
+  InputStream execute() throws IOException;
 
   /// Reuses an idle connection to the node, or opens a new one.
   static Call open(URI node, Request request) throws IOException {
-    var peer = Endpoint.of(node, !isVirtual(Thread.currentThread()));
-    Connection kept = IdleConnections.OF_PROCESS.take(peer, System.nanoTime());
-    if (kept != null) {
-      return () -> body(kept, request);
+    var endpoint = Endpoint.of(node, !isVirtual(Thread.currentThread()));
+    Connection idle = IdleConnections.GLOBAL.take(endpoint, System.nanoTime());
+    if (idle != null) {
+      return () -> send(idle, request);
     }
-    if (JdkCall.isWanted(node)) {
+    if (JdkCall.isRequired(node)) {
       return JdkCall.open(node, request);
     }
-    var connection = new Connection(peer);
-    connection.open(request.silenceMillisMax());
-    return () -> body(connection, request);
+    var connection = new Connection(endpoint);
+    connection.open(request.readTimeoutMillis());
+    return () -> send(connection, request);
   }
 
   /// Recognizes a virtual thread by the thread group name that JEP 444 specifies, because Java 17
@@ -36,19 +36,19 @@ interface Call {
     return group != null && "VirtualThreads".equals(group.getName());
   }
 
-  private static InputStream body(Connection connection, Request request) throws IOException {
-    Response answer;
+  private static InputStream send(Connection connection, Request request) throws IOException {
+    Response response;
     try {
-      answer = connection.post(request);
+      response = connection.post(request);
     } catch (IOException | RuntimeException failure) {
       connection.close();
       throw failure;
     }
-    if (answer.status() == HttpURLConnection.HTTP_OK) {
-      return answer.body().detached();
+    if (response.status() == HttpURLConnection.HTTP_OK) {
+      return response.body().bufferIfShort();
     }
-    try (InputStream body = answer.body()) {
-      throw VerdigrisClient.refusal(answer.status(), body);
+    try (InputStream body = response.body()) {
+      throw VerdigrisClient.errorResponse(response.status(), body);
     }
   }
 }

@@ -16,16 +16,16 @@ public final class ClientException extends RuntimeException {
     this.status = status;
   }
 
-  static ClientException noAnswer(URI node, Exception why) {
+  static ClientException noResponse(URI node, Exception cause) {
     String reason =
-        why instanceof UnknownHostException
+        cause instanceof UnknownHostException
             ? "unknown host"
-            : why instanceof JacksonException inJson
-                ? inJson.getOriginalMessage()
-                : why.getMessage();
+            : cause instanceof JacksonException jsonError
+                ? jsonError.getOriginalMessage()
+                : cause.getMessage();
     // A channel that is closed by an interrupt throws an exception without a message.
     return new ClientException(
-        0, "cannot communicate with " + node + ": " + (reason == null ? why : reason));
+        0, "cannot communicate with " + node + ": " + (reason == null ? cause : reason));
   }
 
   /// Returns the HTTP status code, or 0 if no response was received.
@@ -34,7 +34,7 @@ public final class ClientException extends RuntimeException {
   }
 
   /// Returns whether the same request may succeed later or on another node.
-  boolean mayPass() {
+  boolean isRetryable() {
     return status == 0 || status >= 500;
   }
 }

@@ -22,46 +22,47 @@ final class Connection implements AutoCloseable {
 
   /// Up to this size, the request head and body are copied into one buffer so that a single packet
   /// can carry them.
-  private static final int ONE_PIECE_BYTES_MAX = 64 * 1024;
+  private static final int SINGLE_WRITE_BYTES_MAX = 64 * 1024;
 
   /// How long to wait for the end of the stream from a server that closes the connection immediately
   /// after its response.
-  private static final int FAREWELL_MILLIS = 1;
+  private static final int CLOSE_WAIT_MILLIS = 1;
 
   private static final int HEADERS_MAX = 1_000;
-  private static final int STATUS_AT = "HTTP/1.1 ".length();
+  private static final int STATUS_OFFSET = "HTTP/1.1 ".length();
 
-  private final Endpoint peer;
-  private final Socket plain;
+  private final Endpoint endpoint;
+  private final Socket tcpSocket;
   private volatile Socket socket;
-  private @Nullable Incoming incoming;
+  private @Nullable ConnectionInput incoming;
   private int requests;
-  private boolean isSpoiled;
+  private boolean mustClose;
 
   /// Creates a connection that is not yet open.
-  Connection(Endpoint peer) throws IOException {
-    this.peer = peer;
-    plain = peer.isSteady() ? new UninterruptibleSocket() : SocketChannel.open().socket();
-    socket = plain;
+  Connection(Endpoint endpoint) throws IOException {
+    this.endpoint = endpoint;
+    tcpSocket =
+        endpoint.isUninterruptible() ? new UninterruptibleSocket() : SocketChannel.open().socket();
+    socket = tcpSocket;
   }
 
-  Endpoint peer() {
-    return peer;
+  Endpoint endpoint() {
+    return endpoint;
   }
 
   /// Connects and, for HTTPS, performs the TLS handshake.
   ///
   /// @param readTimeoutMillis the read timeout during the handshake; 0 for no limit
-  void open(int silenceMillisMax) throws IOException {
+  void open(int readTimeoutMillis) throws IOException {
     try {
-      plain.connect(peer.resolve(), CONNECT_MILLIS_MAX);
-      plain.setTcpNoDelay(true);
-      plain.setKeepAlive(true);
-      plain.setSoTimeout(silenceMillisMax);
-      if (peer.tls() != null) {
-        socket = peer.secured(plain, peer.tls());
+      tcpSocket.connect(endpoint.resolve(), CONNECT_MILLIS_MAX);
+      tcpSocket.setTcpNoDelay(true);
+      tcpSocket.setKeepAlive(true);
+      tcpSocket.setSoTimeout(readTimeoutMillis);
+      if (endpoint.tls() != null) {
+        socket = endpoint.startTls(tcpSocket, endpoint.tls());
       }
-      incoming = new Incoming(socket.getInputStream());
+      incoming = new ConnectionInput(socket.getInputStream());
     } catch (IOException | RuntimeException failure) {
       close();
       throw failure;
@@ -81,31 +82,31 @@ final class Connection implements AutoCloseable {
         return false;
       }
       if (requests == 1) {
-        return isKept();
+        return staysOpen();
       }
-      SocketChannel channel = plain.getChannel();
+      SocketChannel channel = tcpSocket.getChannel();
       boolean wasBlocking = channel.isBlocking();
       if (wasBlocking) {
         channel.configureBlocking(false);
       }
-      int found = channel.read(ByteBuffer.allocate(1));
+      int bytesRead = channel.read(ByteBuffer.allocate(1));
       if (wasBlocking) {
         channel.configureBlocking(true);
       }
-      return found == 0;
-    } catch (IOException gone) {
+      return bytesRead == 0;
+    } catch (IOException closed) {
       return false;
     }
   }
 
   /// Some servers close the connection after each response without sending `Connection: close`. They
   /// do so immediately, so the client waits briefly for that after the first response only.
-  private boolean isKept() throws IOException {
-    plain.setSoTimeout(FAREWELL_MILLIS);
+  private boolean staysOpen() throws IOException {
+    tcpSocket.setSoTimeout(CLOSE_WAIT_MILLIS);
     try {
-      plain.getInputStream().read();
+      tcpSocket.getInputStream().read();
       return false;
-    } catch (SocketTimeoutException silence) {
+    } catch (SocketTimeoutException timeout) {
       return true;
     }
   }
@@ -114,91 +115,91 @@ final class Connection implements AutoCloseable {
   /// connection.
   Response post(Request request) throws IOException {
     requests++;
-    socket.setSoTimeout(request.silenceMillisMax());
+    socket.setSoTimeout(request.readTimeoutMillis());
     try {
-      send(request.head(peer), request.body());
+      send(request.head(endpoint), request.body());
     } catch (IOException failure) {
-      isSpoiled = true;
+      mustClose = true;
       try {
-        return answer(); // the server may have rejected the request early and sent the reason
-      } catch (IOException nothing) {
+        return readResponse(); // the server may have rejected the request early and sent the reason
+      } catch (IOException noResponse) {
         throw failure;
       }
     }
-    return answer();
+    return readResponse();
   }
 
   private void send(byte[] head, byte[] body) throws IOException {
     OutputStream out = socket.getOutputStream();
-    if (head.length + body.length > ONE_PIECE_BYTES_MAX) {
+    if (head.length + body.length > SINGLE_WRITE_BYTES_MAX) {
       out.write(head);
       out.write(body);
       return;
     }
-    byte[] whole = Arrays.copyOf(head, head.length + body.length);
-    System.arraycopy(body, 0, whole, head.length, body.length);
-    out.write(whole);
+    byte[] message = Arrays.copyOf(head, head.length + body.length);
+    System.arraycopy(body, 0, message, head.length, body.length);
+    out.write(message);
   }
 
-  private Response answer() throws IOException {
-    Incoming in = Objects.requireNonNull(incoming);
+  private Response readResponse() throws IOException {
+    ConnectionInput in = Objects.requireNonNull(incoming);
     while (true) {
-      String first = in.readLine();
-      int status = status(first);
-      List<String> headers = headers(in);
+      String statusLine = in.readLine();
+      int status = parseStatus(statusLine);
+      List<String> headers = readHeaders(in);
       // otherwise this is an interim response, such as 100
       if (status >= HttpURLConnection.HTTP_OK) {
-        isSpoiled |=
-            first.startsWith("HTTP/1.0")
+        mustClose |=
+            statusLine.startsWith("HTTP/1.0")
                 || "close".equalsIgnoreCase(Response.header(headers, "connection"));
         return new Response(status, headers, body(in, status, headers));
       }
     }
   }
 
-  private static int status(String line) throws IOException {
+  private static int parseStatus(String line) throws IOException {
     int status = 0;
-    for (int i = STATUS_AT; i < STATUS_AT + 3; i++) {
+    for (int i = STATUS_OFFSET; i < STATUS_OFFSET + 3; i++) {
       int digit = i < line.length() ? Character.digit(line.charAt(i), 10) : -1;
       if (digit < 0 || !line.startsWith("HTTP/1.")) {
-        throw new IOException(Incoming.NO_HTTP);
+        throw new IOException(ConnectionInput.INVALID_HTTP);
       }
       status = 10 * status + digit;
     }
     return status;
   }
 
-  private static List<String> headers(Incoming in) throws IOException {
+  private static List<String> readHeaders(ConnectionInput in) throws IOException {
     var headers = new ArrayList<String>();
     for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
       headers.add(line);
       if (headers.size() > HEADERS_MAX) {
-        throw new IOException(Incoming.NO_HTTP);
+        throw new IOException(ConnectionInput.INVALID_HTTP);
       }
     }
     return headers;
   }
 
   /// Determines the framing of the body as specified in RFC 9112, section 6.3.
-  private Body body(Incoming in, int status, List<String> headers) throws IOException {
+  private Body body(ConnectionInput in, int status, List<String> headers) throws IOException {
     String length = Response.header(headers, "content-length");
     if (status == HttpURLConnection.HTTP_NO_CONTENT
         || status == HttpURLConnection.HTTP_NOT_MODIFIED) {
-      return new Body(in, Body.Form.MEASURED, 0, this::release);
+      return new Body(in, Body.Framing.CONTENT_LENGTH, 0, this::release);
     } else if (Response.header(headers, "transfer-encoding") != null) {
-      return new Body(in, Body.Form.CHUNKED, 0, this::release);
+      return new Body(in, Body.Framing.CHUNKED, 0, this::release);
     } else if (length != null) {
-      return new Body(in, Body.Form.MEASURED, Body.length(length, 10), this::release);
+      return new Body(in, Body.Framing.CONTENT_LENGTH, Body.length(length, 10), this::release);
     }
-    isSpoiled = true;
-    return new Body(in, Body.Form.OPEN, 0, this::release);
+    mustClose = true;
+    return new Body(in, Body.Framing.UNTIL_CLOSE, 0, this::release);
   }
 
   /// @param wasRead whether the response was read to its end, which is required to reuse the
   ///     connection
   private void release(boolean wasRead) {
-    if (wasRead && !isSpoiled) {
-      IdleConnections.OF_PROCESS.keep(this, System.nanoTime());
+    if (wasRead && !mustClose) {
+      IdleConnections.GLOBAL.release(this, System.nanoTime());
     } else {
       close();
     }
@@ -207,23 +208,23 @@ final class Connection implements AutoCloseable {
   /// Marks the response as an unbounded stream, after which the connection is never reused.
   ///
   /// @param readTimeoutMillis the read timeout from now on; 0 for no limit
-  void follow(int silenceMillisMax) throws IOException {
-    isSpoiled = true;
+  void startStreaming(int readTimeoutMillis) throws IOException {
+    mustClose = true;
     socket.setSoTimeout(0);
-    if (silenceMillisMax > 0) {
-      ReadTimeoutWatchdog.begin(Objects.requireNonNull(incoming), this, silenceMillisMax);
+    if (readTimeoutMillis > 0) {
+      ReadTimeoutWatchdog.start(Objects.requireNonNull(incoming), this, readTimeoutMillis);
     }
   }
 
   /// Any thread may call this method.
   boolean isClosed() {
-    return plain.isClosed();
+    return tcpSocket.isClosed();
   }
 
   @Override
   public void close() {
     try {
-      plain.setSoTimeout(0); // otherwise TLS waits this long for remaining input
+      tcpSocket.setSoTimeout(0); // otherwise TLS waits this long for remaining input
       socket.close();
     } catch (IOException failure) {
       // The socket is no longer needed, so a failure to close it does not matter.

@@ -18,22 +18,22 @@ import org.jspecify.annotations.Nullable;
 /// @param tls the TLS socket factory; null for plain HTTP
 /// @param isUninterruptible whether the connection stays open when a thread that waits on it is
 ///     interrupted; supported only for platform threads
-record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean isSteady) {
+record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean isUninterruptible) {
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
 
   /// Returns the endpoint for `node`, with the TLS settings that `HttpsURLConnection` would use.
-  static Endpoint of(URI node, boolean isSteady) {
-    boolean isSecured = isSecured(node);
-    int port = node.getPort() >= 0 ? node.getPort() : isSecured ? HTTPS_PORT : HTTP_PORT;
+  static Endpoint of(URI node, boolean isUninterruptible) {
+    boolean isHttps = isHttps(node);
+    int port = node.getPort() >= 0 ? node.getPort() : isHttps ? HTTPS_PORT : HTTP_PORT;
     return new Endpoint(
         node.getHost(),
         port,
-        isSecured ? HttpsURLConnection.getDefaultSSLSocketFactory() : null,
-        isSteady);
+        isHttps ? HttpsURLConnection.getDefaultSSLSocketFactory() : null,
+        isUninterruptible);
   }
 
-  static boolean isSecured(URI node) {
+  static boolean isHttps(URI node) {
     return "https".equalsIgnoreCase(node.getScheme());
   }
 
@@ -46,13 +46,13 @@ record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean i
   }
 
   /// Performs the TLS handshake and verifies that the server's certificate matches the host.
-  SSLSocket secured(Socket plain, SSLSocketFactory factory) throws IOException {
-    var secured = (SSLSocket) factory.createSocket(plain, host, port, true);
-    SSLParameters parameters = secured.getSSLParameters();
+  SSLSocket startTls(Socket tcpSocket, SSLSocketFactory factory) throws IOException {
+    var tlsSocket = (SSLSocket) factory.createSocket(tcpSocket, host, port, true);
+    SSLParameters parameters = tlsSocket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
-    secured.setSSLParameters(parameters);
-    secured.startHandshake();
-    return secured;
+    tlsSocket.setSSLParameters(parameters);
+    tlsSocket.startHandshake();
+    return tlsSocket;
   }
 
   @Override
@@ -63,7 +63,7 @@ record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean i
   /// Returns the value for the `Host` header.
   @Override
   public String toString() {
-    boolean isUsual = port == (tls == null ? HTTP_PORT : HTTPS_PORT);
-    return isUsual ? host : host + ":" + port;
+    boolean isDefaultPort = port == (tls == null ? HTTP_PORT : HTTPS_PORT);
+    return isDefaultPort ? host : host + ":" + port;
   }
 }

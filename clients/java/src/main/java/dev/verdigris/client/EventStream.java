@@ -23,21 +23,21 @@ final class EventStream implements AutoCloseable {
   /// The connection is considered dead after this many missed heartbeats.
   private static final int HEARTBEATS_MISSED_MAX = 3;
 
-  private static final int HEAD_MILLIS_MAX = 120_000;
+  private static final int HEADER_TIMEOUT_MILLIS = 120_000;
   private static final String HEARTBEAT_HEADER = "verdigris-heartbeat";
 
   private final URI node;
   private final @Nullable String bearerToken;
   private volatile @Nullable Connection connection;
   private volatile boolean closed;
-  private @Nullable Response answer;
+  private @Nullable Response response;
   private @Nullable JsonParser events;
 
   /// The live query of this stream; null until the first change ID is known. This field and `cursor`
   /// are guarded by `this`.
   private SharedStreams.@Nullable Query query;
 
-  private volatile SharedStream.@Nullable Place place;
+  private volatile SharedStream.@Nullable Cursor cursor;
 
   EventStream(URI node, @Nullable String bearerToken) {
     this.node = node;
@@ -53,46 +53,48 @@ final class EventStream implements AutoCloseable {
   /// @param parameters additional query parameters, each preceded by `&`
   /// @throws ClientException if the node rejects the request
   void post(String path, String parameters, byte[] content) throws IOException {
-    cut();
+    closeConnection();
     var next = new Connection(Endpoint.of(node, false));
     connection = next; // lets `close` abort the connection attempt
     if (closed) {
       throw new IOException("the stream is closed");
     }
-    next.open(HEAD_MILLIS_MAX);
+    next.open(HEADER_TIMEOUT_MILLIS);
     String target = path + "?heartbeat=" + HEARTBEAT.toSeconds() + parameters;
-    Response head = next.post(new Request(target, bearerToken, content, HEAD_MILLIS_MAX, true));
+    Response head =
+        next.post(new Request(target, bearerToken, content, HEADER_TIMEOUT_MILLIS, true));
     if (head.status() != HttpURLConnection.HTTP_OK) {
-      throw VerdigrisClient.refusal(head.status(), head.body());
+      throw VerdigrisClient.errorResponse(head.status(), head.body());
     }
-    answer = head;
+    response = head;
     events = null;
-    next.follow(silenceMillisMax(head.header(HEARTBEAT_HEADER)));
+    next.startStreaming(readTimeoutMillis(head.header(HEARTBEAT_HEADER)));
   }
 
   /// Returns the read timeout for a heartbeat interval. Returns 0 (no limit) if the node does not
   /// send heartbeats, as with Corrosion.
-  private static int silenceMillisMax(@Nullable String seconds) throws IOException {
+  private static int readTimeoutMillis(@Nullable String seconds) throws IOException {
     try {
       return seconds == null
           ? 0
           : (int) (Double.parseDouble(seconds) * 1_000 * HEARTBEATS_MISSED_MAX);
     } catch (NumberFormatException malformed) {
-      throw new IOException("invalid heartbeat interval in the response: \"" + seconds + "\"", malformed);
+      throw new IOException(
+          "invalid heartbeat interval in the response: \"" + seconds + "\"", malformed);
     }
   }
 
   /// Returns the value of a response header, or null if it is absent.
   @Nullable String header(String name) {
-    return answer == null ? null : answer.header(name);
+    return response == null ? null : response.header(name);
   }
 
   /// Switches to a shared stream if many subscribers in this process have the same query.
   ///
   /// @param id the query ID that the node assigned
   /// @param lastChangeId the ID of the last change that was consumed
-  void share(String id, long reached) {
-    if (place != null) {
+  void share(String id, long lastChangeId) {
+    if (cursor != null) {
       return;
     }
     synchronized (this) {
@@ -100,66 +102,66 @@ final class EventStream implements AutoCloseable {
         return;
       }
       boolean isCounted = query != null;
-      var followed = new SharedStreams.Query(node, bearerToken, id);
-      query = followed;
-      place = SharedStreams.OF_PROCESS.join(followed, reached, isCounted, this::givenAway);
-      if (place != null) {
-        cut();
+      var key = new SharedStreams.Query(node, bearerToken, id);
+      query = key;
+      cursor = SharedStreams.GLOBAL.join(key, lastChangeId, isCounted, this::transferConnection);
+      if (cursor != null) {
+        closeConnection();
       }
     }
   }
 
   /// Returns whether other subscribers receive the same event objects.
   boolean isShared() {
-    return place != null;
+    return cursor != null;
   }
 
-  private EventStream givenAway() {
-    var given = new EventStream(node, bearerToken);
-    given.connection = connection;
-    given.answer = answer;
-    given.events = events;
+  private EventStream transferConnection() {
+    var recipient = new EventStream(node, bearerToken);
+    recipient.connection = connection;
+    recipient.response = response;
+    recipient.events = events;
     connection = null;
-    return given;
+    return recipient;
   }
 
   /// Waits for the next event.
   ///
   /// @return the event, or null if the node ended the response normally
   @Nullable Map<?, ?> next() throws IOException {
-    SharedStream.Place shared = place;
+    SharedStream.Cursor shared = cursor;
     if (shared != null) {
       return shared.next();
     }
     try {
       if (events == null) {
         // Creating the parser reads the first bytes, so this call blocks until they arrive.
-        events = Json.patientParser(Objects.requireNonNull(answer).body());
+        events = Json.smallBufferParser(Objects.requireNonNull(response).body());
       }
       return events.nextToken() == null ? null : Json.asMap(JsonTree.read(events));
-    } catch (JacksonException broken) {
-      throw new IOException(broken.getOriginalMessage(), broken);
+    } catch (JacksonException parseError) {
+      throw new IOException(parseError.getOriginalMessage(), parseError);
     }
   }
 
   @Override
   public void close() {
     closed = true;
-    cut();
+    closeConnection();
     synchronized (this) {
-      SharedStreams.Query followed = query;
-      if (followed != null) {
+      SharedStreams.Query key = query;
+      if (key != null) {
         query = null;
-        SharedStream.Place shared = place;
+        SharedStream.Cursor shared = cursor;
         if (shared != null) {
           shared.leave();
         }
-        SharedStreams.OF_PROCESS.leave(followed, shared == null);
+        SharedStreams.GLOBAL.leave(key, shared == null);
       }
     }
   }
 
-  private void cut() {
+  private void closeConnection() {
     Connection open = connection;
     if (open != null) {
       open.close();

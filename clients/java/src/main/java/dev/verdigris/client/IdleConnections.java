@@ -19,7 +19,7 @@ final class IdleConnections {
   /// Like the JDK's pool, it honors the system properties `http.keepAlive` and
   /// `http.maxConnections`. Servers keep idle connections for at least 5 seconds, so a shorter limit
   /// avoids reusing one just as the server closes it.
-  static final IdleConnections OF_PROCESS =
+  static final IdleConnections GLOBAL =
       new IdleConnections(
           Boolean.parseBoolean(System.getProperty("http.keepAlive", "true"))
               ? Integer.getInteger("http.maxConnections", 64)
@@ -28,54 +28,55 @@ final class IdleConnections {
 
   private record Idle(Connection connection, long sinceNanos) {}
 
-  private final int perPeerMax;
-  private final long nanosMax;
+  private final int perEndpointMax;
+  private final long idleNanosMax;
 
   /// Idle connections per endpoint, most recently used first. Guarded by itself.
   private final Map<Endpoint, Deque<Idle>> idle = new HashMap<>();
 
-  IdleConnections(int perPeerMax, Duration longest) {
-    this.perPeerMax = perPeerMax;
-    nanosMax = longest.toNanos();
+  IdleConnections(int perEndpointMax, Duration idleTimeout) {
+    this.perEndpointMax = perEndpointMax;
+    idleNanosMax = idleTimeout.toNanos();
   }
 
   /// Removes and returns a usable idle connection, or returns null if there is none.
-  @Nullable Connection take(Endpoint peer, long nowNanos) {
+  @Nullable Connection take(Endpoint endpoint, long nowNanos) {
     while (true) {
       Idle last;
       synchronized (idle) {
-        Deque<Idle> all = idle.get(peer);
-        last = all == null ? null : all.pollFirst();
+        Deque<Idle> queue = idle.get(endpoint);
+        last = queue == null ? null : queue.pollFirst();
       }
       if (last == null) {
         return null;
       }
-      if (!isOld(last, nowNanos) && last.connection().isUsable()) {
+      if (!isExpired(last, nowNanos) && last.connection().isUsable()) {
         return last.connection();
       }
       last.connection().close();
     }
   }
 
-  void keep(Connection connection, long nowNanos) {
-    var closing = new ArrayDeque<Idle>(1);
+  void release(Connection connection, long nowNanos) {
+    var evicted = new ArrayDeque<Idle>(1);
     synchronized (idle) {
-      idle.computeIfAbsent(connection.peer(), peer -> new ArrayDeque<>())
+      idle.computeIfAbsent(connection.endpoint(), endpoint -> new ArrayDeque<>())
           .addFirst(new Idle(connection, nowNanos));
-      for (Iterator<Deque<Idle>> peers = idle.values().iterator(); peers.hasNext(); ) {
-        Deque<Idle> all = peers.next();
-        while (!all.isEmpty() && (all.size() > perPeerMax || isOld(all.getLast(), nowNanos))) {
-          closing.add(all.removeLast());
+      for (Iterator<Deque<Idle>> queues = idle.values().iterator(); queues.hasNext(); ) {
+        Deque<Idle> queue = queues.next();
+        while (!queue.isEmpty()
+            && (queue.size() > perEndpointMax || isExpired(queue.getLast(), nowNanos))) {
+          evicted.add(queue.removeLast());
         }
-        if (all.isEmpty()) {
-          peers.remove();
+        if (queue.isEmpty()) {
+          queues.remove();
         }
       }
     }
-    closing.forEach(each -> each.connection().close());
+    evicted.forEach(each -> each.connection().close());
   }
 
-  private boolean isOld(Idle connection, long nowNanos) {
-    return nowNanos - connection.sinceNanos() > nanosMax;
+  private boolean isExpired(Idle connection, long nowNanos) {
+    return nowNanos - connection.sinceNanos() > idleNanosMax;
   }
 }

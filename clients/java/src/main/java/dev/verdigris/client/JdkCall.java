@@ -20,21 +20,21 @@ final class JdkCall {
 
   /// Returns whether the program has configured a proxy, an authenticator, a cookie handler, a user
   /// agent or custom TLS settings.
-  static boolean isWanted(URI node) {
+  static boolean isRequired(URI node) {
     return Authenticator.getDefault() != null
         || CookieHandler.getDefault() != null
         || System.getProperty("http.agent") != null
         || hasProxy(node)
-        || Endpoint.isSecured(node) && hasTlsOfItsOwn();
+        || Endpoint.isHttps(node) && hasCustomTls();
   }
 
   private static boolean hasProxy(URI node) {
     ProxySelector selector = ProxySelector.getDefault();
-    List<Proxy> ways = selector == null ? List.of() : selector.select(node);
-    return !ways.isEmpty() && ways.get(0).type() != Proxy.Type.DIRECT;
+    List<Proxy> proxies = selector == null ? List.of() : selector.select(node);
+    return !proxies.isEmpty() && proxies.get(0).type() != Proxy.Type.DIRECT;
   }
 
-  private static boolean hasTlsOfItsOwn() {
+  private static boolean hasCustomTls() {
     String verifier = HttpsURLConnection.getDefaultHostnameVerifier().getClass().getName();
     return !verifier.startsWith("javax.net.ssl.")
         || System.getProperty("https.protocols") != null
@@ -45,7 +45,7 @@ final class JdkCall {
   static Call open(URI node, Request request) throws IOException {
     var connection = (HttpURLConnection) node.resolve(request.target()).toURL().openConnection();
     connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
-    connection.setReadTimeout(request.silenceMillisMax());
+    connection.setReadTimeout(request.readTimeoutMillis());
     connection.setRequestMethod("POST");
     connection.setRequestProperty("content-type", "application/json");
     connection.setRequestProperty(Request.ERRORS_HEADER, Request.ERRORS_PLAIN);
@@ -57,10 +57,10 @@ final class JdkCall {
       connection.setFixedLengthStreamingMode(request.body().length);
     }
     connection.connect();
-    return () -> answer(connection, request.body());
+    return () -> send(connection, request.body());
   }
 
-  private static InputStream answer(HttpURLConnection connection, byte[] body) throws IOException {
+  private static InputStream send(HttpURLConnection connection, byte[] body) throws IOException {
     try (OutputStream out = connection.getOutputStream()) {
       out.write(body);
     }
@@ -69,6 +69,7 @@ final class JdkCall {
       return connection.getInputStream();
     }
     InputStream errors = connection.getErrorStream();
-    throw VerdigrisClient.refusal(status, errors == null ? InputStream.nullInputStream() : errors);
+    throw VerdigrisClient.errorResponse(
+        status, errors == null ? InputStream.nullInputStream() : errors);
   }
 }

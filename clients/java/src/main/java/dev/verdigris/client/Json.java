@@ -22,7 +22,7 @@ final class Json {
   private Json() {}
 
   /// Creates a parser with small buffers, for a stream that is idle most of the time.
-  static JsonParser patientParser(InputStream in) {
+  static JsonParser smallBufferParser(InputStream in) {
     return SmallBuffers.FACTORY.createParser(ObjectReadContext.empty(), in);
   }
 
@@ -78,18 +78,20 @@ final class Json {
       json.writeString(text);
     } else if (value instanceof byte[] bytes) {
       json.writeStartArray();
-      for (byte one : bytes) {
-        json.writeNumber(one & 0xff);
+      for (byte element : bytes) {
+        json.writeNumber(element & 0xff);
       }
       json.writeEndArray();
     } else {
-      throw new IllegalArgumentException("unsupported parameter type: " + value.getClass().getName());
+      throw new IllegalArgumentException(
+          "unsupported parameter type: " + value.getClass().getName());
     }
   }
 
   private static void write(JsonGenerator json, double number) {
     if (Double.isNaN(number)) {
-      throw new IllegalArgumentException("NaN cannot be encoded as JSON; send null or a string instead");
+      throw new IllegalArgumentException(
+          "NaN cannot be encoded as JSON; send null or a string instead");
     } else if (Double.isInfinite(number)) {
       json.writeNumber(number > 0 ? "9e999" : "-9e999"); // overflows to infinity when parsed
     } else {
@@ -117,7 +119,7 @@ final class Json {
 
   /// Like [#values], but copies BLOBs so that the subscribers of a shared stream share no mutable
   /// data.
-  static List<@Nullable Object> copied(@Nullable Object json) {
+  static List<@Nullable Object> copyValues(@Nullable Object json) {
     List<@Nullable Object> values = values(json);
     values.replaceAll(value -> value instanceof byte[] blob ? blob.clone() : value);
     return values;

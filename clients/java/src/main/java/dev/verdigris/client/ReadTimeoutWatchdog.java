@@ -8,23 +8,23 @@ import java.util.concurrent.TimeUnit;
 /// A socket timeout would have the same effect, but on a virtual thread it costs a timer and four
 /// extra system calls per read, which is a third of the cost of an event.
 final class ReadTimeoutWatchdog implements Runnable {
-  private final Incoming incoming;
+  private final ConnectionInput input;
   private final Connection connection;
-  private final long nanosMax;
+  private final long timeoutNanos;
 
-  private ReadTimeoutWatchdog(Incoming incoming, Connection connection, long nanosMax) {
-    this.incoming = incoming;
+  private ReadTimeoutWatchdog(ConnectionInput input, Connection connection, long timeoutNanos) {
+    this.input = input;
     this.connection = connection;
-    this.nanosMax = nanosMax;
+    this.timeoutNanos = timeoutNanos;
   }
 
   /// Starts monitoring the connection until it is closed.
-  static void begin(Incoming incoming, Connection connection, int millisMax) {
-    long nanosMax = TimeUnit.MILLISECONDS.toNanos(millisMax);
-    new ReadTimeoutWatchdog(incoming, connection, nanosMax).lookAfter(nanosMax);
+  static void start(ConnectionInput input, Connection connection, int timeoutMillis) {
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    new ReadTimeoutWatchdog(input, connection, timeoutNanos).scheduleCheck(timeoutNanos);
   }
 
-  private void lookAfter(long nanos) {
+  private void scheduleCheck(long nanos) {
     CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(this);
   }
 
@@ -33,11 +33,11 @@ final class ReadTimeoutWatchdog implements Runnable {
     if (connection.isClosed()) {
       return;
     }
-    long left = nanosMax - incoming.waitedNanos();
-    if (left > 0) {
-      lookAfter(left);
+    long remainingNanos = timeoutNanos - input.waitedNanos();
+    if (remainingNanos > 0) {
+      scheduleCheck(remainingNanos);
     } else {
-      incoming.giveUp();
+      input.markTimedOut();
       connection.close();
     }
   }

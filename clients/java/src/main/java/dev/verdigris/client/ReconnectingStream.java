@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// Only one thread may read it, but any thread may call [#close].
 final class ReconnectingStream implements AutoCloseable {
   /// The number of failed attempts after which the next node is tried.
-  static final int TRIES_PER_NODE = 5;
+  static final int ATTEMPTS_PER_NODE = 5;
 
   /// Sends the request that starts the stream.
   @FunctionalInterface
-  interface Opening {
-    void on(EventStream stream) throws IOException;
+  interface Opener {
+    void open(EventStream stream) throws IOException;
   }
 
   private final List<URI> nodes;
@@ -30,40 +30,40 @@ final class ReconnectingStream implements AutoCloseable {
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private final CountDownLatch closing = new CountDownLatch(1);
   private volatile @Nullable EventStream stream;
-  private int node;
-  private int tries;
+  private int nodeIndex;
+  private int attempts;
   private boolean isOpen;
-  private boolean wasInterrupted;
+  private boolean wasDisconnected;
   private long openedNanos;
-  private long brokenNanos;
+  private long disconnectedNanos;
 
   ReconnectingStream(List<URI> nodes, @Nullable String bearerToken, StreamOptions options) {
     this.nodes = nodes;
     this.bearerToken = bearerToken;
     this.options = options;
     if (options.from() != null) {
-      node = Math.max(0, nodes.indexOf(options.from().node()));
+      nodeIndex = Math.max(0, nodes.indexOf(options.from().node()));
     }
   }
 
   /// Opens the stream for the first time, trying each node once.
   ///
   /// @throws ClientException if a node rejects the request or no node responds
-  void openFirst(Opening opening) {
-    for (int asked = 1; ; asked++) {
+  void openFirst(Opener opener) {
+    for (int attempt = 1; ; attempt++) {
       ClientException problem;
       try {
-        openHere(opening);
+        openCurrentNode(opener);
         return;
       } catch (IOException failure) {
-        problem = ClientException.noAnswer(nodes.get(node), failure);
-      } catch (ClientException refusal) {
-        problem = refusal;
+        problem = ClientException.noResponse(nodes.get(nodeIndex), failure);
+      } catch (ClientException rejection) {
+        problem = rejection;
       }
-      if (asked == nodes.size() || !problem.mayPass()) {
+      if (attempt == nodes.size() || !problem.isRetryable()) {
         throw problem;
       }
-      node = (node + 1) % nodes.size();
+      nodeIndex = (nodeIndex + 1) % nodes.size();
     }
   }
 
@@ -72,47 +72,47 @@ final class ReconnectingStream implements AutoCloseable {
   /// @return the stream, or null if it was closed or the thread was interrupted
   /// @throws ClientException if a node returns an error that cannot be retried, or no node was
   ///     available within [StreamOptions#patience()]
-  @Nullable EventStream awaitOpen(Opening opening) {
+  @Nullable EventStream awaitOpen(Opener opener) {
     while (true) {
       EventStream open = stream;
       if (open != null) {
-        return isOver() ? null : open;
+        return isClosed() ? null : open;
       }
-      if (!pause()) {
+      if (!awaitBackoff()) {
         return null;
       }
       try {
-        openHere(opening);
+        openCurrentNode(opener);
       } catch (IOException failure) {
-        broke(failure.toString());
-      } catch (ClientException refusal) {
-        if (!refusal.mayPass()) {
-          throw refusal;
+        handleFailure(failure.toString());
+      } catch (ClientException rejection) {
+        if (!rejection.isRetryable()) {
+          throw rejection;
         }
-        broke(String.valueOf(refusal.getMessage()));
+        handleFailure(String.valueOf(rejection.getMessage()));
       }
     }
   }
 
-  private void openHere(Opening opening) throws IOException {
-    var next = new EventStream(nodes.get(node), bearerToken);
+  private void openCurrentNode(Opener opener) throws IOException {
+    var next = new EventStream(nodes.get(nodeIndex), bearerToken);
     stream = next; // lets `close` abort the connection attempt
     boolean opened = false;
     try {
-      if (isOver()) {
+      if (isClosed()) {
         throw new IOException("the stream is closed");
       }
-      opening.on(next);
+      opener.open(next);
       opened = true;
       isOpen = true;
       openedNanos = System.nanoTime();
-      if (wasInterrupted) {
-        wasInterrupted = false;
+      if (wasDisconnected) {
+        wasDisconnected = false;
         options.resumptions().run();
       }
     } finally {
       if (!opened) {
-        cut();
+        closeStream();
       }
     }
   }
@@ -120,59 +120,59 @@ final class ReconnectingStream implements AutoCloseable {
   /// Waits for the next event.
   ///
   /// @return the event, or null if the stream failed, in which case the next [#awaitOpen] reconnects
-  @Nullable Map<?, ?> next(EventStream from) {
+  @Nullable Map<?, ?> next(EventStream source) {
     try {
-      Map<?, ?> event = from.next();
+      Map<?, ?> event = source.next();
       if (event == null) {
-        broke("the node ended the stream");
+        handleFailure("the node ended the stream");
       }
       return event;
     } catch (IOException failure) {
-      broke(failure.toString());
+      handleFailure(failure.toString());
       return null;
     }
   }
 
   /// Resets the backoff because the stream is working.
-  void isWell() {
-    tries = 0;
+  void markHealthy() {
+    attempts = 0;
     backoff.reset();
   }
 
   /// Closes the failed stream, notifies the listener and selects the node for the next attempt.
-  void broke(String why) {
-    cut();
-    if (isOver()) {
+  void handleFailure(String reason) {
+    closeStream();
+    if (isClosed()) {
       return;
     }
-    wasInterrupted = true;
-    options.interruptions().accept(nodes.get(node) + ": " + why);
+    wasDisconnected = true;
+    options.interruptions().accept(nodes.get(nodeIndex) + ": " + reason);
     long now = System.nanoTime();
     if (isOpen) {
       isOpen = false;
-      brokenNanos = now;
-      if (backoff.isOutlastedBy(now - openedNanos)) {
-        isWell(); // the stream was stable but had no events
+      disconnectedNanos = now;
+      if (backoff.isStableUptime(now - openedNanos)) {
+        markHealthy(); // the stream was stable but had no events
       }
     }
-    var broken = Duration.ofNanos(now - brokenNanos);
-    if (broken.compareTo(options.patience()) > 0) {
+    var downtime = Duration.ofNanos(now - disconnectedNanos);
+    if (downtime.compareTo(options.patience()) > 0) {
       throw new ClientException(
           0,
           "could not reconnect to any of "
               + nodes
               + " for "
-              + broken.toSeconds()
+              + downtime.toSeconds()
               + " s; last error: "
-              + why);
+              + reason);
     }
-    tries++;
-    if (tries % TRIES_PER_NODE == 0) {
-      node = (node + 1) % nodes.size();
+    attempts++;
+    if (attempts % ATTEMPTS_PER_NODE == 0) {
+      nodeIndex = (nodeIndex + 1) % nodes.size();
     }
   }
 
-  private void cut() {
+  private void closeStream() {
     EventStream open = stream;
     stream = null;
     if (open != null) {
@@ -180,17 +180,17 @@ final class ReconnectingStream implements AutoCloseable {
     }
   }
 
-  private boolean pause() {
+  private boolean awaitBackoff() {
     try {
       return !closing.await(backoff.next().toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException closing) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
   /// An interrupt counts as closing the stream, because it closes the thread's socket.
-  private boolean isOver() {
+  private boolean isClosed() {
     return closing.getCount() == 0 || Thread.currentThread().isInterrupted();
   }
 

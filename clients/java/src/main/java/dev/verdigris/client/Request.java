@@ -13,7 +13,7 @@ record Request(
     String target,
     @Nullable String bearerToken,
     byte[] body,
-    int silenceMillisMax,
+    int readTimeoutMillis,
     boolean isRepeatable) {
   /// Requests plain SQLite error messages, without the prefixes that Corrosion adds.
   static final String ERRORS_HEADER = "verdigris-errors";
@@ -27,12 +27,12 @@ record Request(
   }
 
   /// Encodes the request line and headers (RFC 9112, section 3).
-  byte[] head(Endpoint peer) {
+  byte[] head(Endpoint endpoint) {
     return ("POST "
             + target
             + " HTTP/1.1\r\n"
             + "host: "
-            + peer
+            + endpoint
             + "\r\n"
             + "content-type: application/json\r\n"
             + "content-length: "

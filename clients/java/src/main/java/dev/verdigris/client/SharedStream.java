@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class SharedStream implements Runnable {
   /// The maximum number of events by which a subscriber may lag. A slower subscriber is disconnected
   /// and resumes on its own stream, where it exerts backpressure on the node.
-  static final int UNTAKEN_MAX = 1_000;
+  static final int LAG_EVENTS_MAX = 1_000;
 
   /// An element of the event list.
   ///
   /// @param event the event; null for the start and end markers
-  /// @param change the ID of the latest change up to and including this event
-  private record Told(
-      @Nullable Map<?, ?> event, long change, long number, AtomicReference<Told> next) {
-    Told(@Nullable Map<?, ?> event, long change, long number) {
+  /// @param changeId the ID of the latest change up to and including this event
+  private record Entry(
+      @Nullable Map<?, ?> event, long changeId, long number, AtomicReference<Entry> next) {
+    Entry(@Nullable Map<?, ?> event, long change, long number) {
       this(event, change, number, new AtomicReference<>());
     }
   }
@@ -35,61 +35,64 @@ final class SharedStream implements Runnable {
   private final EventStream source;
 
   // Guarded by `this`.
-  private final Set<Place> places = new HashSet<>();
-  private Told last;
-  private boolean isOver;
+  private final Set<Cursor> cursors = new HashSet<>();
+  private Entry last;
+  private boolean isClosed;
 
   private volatile @Nullable IOException failure;
 
   /// @param source the stream to read, which must have no other reader
   /// @param lastChangeId the ID of the last change that `source` delivered
-  SharedStream(EventStream source, long reached) {
+  SharedStream(EventStream source, long lastChangeId) {
     this.source = source;
-    this.last = new Told(null, reached, 0);
+    this.last = new Entry(null, lastChangeId, 0);
   }
 
   /// The position of one subscriber in the event list. Only one thread may read from it, but any
   /// thread may call [#leave].
-  final class Place {
-    private final long after;
+  final class Cursor {
+    private final long afterChangeId;
 
     /// The last entry that was consumed; null once the subscriber has left or was disconnected.
-    private final AtomicReference<@Nullable Told> at;
+    private final AtomicReference<@Nullable Entry> position;
 
     private volatile @Nullable Thread waiting;
 
-    private Place(long after, Told at) {
-      this.after = after;
-      this.at = new AtomicReference<>(at);
+    private Cursor(long afterChangeId, Entry position) {
+      this.afterChangeId = afterChangeId;
+      this.position = new AtomicReference<>(position);
     }
 
     /// Behaves like [EventStream#next].
     @Nullable Map<?, ?> next() throws IOException {
       while (true) {
-        Told here = at.get();
-        if (here == null) {
-          throw new IOException("the stream was closed, or the subscriber fell more than " + UNTAKEN_MAX + " events behind");
+        Entry current = position.get();
+        if (current == null) {
+          throw new IOException(
+              "the stream was closed, or the subscriber fell more than "
+                  + LAG_EVENTS_MAX
+                  + " events behind");
         }
-        Told next = here.next.get();
+        Entry next = current.next.get();
         if (next == null) {
-          await(here);
+          await(current);
         } else if (next.event == null) {
-          IOException why = failure;
-          if (why != null) {
-            throw new IOException(why.getMessage(), why);
+          IOException cause = failure;
+          if (cause != null) {
+            throw new IOException(cause.getMessage(), cause);
           }
           return null;
-        } else if (at.compareAndSet(here, next)
-            && (next.change > after || !next.event.containsKey("change"))) {
+        } else if (position.compareAndSet(current, next)
+            && (next.changeId > afterChangeId || !next.event.containsKey("change"))) {
           return next.event;
         }
       }
     }
 
-    private void await(Told here) throws InterruptedIOException {
+    private void await(Entry current) throws InterruptedIOException {
       waiting = Thread.currentThread();
       try {
-        while (here.next.get() == null && at.get() == here) {
+        while (current.next.get() == null && position.get() == current) {
           if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted");
           }
@@ -106,70 +109,70 @@ final class SharedStream implements Runnable {
 
     /// Unsubscribes and wakes the reading thread if it is waiting.
     void leave() {
-      at.set(null);
+      position.set(null);
       wake();
-      forget(this);
+      remove(this);
     }
   }
 
   /// Adds a subscriber that receives the changes after `lastChangeId`.
   ///
   /// @return its cursor, or null if this stream has already passed that change or has ended
-  synchronized @Nullable Place join(long reached) {
-    if (isOver || last.change > reached) {
+  synchronized @Nullable Cursor join(long lastChangeId) {
+    if (isClosed || last.changeId > lastChangeId) {
       return null;
     }
-    var place = new Place(reached, last);
-    places.add(place);
-    return place;
+    var cursor = new Cursor(lastChangeId, last);
+    cursors.add(cursor);
+    return cursor;
   }
 
-  private synchronized void forget(Place place) {
-    if (places.remove(place) && places.isEmpty()) {
-      isOver = true;
+  private synchronized void remove(Cursor cursor) {
+    if (cursors.remove(cursor) && cursors.isEmpty()) {
+      isClosed = true;
       source.close();
     }
   }
 
-  synchronized boolean isOver() {
-    return isOver;
+  synchronized boolean isClosed() {
+    return isClosed;
   }
 
   @Override
   public void run() {
     try {
       for (Map<?, ?> event = source.next(); event != null; event = source.next()) {
-        tell(event);
+        publish(event);
       }
-    } catch (IOException broken) {
-      failure = broken;
+    } catch (IOException readError) {
+      failure = readError;
     } finally {
       source.close();
-      tell(null);
+      publish(null);
     }
   }
 
   /// @param event the event, or null at the end of the stream
-  private synchronized void tell(@Nullable Map<?, ?> event) {
-    isOver |= event == null;
-    var now = new Told(event, change(event, last.change), last.number + 1);
-    last.next.set(now);
-    last = now;
-    for (Place place : places) {
-      Told at = place.at.get();
-      if (at != null && now.number - at.number > UNTAKEN_MAX) {
-        place.at.set(null);
+  private synchronized void publish(@Nullable Map<?, ?> event) {
+    isClosed |= event == null;
+    var entry = new Entry(event, changeId(event, last.changeId), last.number + 1);
+    last.next.set(entry);
+    last = entry;
+    for (Cursor cursor : cursors) {
+      Entry position = cursor.position.get();
+      if (position != null && entry.number - position.number > LAG_EVENTS_MAX) {
+        cursor.position.set(null);
       }
-      place.wake();
+      cursor.wake();
     }
   }
 
-  private static long change(@Nullable Map<?, ?> event, long before) {
+  private static long changeId(@Nullable Map<?, ?> event, long previousId) {
     return event != null
             && event.get("change") instanceof List<?> change
             && change.size() == 4
             && change.get(3) instanceof Long id
         ? id
-        : before;
+        : previousId;
   }
 }

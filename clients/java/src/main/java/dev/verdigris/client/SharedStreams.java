@@ -12,22 +12,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This class is thread-safe.
 final class SharedStreams {
-  static final SharedStreams OF_PROCESS = new SharedStreams();
+  static final SharedStreams GLOBAL = new SharedStreams();
 
   /// The number of separate streams that a query may have before sharing starts. Sharing is not the
   /// default because a shared stream needs a thread.
-  static final int APART_MAX = 8;
+  static final int SEPARATE_STREAMS_MAX = 8;
 
   /// @param id the query ID that the node assigned
   record Query(URI node, @Nullable String bearerToken, String id) {}
 
-  private static final class Followed {
-    private int apart;
+  private static final class Subscribers {
+    private int separateCount;
     private @Nullable SharedStream shared;
   }
 
   /// Guarded by itself.
-  private final Map<Query, Followed> queries = new HashMap<>();
+  private final Map<Query, Subscribers> queries = new HashMap<>();
 
   /// Moves a subscriber from its separate stream to a shared stream if possible, and otherwise
   /// counts it as separate.
@@ -36,24 +36,25 @@ final class SharedStreams {
   /// @param isCounted whether the subscriber is already counted as separate
   /// @param transferStream hands over the subscriber's stream so that it can become the shared one
   /// @return the cursor in the shared stream, or null if the subscriber keeps its own stream for now
-  SharedStream.@Nullable Place join(
-      Query query, long reached, boolean isCounted, Supplier<EventStream> own) {
+  SharedStream.@Nullable Cursor join(
+      Query query, long lastChangeId, boolean isCounted, Supplier<EventStream> transferStream) {
     synchronized (queries) {
-      Followed followed = queries.computeIfAbsent(query, first -> new Followed());
-      followed.apart -= isCounted ? 1 : 0;
-      SharedStream shared = followed.shared;
-      if ((shared == null || shared.isOver()) && followed.apart >= APART_MAX) {
-        shared = new SharedStream(own.get(), reached);
-        followed.shared = shared;
+      Subscribers subscribers = queries.computeIfAbsent(query, first -> new Subscribers());
+      subscribers.separateCount -= isCounted ? 1 : 0;
+      SharedStream shared = subscribers.shared;
+      if ((shared == null || shared.isClosed())
+          && subscribers.separateCount >= SEPARATE_STREAMS_MAX) {
+        shared = new SharedStream(transferStream.get(), lastChangeId);
+        subscribers.shared = shared;
         var reader = new Thread(shared, "verdigris-events");
         reader.setDaemon(true);
-        SharedStream.Place first = shared.join(reached);
+        SharedStream.Cursor first = shared.join(lastChangeId);
         reader.start();
         return first;
       }
-      SharedStream.Place place = shared == null ? null : shared.join(reached);
-      followed.apart += place == null ? 1 : 0;
-      return place;
+      SharedStream.Cursor cursor = shared == null ? null : shared.join(lastChangeId);
+      subscribers.separateCount += cursor == null ? 1 : 0;
+      return cursor;
     }
   }
 
@@ -61,21 +62,22 @@ final class SharedStreams {
   ///
   /// @param wasSeparate whether it was counted as separate; otherwise it has already left the shared
   ///     stream
-  void leave(Query query, boolean wasApart) {
+  void leave(Query query, boolean wasSeparate) {
     synchronized (queries) {
-      Followed followed = queries.get(query);
-      if (followed == null) {
+      Subscribers subscribers = queries.get(query);
+      if (subscribers == null) {
         return;
       }
-      followed.apart -= wasApart ? 1 : 0;
-      if (followed.apart == 0 && (followed.shared == null || followed.shared.isOver())) {
+      subscribers.separateCount -= wasSeparate ? 1 : 0;
+      if (subscribers.separateCount == 0
+          && (subscribers.shared == null || subscribers.shared.isClosed())) {
         queries.remove(query);
       }
     }
   }
 
   /// Returns whether any query on `node` has a subscriber.
-  boolean isFollowed(URI node) {
+  boolean hasSubscribers(URI node) {
     synchronized (queries) {
       return queries.keySet().stream().anyMatch(query -> query.node().equals(node));
     }

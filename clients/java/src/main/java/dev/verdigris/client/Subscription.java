@@ -26,20 +26,20 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
 
   private final byte[] statement;
   private final boolean skipRows;
-  private final ReconnectingStream link;
+  private final ReconnectingStream connection;
   private final Iterator<LiveEvent> events = new BlockingEvents<>(this::read);
   private volatile @Nullable Position position;
   private @Nullable String id;
   private long lastChange = UNKNOWN;
-  private boolean beginsBare;
+  private boolean needsStartEvent;
   private int failures;
 
-  Subscription(Statement statement, StreamOptions options, ReconnectingStream link) {
+  Subscription(Statement statement, StreamOptions options, ReconnectingStream connection) {
     this.statement = Json.statement(statement);
     this.skipRows = options.skipRows();
-    this.link = link;
+    this.connection = connection;
     this.position = options.from();
-    link.openFirst(this::open);
+    connection.openFirst(this::open);
   }
 
   /// Returns an iterator over the remaining events. It blocks until an event arrives, and ends when
@@ -61,29 +61,29 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   /// Closes the stream and unblocks a thread that is waiting for an event.
   @Override
   public void close() {
-    link.close();
+    connection.close();
   }
 
   private void open(EventStream stream) throws IOException {
     Position last = position;
-    if (last != null && last.node().equals(stream.node()) && resumes(stream, last)) {
+    if (last != null && last.node().equals(stream.node()) && tryResume(stream, last)) {
       return;
     }
     position = null;
     lastChange = UNKNOWN;
-    beginsBare = skipRows;
+    needsStartEvent = skipRows;
     stream.post(PATH, "&skip_rows=" + skipRows, statement);
     id = stream.header("corro-query-id");
   }
 
   /// Tries to resume at `last`. The request includes the statement, so that the position cannot
   /// resume a different query.
-  private boolean resumes(EventStream stream, Position last) throws IOException {
+  private boolean tryResume(EventStream stream, Position last) throws IOException {
     try {
       stream.post(PATH, "&skip_rows=" + skipRows + "&from=" + last.changeId(), statement);
-    } catch (ClientException refusal) {
-      if (refusal.mayPass()) {
-        throw refusal;
+    } catch (ClientException rejection) {
+      if (rejection.isRetryable()) {
+        throw rejection;
       }
       return false;
     }
@@ -98,24 +98,24 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
 
   private @Nullable LiveEvent read() {
     while (true) {
-      EventStream stream = link.awaitOpen(this::open);
+      EventStream stream = connection.awaitOpen(this::open);
       if (stream == null) {
         return null;
       }
-      if (beginsBare) {
-        beginsBare = false;
+      if (needsStartEvent) {
+        needsStartEvent = false;
         return new LiveEvent.Start(List.of());
       }
-      Map<?, ?> event = link.next(stream);
-      LiveEvent known = event == null ? null : take(event, stream);
-      if (known != null) {
-        return known;
+      Map<?, ?> event = connection.next(stream);
+      LiveEvent decoded = event == null ? null : handleEvent(event, stream);
+      if (decoded != null) {
+        return decoded;
       }
     }
   }
 
   /// @return the event to deliver, or null if there is nothing to deliver
-  private @Nullable LiveEvent take(Map<?, ?> event, EventStream stream) {
+  private @Nullable LiveEvent handleEvent(Map<?, ?> event, EventStream stream) {
     if (event.get("columns") instanceof List<?> names) {
       position = null;
       return new LiveEvent.Start(names.stream().map(String::valueOf).toList());
@@ -125,7 +125,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     }
     if (event.get("eoq") instanceof Map<?, ?> end) {
       long changeId = number(end.get("change_id"));
-      reached(changeId, stream);
+      advanceTo(changeId, stream);
       return new LiveEvent.Complete(changeId);
     }
     if (event.get("change") instanceof List<?> change && change.size() == 4) {
@@ -134,11 +134,11 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
         fail("expected change " + (lastChange + 1) + " but received change " + changeId);
         return null;
       }
-      reached(changeId, stream);
+      advanceTo(changeId, stream);
       return new LiveEvent.Change(
           kind(change.get(0)),
           number(change.get(1)),
-          stream.isShared() ? Json.copied(change.get(2)) : Json.values(change.get(2)),
+          stream.isShared() ? Json.copyValues(change.get(2)) : Json.values(change.get(2)),
           changeId);
     }
     if (event.containsKey("error")) {
@@ -147,26 +147,26 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     return null; // also ignores event types that newer nodes may add
   }
 
-  private void reached(long changeId, EventStream stream) {
+  private void advanceTo(long changeId, EventStream stream) {
     lastChange = changeId;
     if (id != null && changeId != UNKNOWN) {
       position = new Position(stream.node(), id, changeId);
       stream.share(id, changeId);
     }
     failures = 0;
-    link.isWell();
+    connection.markHealthy();
   }
 
-  private void fail(String why) {
+  private void fail(String reason) {
     failures++;
     if (failures >= FAILURES_MAX) {
-      link.close();
-      throw new ClientException(200, why);
+      connection.close();
+      throw new ClientException(200, reason);
     }
     if (failures > 1) {
       position = null;
     }
-    link.broke(why);
+    connection.handleFailure(reason);
   }
 
   private static long number(@Nullable Object json) {

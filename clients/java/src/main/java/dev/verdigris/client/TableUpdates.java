@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// Only one thread may iterate, but any thread may call [#close].
 public final class TableUpdates implements Iterable<TableEvent>, AutoCloseable {
   private final String path;
-  private final ReconnectingStream link;
+  private final ReconnectingStream connection;
   private final Iterator<TableEvent> events = new BlockingEvents<>(this::read);
-  private boolean begins;
+  private boolean needsStartEvent;
 
-  TableUpdates(String table, ReconnectingStream link) {
+  TableUpdates(String table, ReconnectingStream connection) {
     this.path =
         "/v1/updates/" + URLEncoder.encode(table, StandardCharsets.UTF_8).replace("+", "%20");
-    this.link = link;
-    link.openFirst(this::open);
+    this.connection = connection;
+    connection.openFirst(this::open);
   }
 
   /// Returns an iterator over the remaining events, which behaves like [Subscription#iterator].
@@ -36,37 +36,37 @@ public final class TableUpdates implements Iterable<TableEvent>, AutoCloseable {
   /// Closes the stream and unblocks a thread that is waiting for an event.
   @Override
   public void close() {
-    link.close();
+    connection.close();
   }
 
   private void open(EventStream stream) throws IOException {
     stream.post(path, "", new byte[0]);
-    begins = true;
+    needsStartEvent = true;
   }
 
   private @Nullable TableEvent read() {
     while (true) {
-      EventStream stream = link.awaitOpen(this::open);
+      EventStream stream = connection.awaitOpen(this::open);
       if (stream == null) {
         return null;
       }
-      if (begins) {
-        begins = false;
+      if (needsStartEvent) {
+        needsStartEvent = false;
         return new TableEvent.Start();
       }
-      Map<?, ?> event = link.next(stream);
+      Map<?, ?> event = connection.next(stream);
       if (event == null) {
         continue;
       }
       if (event.get("notify") instanceof List<?> change && change.size() == 2) {
-        link.isWell();
+        connection.markHealthy();
         List<@Nullable Object> key = Json.values(change.get(1));
         return "delete".equals(change.get(0))
             ? new TableEvent.Deleted(key)
             : new TableEvent.Changed(key);
       }
       if (event.containsKey("error")) {
-        link.broke(String.valueOf(event.get("error")));
+        connection.handleFailure(String.valueOf(event.get("error")));
       }
     }
   }

@@ -24,31 +24,31 @@ import java.util.concurrent.TimeUnit;
 final class UninterruptibleSocket extends Socket {
   /// Limits the size of each read and write, because the JDK copies the data through a native buffer
   /// that it caches per thread.
-  private static final int PIECE_BYTES_MAX = 128 * 1024;
+  private static final int TRANSFER_BYTES_MAX = 128 * 1024;
 
   private final SocketChannel channel;
-  private final Socket usual;
+  private final Socket delegate;
   private final Selector selector;
   private final SelectionKey key;
-  private int readMillisMax;
+  private int readTimeoutMillis;
 
   /// Set after a write. The response cannot have arrived yet, so the next read waits before it tries
   /// the channel.
-  private boolean hasAsked;
+  private boolean hasJustWritten;
 
   UninterruptibleSocket() throws IOException {
     super((SocketImpl) null);
     channel = SocketChannel.open();
-    usual = channel.socket();
+    delegate = channel.socket();
     selector = Selector.open();
     channel.configureBlocking(false);
     key = channel.register(selector, 0);
   }
 
   @Override
-  public void connect(SocketAddress address, int millisMax) throws IOException {
+  public void connect(SocketAddress address, int timeoutMillis) throws IOException {
     if (!channel.connect(address)) {
-      await(SelectionKey.OP_CONNECT, millisMax, "Connect timed out");
+      await(SelectionKey.OP_CONNECT, timeoutMillis, "Connect timed out");
       channel.finishConnect();
     }
   }
@@ -58,13 +58,13 @@ final class UninterruptibleSocket extends Socket {
     return new InputStream() {
       @Override
       public int read() throws IOException {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        var single = new byte[1];
+        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
       }
 
       @Override
-      public int read(byte[] to, int from, int length) throws IOException {
-        return UninterruptibleSocket.this.read(to, from, length);
+      public int read(byte[] target, int offset, int length) throws IOException {
+        return UninterruptibleSocket.this.read(target, offset, length);
       }
     };
   }
@@ -73,37 +73,37 @@ final class UninterruptibleSocket extends Socket {
   public OutputStream getOutputStream() {
     return new OutputStream() {
       @Override
-      public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
+      public void write(int single) throws IOException {
+        write(new byte[] {(byte) single}, 0, 1);
       }
 
       @Override
-      public void write(byte[] bytes, int from, int length) throws IOException {
-        UninterruptibleSocket.this.write(bytes, from, length);
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        UninterruptibleSocket.this.write(bytes, offset, length);
       }
     };
   }
 
-  private int read(byte[] to, int from, int length) throws IOException {
+  private int read(byte[] target, int offset, int length) throws IOException {
     if (length == 0) {
       return 0;
     }
-    ByteBuffer room = ByteBuffer.wrap(to, from, Math.min(length, PIECE_BYTES_MAX));
-    int count = hasAsked ? 0 : channel.read(room);
-    hasAsked = false;
+    ByteBuffer buffer = ByteBuffer.wrap(target, offset, Math.min(length, TRANSFER_BYTES_MAX));
+    int count = hasJustWritten ? 0 : channel.read(buffer);
+    hasJustWritten = false;
     while (count == 0) {
-      await(SelectionKey.OP_READ, readMillisMax, "Read timed out");
-      count = channel.read(room);
+      await(SelectionKey.OP_READ, readTimeoutMillis, "Read timed out");
+      count = channel.read(buffer);
     }
     return count;
   }
 
-  private void write(byte[] bytes, int from, int length) throws IOException {
-    hasAsked = true;
-    int end = from + length;
-    for (int next = from; next < end; ) {
+  private void write(byte[] bytes, int offset, int length) throws IOException {
+    hasJustWritten = true;
+    int end = offset + length;
+    for (int next = offset; next < end; ) {
       int count =
-          channel.write(ByteBuffer.wrap(bytes, next, Math.min(end - next, PIECE_BYTES_MAX)));
+          channel.write(ByteBuffer.wrap(bytes, next, Math.min(end - next, TRANSFER_BYTES_MAX)));
       if (count == 0) {
         await(SelectionKey.OP_WRITE, 0, "Write timed out");
       }
@@ -112,21 +112,22 @@ final class UninterruptibleSocket extends Socket {
   }
 
   /// @param timeoutMillis the timeout; 0 for no limit
-  private void await(int operation, int millisMax, String late) throws IOException {
+  private void await(int operation, int timeoutMillis, String timeoutMessage) throws IOException {
     if (key.interestOps() != operation) {
       key.interestOps(operation);
     }
-    long begun = millisMax == 0 ? 0 : System.nanoTime();
-    long left = millisMax;
+    long startNanos = timeoutMillis == 0 ? 0 : System.nanoTime();
+    long remainingMillis = timeoutMillis;
     boolean wasInterrupted = false;
     try {
-      while (selector.select(ready -> {}, left) == 0) {
+      while (selector.select(ready -> {}, remainingMillis) == 0) {
         // clear the flag, or `select` would return immediately
         wasInterrupted |= Thread.interrupted();
-        if (millisMax > 0) {
-          left = millisMax - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-          if (left <= 0) {
-            throw new SocketTimeoutException(late);
+        if (timeoutMillis > 0) {
+          remainingMillis =
+              timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+          if (remainingMillis <= 0) {
+            throw new SocketTimeoutException(timeoutMessage);
           }
         }
       }
@@ -146,12 +147,12 @@ final class UninterruptibleSocket extends Socket {
 
   @Override
   public void setSoTimeout(int millis) {
-    readMillisMax = millis;
+    readTimeoutMillis = millis;
   }
 
   @Override
   public int getSoTimeout() {
-    return readMillisMax;
+    return readTimeoutMillis;
   }
 
   // This method and the following ones delegate to the channel. The TLS socket calls most of them.
@@ -163,56 +164,56 @@ final class UninterruptibleSocket extends Socket {
 
   @Override
   public void setTcpNoDelay(boolean on) throws SocketException {
-    usual.setTcpNoDelay(on);
+    delegate.setTcpNoDelay(on);
   }
 
   @Override
   public void setKeepAlive(boolean on) throws SocketException {
-    usual.setKeepAlive(on);
+    delegate.setKeepAlive(on);
   }
 
   @Override
   public int getSoLinger() throws SocketException {
-    return usual.getSoLinger();
+    return delegate.getSoLinger();
   }
 
   @Override
   public InetAddress getInetAddress() {
-    return usual.getInetAddress();
+    return delegate.getInetAddress();
   }
 
   @Override
   public int getPort() {
-    return usual.getPort();
+    return delegate.getPort();
   }
 
   @Override
   public boolean isConnected() {
-    return usual.isConnected();
+    return delegate.isConnected();
   }
 
   @Override
   public boolean isClosed() {
-    return usual.isClosed();
+    return delegate.isClosed();
   }
 
   @Override
   public boolean isInputShutdown() {
-    return usual.isInputShutdown();
+    return delegate.isInputShutdown();
   }
 
   @Override
   public boolean isOutputShutdown() {
-    return usual.isOutputShutdown();
+    return delegate.isOutputShutdown();
   }
 
   @Override
   public void shutdownInput() throws IOException {
-    usual.shutdownInput();
+    delegate.shutdownInput();
   }
 
   @Override
   public void shutdownOutput() throws IOException {
-    usual.shutdownOutput();
+    delegate.shutdownOutput();
   }
 }

@@ -33,12 +33,12 @@ public final class VerdigrisClient {
   private static final Duration GRACE = Duration.ofSeconds(30);
 
   /// Caps the read timeout, which sockets store in milliseconds as an `int`.
-  private static final int SILENCE_SECONDS_MAX = 1_000_000;
+  private static final int READ_TIMEOUT_SECONDS_MAX = 1_000_000;
 
   private final List<URI> nodes;
   private final @Nullable String bearerToken;
   private final Duration grace;
-  private volatile int answering;
+  private volatile int currentNode;
 
   /// Creates a client for one node.
   ///
@@ -61,13 +61,14 @@ public final class VerdigrisClient {
     this.nodes = List.copyOf(nodes);
     this.bearerToken = bearerToken;
     if (nodes.isEmpty() || nodes.stream().anyMatch(node -> node.getHost() == null)) {
-      throw new IllegalArgumentException("expected one or more node URIs with a host, but got " + nodes);
+      throw new IllegalArgumentException(
+          "expected one or more node URIs with a host, but got " + nodes);
     }
   }
 
   /// Returns the node that the next request is sent to first.
   public URI node() {
-    return nodes.get(answering);
+    return nodes.get(currentNode);
   }
 
   /// Subscribes to a live query with [StreamOptions#DEFAULT].
@@ -109,23 +110,23 @@ public final class VerdigrisClient {
             post("/v1/transactions", timeout, Duration.ZERO, Json.statements(statements), false);
         JsonParser json = Json.parser(in)) {
       json.nextToken();
-      Map<?, ?> answer = Json.asMap(JsonTree.read(json));
+      Map<?, ?> response = Json.asMap(JsonTree.read(json));
       readToEnd(json);
       var rows = new ArrayList<Long>();
       var returned = new ArrayList<Returned>();
-      for (Object each : Json.asList(answer.get("results"))) {
+      for (Object each : Json.asList(response.get("results"))) {
         Map<?, ?> result = Json.asMap(each);
         rows.add(result.get("rows_affected") instanceof Long count ? count : 0L);
         returned.add(returned(result));
       }
-      if (answer.get("notices") instanceof List<?> said) {
-        said.forEach(notice -> notices.accept(String.valueOf(notice)));
+      if (response.get("notices") instanceof List<?> messages) {
+        messages.forEach(notice -> notices.accept(String.valueOf(notice)));
       }
       return new TransactionResult(
           rows,
-          answer.get("time") instanceof Number seconds ? seconds.doubleValue() : 0,
-          answer.get("version") instanceof Long version ? version : null,
-          String.valueOf(answer.get("actor_id")),
+          response.get("time") instanceof Number seconds ? seconds.doubleValue() : 0,
+          response.get("version") instanceof Long version ? version : null,
+          String.valueOf(response.get("actor_id")),
           returned);
     } catch (IOException | JacksonException failure) {
       throw unreachable(failure);
@@ -154,7 +155,7 @@ public final class VerdigrisClient {
   /// @throws ClientException if the node rejects the query or the response is incomplete. `sink` may
   ///     already have received some rows
   public double query(Statement statement, @Nullable Duration timeout, RowSink sink) {
-    try (InputStream in = ask(timeout, Json.statement(statement));
+    try (InputStream in = postQuery(timeout, Json.statement(statement));
         JsonParser json = Json.parser(in)) {
       while (json.nextToken() != null) {
         Map<?, ?> event = Json.asMap(JsonTree.read(json));
@@ -186,41 +187,45 @@ public final class VerdigrisClient {
 
   /// Sends a query and retries it once on failure, because a pooled connection may lead to a node
   /// that has stopped. Queries are safe to repeat.
-  private InputStream ask(@Nullable Duration timeout, byte[] query) throws IOException {
+  private InputStream postQuery(@Nullable Duration timeout, byte[] query) throws IOException {
     try {
       return post("/v1/queries", timeout, QUERY_TIMEOUT_DEFAULT, query, true);
-    } catch (SocketTimeoutException silence) {
-      throw silence;
-    } catch (IOException gone) {
+    } catch (SocketTimeoutException timedOut) {
+      throw timedOut;
+    } catch (IOException connectionLost) {
       return post("/v1/queries", timeout, QUERY_TIMEOUT_DEFAULT, query, false);
     }
   }
 
   /// @param defaultTimeout the timeout that the node applies if `timeout` is null; zero for no limit
   private InputStream post(
-      String path, @Nullable Duration timeout, Duration usual, byte[] body, boolean isRepeatable)
+      String path,
+      @Nullable Duration timeout,
+      Duration defaultTimeout,
+      byte[] body,
+      boolean isRepeatable)
       throws IOException {
-    Duration limit = timeout == null ? usual : timeout;
+    Duration limit = timeout == null ? defaultTimeout : timeout;
     long seconds = limit.plusNanos(999_999_999).toSeconds(); // round up
     // Without a read timeout, the client would wait forever for a node whose host has crashed.
-    Duration silenceMax =
+    Duration readTimeout =
         seconds <= 0
             ? Duration.ZERO
-            : Duration.ofSeconds(Math.min(seconds, SILENCE_SECONDS_MAX)).plus(grace);
+            : Duration.ofSeconds(Math.min(seconds, READ_TIMEOUT_SECONDS_MAX)).plus(grace);
     String target = path + (timeout == null ? "" : "?timeout=" + seconds);
     return connect(
-            new Request(target, bearerToken, body, (int) silenceMax.toMillis(), isRepeatable))
-        .make();
+            new Request(target, bearerToken, body, (int) readTimeout.toMillis(), isRepeatable))
+        .execute();
   }
 
   /// Connects to the first reachable node. Failing over is safe because nothing has been sent yet.
   private Call connect(Request request) throws IOException {
-    int first = answering;
+    int first = currentNode;
     for (int i = 0; ; i++) {
       int node = (first + i) % nodes.size();
       try {
         Call call = Call.open(nodes.get(node), request);
-        answering = node;
+        currentNode = node;
         return call;
       } catch (IOException failure) {
         if (i == nodes.size() - 1) {
@@ -231,17 +236,17 @@ public final class VerdigrisClient {
   }
 
   /// Converts an error response to an exception.
-  static ClientException refusal(int status, InputStream body) throws IOException {
+  static ClientException errorResponse(int status, InputStream body) throws IOException {
     return new ClientException(status, message(status, body.readNBytes(ERROR_BYTES_MAX)));
   }
 
   /// Returns the `error` field of a JSON error response, or otherwise the status code and the body.
   private static String message(int status, byte[] body) {
     try (JsonParser json = Json.parser(new ByteArrayInputStream(body))) {
-      Map<?, ?> answer = Json.asMap(json.nextToken() == null ? null : JsonTree.read(json));
-      List<?> results = Json.asList(answer.get("results"));
+      Map<?, ?> response = Json.asMap(json.nextToken() == null ? null : JsonTree.read(json));
+      List<?> results = Json.asList(response.get("results"));
       Object error =
-          results.isEmpty() ? answer.get("error") : Json.asMap(results.get(0)).get("error");
+          results.isEmpty() ? response.get("error") : Json.asMap(results.get(0)).get("error");
       if (error != null) {
         return error.toString();
       }
@@ -250,12 +255,13 @@ public final class VerdigrisClient {
     }
     String text = new String(body, StandardCharsets.UTF_8).strip();
     return switch (status) {
-      case HttpURLConnection.HTTP_UNAUTHORIZED -> "authentication failed: the bearer token is missing or invalid";
+      case HttpURLConnection.HTTP_UNAUTHORIZED ->
+          "authentication failed: the bearer token is missing or invalid";
       default -> "HTTP status " + status + (text.isEmpty() ? "" : ": " + text);
     };
   }
 
   private ClientException unreachable(Exception failure) {
-    return ClientException.noAnswer(nodes.get(answering), failure);
+    return ClientException.noResponse(nodes.get(currentNode), failure);
   }
 }

@@ -32,24 +32,26 @@ public final class SocketPath implements AutoCloseable {
     if (fits(socket)) {
       return new SocketPath(socket, null);
     }
-    Path place = socket.toAbsolutePath();
-    Path made = null;
+    Path absolute = socket.toAbsolutePath();
+    Path tempDirectory = null;
     Path link = null;
     try {
-      made = Files.createTempDirectory("vdg");
-      link = Files.createSymbolicLink(made.resolve("d"), Objects.requireNonNull(place.getParent()));
-      Path shorter = link.resolve(place.getFileName());
+      tempDirectory = Files.createTempDirectory("vdg");
+      link =
+          Files.createSymbolicLink(
+              tempDirectory.resolve("d"), Objects.requireNonNull(absolute.getParent()));
+      Path shorter = link.resolve(absolute.getFileName());
       if (fits(shorter)) {
         return new SocketPath(shorter, link);
       }
-    } catch (FileSystemException refused) {
+    } catch (FileSystemException linkFailure) {
       // Report this in the same way as a link that is still too long.
     }
     remove(link);
-    remove(made);
+    remove(tempDirectory);
     throw new IOException(
         "the socket path is "
-            + bytes(place)
+            + bytes(absolute)
             + " bytes long, but the limit is "
             + BYTES_MAX
             + "; use a shorter path, such as /run/verdigris.sock");

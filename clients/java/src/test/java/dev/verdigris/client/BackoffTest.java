@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class BackoffTest {
   @Test
-  void pausesGrowToALimitAndAreShortAgainWhenAllIsWell() {
+  void delaysGrowToLimitAndShrinkAfterReset() {
     var backoff = new Backoff(new Random(1));
-    assertThat(backoff.next()).isLessThan(Backoff.FIRST_MAX);
-    var pauses = Stream.generate(backoff::next).limit(200).toList();
-    assertThat(pauses)
-        .allMatch(pause -> pause.compareTo(Backoff.LONGEST) < 0)
-        .anyMatch(pause -> pause.compareTo(Duration.ofSeconds(9)) > 0);
+    assertThat(backoff.next()).isLessThan(Backoff.INITIAL_MAX_DELAY);
+    var delays = Stream.generate(backoff::next).limit(200).toList();
+    assertThat(delays)
+        .allMatch(delay -> delay.compareTo(Backoff.MAX_DELAY) < 0)
+        .anyMatch(delay -> delay.compareTo(Duration.ofSeconds(9)) > 0);
     backoff.reset();
-    assertThat(backoff.next()).isLessThan(Backoff.FIRST_MAX);
+    assertThat(backoff.next()).isLessThan(Backoff.INITIAL_MAX_DELAY);
   }
 }

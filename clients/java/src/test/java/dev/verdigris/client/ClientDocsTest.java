@@ -53,20 +53,21 @@ class ClientDocsTest {
 
   @Test
   void writeAndRead() throws Exception {
-    node.finishes("{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}")
-        .finishes("{\"row\":[1,[\"web\",80]]}\n{\"eoq\":{\"time\":0.1}}\n");
+    node.sendsAndFinishes("{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}")
+        .sendsAndFinishes("{\"row\":[1,[\"web\",80]]}\n{\"eoq\":{\"time\":0.1}}\n");
     assertThat(run(0)).contains("[web, 80]");
   }
 
   @Test
   void followAQuery() throws Exception {
-    node.holds(ROWS, ID);
+    node.sendsAndStaysOpen(ROWS, ID);
     assertThat(runUntil(1, 2)).containsExactly("[[web, host-1]]", "[[web, host-1], [api, host-2]]");
   }
 
   @Test
   void goOnAfterARestart() throws Exception {
-    node.holds(ROWS, ID).holds("{\"change\":[\"delete\",1,[\"web\",\"host-1\"],9]}\n", ID);
+    node.sendsAndStaysOpen(ROWS, ID)
+        .sendsAndStaysOpen("{\"change\":[\"delete\",1,[\"web\",\"host-1\"],9]}\n", ID);
     assertThat(run(2))
         .last()
         .asString()
@@ -75,7 +76,8 @@ class ClientDocsTest {
 
   @Test
   void followATable() throws Exception {
-    node.holds("{\"notify\":[\"update\",[\"web\"]]}\n{\"notify\":[\"delete\",[\"api\"]]}\n");
+    node.sendsAndStaysOpen(
+        "{\"notify\":[\"update\",[\"web\"]]}\n{\"notify\":[\"delete\",[\"api\"]]}\n");
     assertThat(runUntil(3, 3))
         .containsExactly("read the table now", "read the row [web]", "forget the row [api]");
   }
@@ -85,7 +87,7 @@ class ClientDocsTest {
     String jackson = Java17.jackson().toString();
     Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());
     Java17.compile(classes, classes.toString(), Java17.source("Example.java", source(1)));
-    node.holds(ROWS, ID);
+    node.sendsAndStaysOpen(ROWS, ID);
     Process program =
         new ProcessBuilder(
                 Java17.command().toString(),

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class IdleConnectionsTest {
   private final IdleConnections idle = new IdleConnections(2, Duration.ofNanos(10));
-  private ByteNode node;
+  private RawHttpServer node;
 
   @BeforeEach
   void listen() throws IOException {
-    node = ByteNode.obliging();
+    node = RawHttpServer.alwaysSucceeding();
   }
 
   @AfterEach
@@ -24,36 +24,36 @@ class IdleConnectionsTest {
     node.close();
   }
 
-  private Connection connect(boolean isSteady) throws IOException {
-    var connection = new Connection(Endpoint.of(node.uri(), isSteady));
+  private Connection connect(boolean isUninterruptible) throws IOException {
+    var connection = new Connection(Endpoint.of(node.uri(), isUninterruptible));
     connection.open(0);
     return connection;
   }
 
   @Test
-  void theOneThatWasUsedLastIsTakenAndTheOldestGoes() throws IOException {
+  void reusesNewestConnectionAndEvictsOldest() throws IOException {
     Connection first = connect(true);
     Connection second = connect(true);
     Connection third = connect(true);
-    idle.keep(first, 0);
-    idle.keep(second, 0);
-    idle.keep(third, 0);
+    idle.release(first, 0);
+    idle.release(second, 0);
+    idle.release(third, 0);
     assertThat(first.isUsable()).as("evicted because the pool holds at most two").isFalse();
-    assertThat(idle.take(first.peer(), 0)).isSameAs(third);
-    assertThat(idle.take(first.peer(), 0)).isSameAs(second);
-    assertThat(idle.take(first.peer(), 0)).isNull();
+    assertThat(idle.take(first.endpoint(), 0)).isSameAs(third);
+    assertThat(idle.take(first.endpoint(), 0)).isSameAs(second);
+    assertThat(idle.take(first.endpoint(), 0)).isNull();
     second.close();
     third.close();
   }
 
   @Test
-  void whatHasWaitedForTooLongIsClosedWhenOthersCome() throws IOException {
+  void closesExpiredConnectionsWhenPoolIsUsed() throws IOException {
     Connection old = connect(false);
     Connection recent = connect(true);
-    idle.keep(old, 0);
-    idle.keep(recent, 11);
+    idle.release(old, 0);
+    idle.release(recent, 11);
     assertThat(old.isUsable()).isFalse();
-    assertThat(idle.take(recent.peer(), 22)).as("expired").isNull();
+    assertThat(idle.take(recent.endpoint(), 22)).as("expired").isNull();
     assertThat(recent.isUsable()).isFalse();
   }
 }

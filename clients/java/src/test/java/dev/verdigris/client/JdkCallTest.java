@@ -15,24 +15,24 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class JdkCallTest {
-  private static final int ABSENT = 2; // never assigned as an ephemeral port
+  private static final int UNUSED_PORT = 2; // never assigned as an ephemeral port
 
-  private final ProxySelector usual = ProxySelector.getDefault();
+  private final ProxySelector originalSelector = ProxySelector.getDefault();
 
   @AfterEach
-  void goAsUsual() {
-    ProxySelector.setDefault(usual);
+  void restoreProxySelector() {
+    ProxySelector.setDefault(originalSelector);
   }
 
   @Test
-  void callsGoThroughTheProxyThatTheProgramHasSet() throws IOException {
-    try (ByteNode proxy = ByteNode.obliging()) {
+  void sendsRequestsThroughConfiguredProxy() throws IOException {
+    try (RawHttpServer proxy = RawHttpServer.alwaysSucceeding()) {
       ProxySelector.setDefault(
           new ProxySelector() {
             @Override
             public List<Proxy> select(URI uri) {
               return List.of(
-                  uri.getPort() != ABSENT
+                  uri.getPort() != UNUSED_PORT
                       ? Proxy.NO_PROXY
                       : new Proxy(
                           Proxy.Type.HTTP,
@@ -42,7 +42,7 @@ class JdkCallTest {
             @Override
             public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
           });
-      var client = new VerdigrisClient(URI.create("http://127.0.0.1:" + ABSENT), null);
+      var client = new VerdigrisClient(URI.create("http://127.0.0.1:" + UNUSED_PORT), null);
       for (int i = 0; i < 2; i++) {
         assertThat(client.transact(List.of(Statement.of("x")), null).version()).isEqualTo(1);
       }

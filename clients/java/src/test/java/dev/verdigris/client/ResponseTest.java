@@ -18,21 +18,21 @@ class ResponseTest {
   private static final String HEAD = "HTTP/1.1 200 OK\r\n";
   private static final String CHUNKS =
       "7\r\n"
-          + ByteNode.BODY.substring(0, 7)
+          + RawHttpServer.BODY.substring(0, 7)
           + "\r\n"
-          + Integer.toHexString(ByteNode.BODY.length() - 7).toUpperCase()
+          + Integer.toHexString(RawHttpServer.BODY.length() - 7).toUpperCase()
           + ";x=y\r\n"
-          + ByteNode.BODY.substring(7)
+          + RawHttpServer.BODY.substring(7)
           + "\r\n0\r\n";
 
   /// Sends two requests on one connection, which works only if the client finds the end of the first
   /// response.
-  private static void assertUnderstood(String answer) throws IOException {
+  private static void assertParsed(String response) throws IOException {
     try (var node =
-        new ByteNode(
+        new RawHttpServer(
             client -> {
-              while (client.hears()) {
-                client.says(answer);
+              while (client.readRequest()) {
+                client.send(response);
               }
             })) {
       var client = new VerdigrisClient(node.uri(), null);
@@ -43,27 +43,27 @@ class ResponseTest {
     }
   }
 
-  private static void assertRefused(String answer, String why) throws IOException {
+  private static void assertFails(String response, String message) throws IOException {
     try (var node =
-        new ByteNode(
+        new RawHttpServer(
             client -> {
-              client.hears();
-              client.says(answer);
+              client.readRequest();
+              client.send(response);
             })) {
       assertThatThrownBy(() -> new VerdigrisClient(node.uri(), null).transact(List.of(), null))
           .isInstanceOf(ClientException.class)
-          .hasMessageContaining(why);
+          .hasMessageContaining(message);
     }
   }
 
   @Test
-  void anAnswerMayComeByteByByte() throws IOException {
+  void parsesResponseSentByteByByte() throws IOException {
     try (var node =
-        new ByteNode(
+        new RawHttpServer(
             client -> {
-              client.hears();
+              client.readRequest();
               client.socket.setTcpNoDelay(true);
-              for (byte one : ByteNode.ANSWER.getBytes(StandardCharsets.ISO_8859_1)) {
+              for (byte one : RawHttpServer.RESPONSE.getBytes(StandardCharsets.ISO_8859_1)) {
                 client.socket.getOutputStream().write(one);
               }
             })) {
@@ -73,22 +73,22 @@ class ResponseTest {
   }
 
   @Test
-  void anAnswerMayComeInChunks() throws IOException {
-    assertUnderstood(HEAD + "Transfer-Encoding: chunked\r\n\r\n" + CHUNKS + "\r\n");
+  void parsesChunkedResponse() throws IOException {
+    assertParsed(HEAD + "Transfer-Encoding: chunked\r\n\r\n" + CHUNKS + "\r\n");
   }
 
   @Test
-  void headersMayFollowTheLastChunk() throws IOException {
-    assertUnderstood(HEAD + "transfer-encoding: chunked\r\n\r\n" + CHUNKS + "a: b\r\n\r\n");
+  void ignoresTrailersAfterLastChunk() throws IOException {
+    assertParsed(HEAD + "transfer-encoding: chunked\r\n\r\n" + CHUNKS + "a: b\r\n\r\n");
   }
 
   @Test
-  void anAnswerMayGoOnUntilTheConnectionEnds() throws IOException {
+  void readsBodyUntilConnectionCloses() throws IOException {
     try (var node =
-        new ByteNode(
+        new RawHttpServer(
             client -> {
-              client.hears();
-              client.says(HEAD + "\r\n" + ByteNode.BODY);
+              client.readRequest();
+              client.send(HEAD + "\r\n" + RawHttpServer.BODY);
             })) {
       var client = new VerdigrisClient(node.uri(), null);
       assertThat(client.transact(List.of(), null).version()).isEqualTo(1);
@@ -96,17 +96,18 @@ class ResponseTest {
   }
 
   @Test
-  void whatIsSaidBeforeTheAnswerIsPassedOver() throws IOException {
-    assertUnderstood(
-        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\na: b\r\n\r\n" + ByteNode.ANSWER);
+  void skipsInterimResponses() throws IOException {
+    assertParsed(
+        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\na: b\r\n\r\n"
+            + RawHttpServer.RESPONSE);
   }
 
   @Test
-  void headersMayBeMoreThanABufferHolds() throws IOException {
-    assertUnderstood(
+  void parsesHeadersLargerThanBuffer() throws IOException {
+    assertParsed(
         HEAD
             + ("x-cookie: " + "x".repeat(9_000) + "\r\n").repeat(3)
-            + ByteNode.ANSWER.substring(ByteNode.ANSWER.indexOf("content-length")));
+            + RawHttpServer.RESPONSE.substring(RawHttpServer.RESPONSE.indexOf("content-length")));
   }
 
   @ParameterizedTest
@@ -119,14 +120,14 @@ class ResponseTest {
         "HTTP/2 200\r\n\r\n",
         "\r\n"
       })
-  void whatIsNoAnswerIsSaidToBeNone(String garbage) throws IOException {
-    assertRefused(garbage, "did not send a valid HTTP response");
+  void rejectsNonHttpResponse(String garbage) throws IOException {
+    assertFails(garbage, "did not send a valid HTTP response");
   }
 
   @Test
-  void aHeadWithoutEndIsNotReadForEver() throws IOException {
-    assertRefused(HEAD + "a: b\r\n".repeat(100_000), "did not send a valid HTTP response");
-    assertRefused(HEAD + "a".repeat(1_000_000), "did not send a valid HTTP response");
+  void rejectsOversizedHeaders() throws IOException {
+    assertFails(HEAD + "a: b\r\n".repeat(100_000), "did not send a valid HTTP response");
+    assertFails(HEAD + "a".repeat(1_000_000), "did not send a valid HTTP response");
   }
 
   @ParameterizedTest
@@ -137,20 +138,22 @@ class ResponseTest {
         "transfer-encoding: chunked\r\n\r\n-1",
         "transfer-encoding: chunked\r\n\r\nx"
       })
-  void aLengthThatIsNoneIsSaidToBeNone(String length) throws IOException {
-    assertRefused(HEAD + length + "\r\n\r\n", "invalid length in the HTTP response: \"");
+  void rejectsInvalidLength(String length) throws IOException {
+    assertFails(HEAD + length + "\r\n\r\n", "invalid length in the HTTP response: \"");
   }
 
   @Test
-  void anAnswerThatBreaksOffIsNoAnswer() throws IOException {
-    assertRefused(ByteNode.ANSWER.substring(0, ByteNode.ANSWER.length() - 1), "closed the connection");
+  void rejectsTruncatedResponse() throws IOException {
+    assertFails(
+        RawHttpServer.RESPONSE.substring(0, RawHttpServer.RESPONSE.length() - 1),
+        "closed the connection");
   }
 
   @Test
-  void aServerThatHasHeardEnoughIsHeard() throws IOException {
+  void reportsErrorSentBeforeRequestWasComplete() throws IOException {
     try (var node =
-        new ByteNode(
-            client -> client.says("HTTP/1.1 413 Too Large\r\ncontent-length: 8\r\n\r\ntoo much"))) {
+        new RawHttpServer(
+            client -> client.send("HTTP/1.1 413 Too Large\r\ncontent-length: 8\r\n\r\ntoo much"))) {
       var large = Statement.of("?", "x".repeat(50_000_000));
       assertThatThrownBy(() -> new VerdigrisClient(node.uri(), null).transact(List.of(large), null))
           .hasMessage("HTTP status 413: too much");
@@ -158,13 +161,13 @@ class ResponseTest {
   }
 
   @Test
-  void aServerThatStallsIsLeftAfterAWhile() throws IOException {
+  void timesOutWhenServerStalls() throws IOException {
     try (var node =
-        new ByteNode(
+        new RawHttpServer(
             client -> {
-              client.hears();
-              client.says(ByteNode.ANSWER.substring(0, 20));
-              client.hears();
+              client.readRequest();
+              client.send(RawHttpServer.RESPONSE.substring(0, 20));
+              client.readRequest();
             })) {
       var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
       assertThatThrownBy(() -> client.transact(List.of(), Duration.ofMillis(1)))

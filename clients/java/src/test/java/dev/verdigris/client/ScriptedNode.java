@@ -23,23 +23,23 @@ import javax.net.ServerSocketFactory;
 /// keeps, drops or closes the connection as the script specifies.
 final class ScriptedNode implements AutoCloseable {
   private final ServerSocket listener;
-  private final BlockingQueue<Answer> script = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ScriptedResponse> script = new LinkedBlockingQueue<>();
   private final List<Socket> open = new CopyOnWriteArrayList<>();
   final List<String> requests = new CopyOnWriteArrayList<>();
 
   /// What happens after the last line of a response.
   private enum End {
     /// The connection stays open.
-    HOLD,
+    KEEP_OPEN,
     /// The connection is closed without ending the response.
-    CUT,
+    DISCONNECT,
     /// The response ends normally.
     FINISH
   }
 
-  private record Answer(int status, List<String> headers, String text, End end) {}
+  private record ScriptedResponse(int status, List<String> headers, String text, End end) {}
 
-  private final Thread serving;
+  private final Thread serverThread;
 
   ScriptedNode() throws IOException {
     this(ServerSocketFactory.getDefault());
@@ -47,52 +47,52 @@ final class ScriptedNode implements AutoCloseable {
 
   ScriptedNode(ServerSocketFactory sockets) throws IOException {
     listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    serving = Thread.ofVirtual().start(this::serve);
+    serverThread = Thread.ofVirtual().start(this::serve);
   }
 
   URI uri() {
     return URI.create("http://127.0.0.1:" + listener.getLocalPort());
   }
 
-  ScriptedNode holds(String text, String... headers) {
-    return answers(200, text, End.HOLD, headers);
+  ScriptedNode sendsAndStaysOpen(String text, String... headers) {
+    return enqueue(200, text, End.KEEP_OPEN, headers);
   }
 
-  ScriptedNode cuts(String text, String... headers) {
-    return answers(200, text, End.CUT, headers);
+  ScriptedNode sendsThenDisconnects(String text, String... headers) {
+    return enqueue(200, text, End.DISCONNECT, headers);
   }
 
-  ScriptedNode finishes(String text, String... headers) {
-    return answers(200, text, End.FINISH, headers);
+  ScriptedNode sendsAndFinishes(String text, String... headers) {
+    return enqueue(200, text, End.FINISH, headers);
   }
 
-  ScriptedNode refuses(int status, String text) {
-    return answers(status, text, End.FINISH);
+  ScriptedNode rejects(int status, String text) {
+    return enqueue(status, text, End.FINISH);
   }
 
-  private ScriptedNode answers(int status, String text, End end, String... headers) {
-    script.add(new Answer(status, List.of(headers), text, end));
+  private ScriptedNode enqueue(int status, String text, End end, String... headers) {
+    script.add(new ScriptedResponse(status, List.of(headers), text, end));
     return this;
   }
 
   /// Appends `text` to every response whose connection is still open.
-  void says(String text) throws IOException {
+  void send(String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    for (Socket socket : listening()) {
+    for (Socket socket : openConnections()) {
       chunk(socket.getOutputStream(), bytes, 0, bytes.length);
     }
   }
 
   /// Closes all connections abruptly.
-  void cutsAll() throws IOException {
+  void disconnectAll() throws IOException {
     for (Socket socket : open) {
       socket.close();
     }
   }
 
   /// Returns the connections that the client has not closed.
-  List<Socket> listening() throws IOException {
-    var listening = new ArrayList<Socket>();
+  List<Socket> openConnections() throws IOException {
+    var openConnections = new ArrayList<Socket>();
     for (Socket socket : open) {
       if (!socket.isClosed()) {
         socket.setSoTimeout(1);
@@ -100,14 +100,14 @@ final class ScriptedNode implements AutoCloseable {
           if (socket.getInputStream().read() < 0) {
             socket.close();
           }
-        } catch (SocketTimeoutException silence) {
-          listening.add(socket);
+        } catch (SocketTimeoutException timeout) {
+          openConnections.add(socket);
         } catch (SocketException reset) {
           socket.close();
         }
       }
     }
-    return listening;
+    return openConnections;
   }
 
   private void serve() {
@@ -116,9 +116,9 @@ final class ScriptedNode implements AutoCloseable {
         Socket socket = listener.accept();
         open.add(socket);
         requests.add(request(socket));
-        Answer answer = script.take();
+        ScriptedResponse response = script.take();
         try {
-          answer(socket, answer);
+          writeResponse(socket, response);
         } catch (IOException _) {
           // The client closed the connection.
         }
@@ -147,20 +147,20 @@ final class ScriptedNode implements AutoCloseable {
     return target.replace("?heartbeat=10", "") + " " + new String(body);
   }
 
-  private static void answer(Socket socket, Answer answer) throws IOException {
+  private static void writeResponse(Socket socket, ScriptedResponse response) throws IOException {
     OutputStream out = socket.getOutputStream();
     var head =
         new ArrayList<>(
-            List.of("HTTP/1.1 " + answer.status() + " x", "transfer-encoding: chunked"));
-    head.addAll(answer.headers());
+            List.of("HTTP/1.1 " + response.status() + " x", "transfer-encoding: chunked"));
+    head.addAll(response.headers());
     out.write((String.join("\r\n", head) + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
-    byte[] text = answer.text().getBytes(StandardCharsets.UTF_8);
+    byte[] text = response.text().getBytes(StandardCharsets.UTF_8);
     int half = text.length / 2; // splits events at an arbitrary byte
     chunk(out, text, 0, half);
     chunk(out, text, half, text.length);
-    switch (answer.end()) {
-      case HOLD -> {}
-      case CUT -> socket.close();
+    switch (response.end()) {
+      case KEEP_OPEN -> {}
+      case DISCONNECT -> socket.close();
       case FINISH -> {
         out.write("0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         socket.close();
@@ -183,8 +183,8 @@ final class ScriptedNode implements AutoCloseable {
     for (Socket socket : open) {
       socket.close();
     }
-    serving.interrupt();
-    while (serving.isAlive()) { // the port is released only when the thread has ended
+    serverThread.interrupt();
+    while (serverThread.isAlive()) { // the port is released only when the thread has ended
       LockSupport.parkNanos(100_000);
     }
   }

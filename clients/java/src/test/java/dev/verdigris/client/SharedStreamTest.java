@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests many subscribers of the same query in one process.
 @Timeout(60)
 class SharedStreamTest {
-  private static final int FOLLOWERS = SharedStreams.APART_MAX + 4;
+  private static final int SUBSCRIBERS = SharedStreams.SEPARATE_STREAMS_MAX + 4;
   private static final String ID = "corro-query-id: shared";
   private static final String ROWS =
       """
@@ -28,7 +28,7 @@ class SharedStreamTest {
       {"eoq":{"time":0.1,"change_id":7}}
       """;
 
-  private final List<Subscription> followers = new ArrayList<>();
+  private final List<Subscription> subscribers = new ArrayList<>();
   private ScriptedNode node;
 
   @BeforeEach
@@ -38,28 +38,28 @@ class SharedStreamTest {
 
   @AfterEach
   void close() throws IOException {
-    followers.forEach(Subscription::close);
+    subscribers.forEach(Subscription::close);
     node.close();
   }
 
   /// Creates the subscribers and consumes the initial rows and the first change, after which they
   /// share one stream.
-  private void followAll() throws IOException {
-    for (int i = 0; i < FOLLOWERS; i++) {
-      node.holds(ROWS, ID);
+  private void subscribeAll() throws IOException {
+    for (int i = 0; i < SUBSCRIBERS; i++) {
+      node.sendsAndStaysOpen(ROWS, ID);
       Subscription next =
           new VerdigrisClient(node.uri(), null).subscribe(Statement.of("SELECT name FROM apps"));
-      followers.add(next);
+      subscribers.add(next);
       assertThat(take(next, 2)).containsExactly(new Start(List.of("name")), new Complete(7));
     }
-    awaitListening(SharedStreams.APART_MAX + 1);
-    node.says(insert(8));
-    assertAllTake(8);
-    awaitListening(1);
+    awaitOpenConnections(SharedStreams.SEPARATE_STREAMS_MAX + 1);
+    node.send(insert(8));
+    assertAllReceive(8);
+    awaitOpenConnections(1);
   }
 
-  private void awaitListening(int connections) throws IOException {
-    while (node.listening().size() != connections) {
+  private void awaitOpenConnections(int connections) throws IOException {
+    while (node.openConnections().size() != connections) {
       LockSupport.parkNanos(1_000_000);
     }
   }
@@ -68,14 +68,14 @@ class SharedStreamTest {
     return "{\"change\":[\"insert\"," + change + ",[[1,2]]," + change + "]}\n";
   }
 
-  private void assertAllTake(int change) {
-    for (Subscription follower : followers) {
-      assertTakes(follower, change);
+  private void assertAllReceive(int change) {
+    for (Subscription subscriber : subscribers) {
+      assertReceives(subscriber, change);
     }
   }
 
-  private static void assertTakes(Subscription follower, int change) {
-    assertThat(take(follower, 1))
+  private static void assertReceives(Subscription subscriber, int change) {
+    assertThat(take(subscriber, 1))
         .singleElement()
         .isInstanceOfSatisfying(
             Change.class,
@@ -94,20 +94,20 @@ class SharedStreamTest {
   }
 
   @Test
-  void theyTakeOneStreamAndEachHearsOfEachChangeOnce() throws IOException {
-    followAll();
-    node.says(insert(9) + insert(10));
-    assertAllTake(9);
-    assertAllTake(10);
-    assertThat(node.requests).hasSize(FOLLOWERS);
+  void subscribersShareOneStreamAndReceiveEachChangeOnce() throws IOException {
+    subscribeAll();
+    node.send(insert(9) + insert(10));
+    assertAllReceive(9);
+    assertAllReceive(10);
+    assertThat(node.requests).hasSize(SUBSCRIBERS);
   }
 
   @Test
-  void whatOneDoesToItsValuesTheOthersDoNotSee() throws IOException {
-    followAll();
-    node.says(insert(9));
-    for (Subscription follower : followers) {
-      var change = (Change) follower.iterator().next();
+  void modifyingBlobDoesNotAffectOtherSubscribers() throws IOException {
+    subscribeAll();
+    node.send(insert(9));
+    for (Subscription subscriber : subscribers) {
+      var change = (Change) subscriber.iterator().next();
       byte[] blob = (byte[]) change.values().get(0);
       assertThat(blob).containsExactly(1, 2);
       blob[0] = 5;
@@ -115,74 +115,74 @@ class SharedStreamTest {
   }
 
   @Test
-  void whoComesLaterJoinsThem() throws IOException {
-    followAll();
-    node.holds(ROWS.replace("7", "8"), ID);
+  void laterSubscriberJoinsSharedStream() throws IOException {
+    subscribeAll();
+    node.sendsAndStaysOpen(ROWS.replace("7", "8"), ID);
     Subscription late =
         new VerdigrisClient(node.uri(), null).subscribe(Statement.of("SELECT name FROM apps"));
-    followers.add(late);
+    subscribers.add(late);
     take(late, 2);
-    awaitListening(1);
-    node.says(insert(9));
-    assertAllTake(9);
+    awaitOpenConnections(1);
+    node.send(insert(9));
+    assertAllReceive(9);
   }
 
   @Test
-  void allGoOnWhereTheyWereWhenTheirStreamBreaks() throws IOException {
-    followAll();
-    for (int i = 0; i < FOLLOWERS; i++) {
-      node.holds(insert(9), ID);
+  void allSubscribersResumeAfterSharedStreamFails() throws IOException {
+    subscribeAll();
+    for (int i = 0; i < SUBSCRIBERS; i++) {
+      node.sendsAndStaysOpen(insert(9), ID);
     }
-    node.cutsAll();
-    assertAllTake(9);
-    assertThat(node.requests.subList(FOLLOWERS, 2 * FOLLOWERS))
+    node.disconnectAll();
+    assertAllReceive(9);
+    assertThat(node.requests.subList(SUBSCRIBERS, 2 * SUBSCRIBERS))
         .allMatch(request -> request.contains("&from=8 "));
-    node.says(insert(10));
-    assertAllTake(10);
-    awaitListening(1);
+    node.send(insert(10));
+    assertAllReceive(10);
+    awaitOpenConnections(1);
   }
 
   @Test
-  void whoTakesNothingForTooLongGoesOnByItself() throws IOException {
-    followAll();
-    Subscription slow = followers.remove(0);
+  void slowSubscriberResumesOnSeparateStream() throws IOException {
+    subscribeAll();
+    Subscription slow = subscribers.remove(0);
     // Send one extra event, because the others may receive an event before it causes the slow
     // subscriber to be disconnected.
-    int last = 10 + SharedStream.UNTAKEN_MAX;
+    int last = 10 + SharedStream.LAG_EVENTS_MAX;
     for (int change = 9; change <= last; change++) {
-      node.says(insert(change));
-      assertAllTake(change);
+      node.send(insert(change));
+      assertAllReceive(change);
     }
-    node.holds(insert(9), ID);
-    assertTakes(slow, 9);
+    node.sendsAndStaysOpen(insert(9), ID);
+    assertReceives(slow, 9);
     assertThat(node.requests).last().asString().contains("&from=8 ");
     slow.close();
   }
 
   @Test
-  void interruptingAThreadEndsItsLoopOnly() throws Exception {
-    followAll();
+  void interruptEndsOnlyThatSubscriber() throws Exception {
+    subscribeAll();
     var ended = new CompletableFuture<Boolean>();
-    Subscription first = followers.remove(0);
+    Subscription first = subscribers.remove(0);
     Thread loop = Thread.ofVirtual().start(() -> ended.complete(first.iterator().hasNext()));
     loop.interrupt();
     assertThat(ended.get(10, TimeUnit.SECONDS)).isFalse();
-    node.says(insert(9));
-    assertAllTake(9);
+    node.send(insert(9));
+    assertAllReceive(9);
   }
 
   @Test
-  void whoeverClosesEndsItsOwnLoopOnlyAndTheLastOneTheStream() throws Exception {
-    followAll();
+  void sharedStreamClosesOnlyWithLastSubscriber() throws Exception {
+    subscribeAll();
     var ended = new CompletableFuture<Boolean>();
-    Subscription first = followers.remove(0);
+    Subscription first = subscribers.remove(0);
     Thread.ofVirtual().start(() -> ended.complete(first.iterator().hasNext()));
     first.close();
     assertThat(ended.get(10, TimeUnit.SECONDS)).isFalse();
-    node.says(insert(9));
-    assertAllTake(9);
-    followers.forEach(Subscription::close);
-    awaitListening(0);
-    assertThat(SharedStreams.OF_PROCESS.isFollowed(node.uri())).isFalse();
+    node.send(insert(9));
+    assertAllReceive(9);
+    subscribers.forEach(Subscription::close);
+    awaitOpenConnections(0);
+    assertThat(SharedStreams.GLOBAL.hasSubscribers(node.uri())).isFalse();
   }
 }

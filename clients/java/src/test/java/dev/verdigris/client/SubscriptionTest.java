@@ -37,7 +37,7 @@ class SubscriptionTest {
       {"row":[1,["web"]]}
       {"eoq":{"time":0.1,"change_id":7}}
       """;
-  private static final List<LiveEvent> ROWS_TOLD =
+  private static final List<LiveEvent> INITIAL_EVENTS =
       List.of(new Start(List.of("name")), new Row(1, List.of("web")), new Complete(7));
 
   private ScriptedNode node;
@@ -85,15 +85,15 @@ class SubscriptionTest {
     return events;
   }
 
-  private static List<LiveEvent> all(List<LiveEvent> some, LiveEvent... more) {
+  private static List<LiveEvent> concat(List<LiveEvent> some, LiveEvent... more) {
     var all = new ArrayList<>(some);
     all.addAll(List.of(more));
     return all;
   }
 
   @Test
-  void rowsComeFirstAndThenTheirChanges() {
-    node.holds(
+  void deliversInitialRowsThenChanges() {
+    node.sendsAndStaysOpen(
         ROWS
             + """
             {"change":["update",1,["web2"],8]}
@@ -102,8 +102,8 @@ class SubscriptionTest {
         ID);
     assertThat(take(5))
         .isEqualTo(
-            all(
-                ROWS_TOLD,
+            concat(
+                INITIAL_EVENTS,
                 new Change(Kind.UPDATE, 1, List.of("web2"), 8),
                 new Change(Kind.DELETE, 1, List.of("web2"), 9)));
     assertThat(node.requests)
@@ -111,9 +111,10 @@ class SubscriptionTest {
   }
 
   @Test
-  void aBrokenConnectionIsResumedBehindTheLastWholeChange() {
-    node.cuts(ROWS + insert(8) + "{\"change\":[\"ins", ID).holds(insert(9), ID);
-    assertThat(take(5)).isEqualTo(all(ROWS_TOLD, inserted(8), inserted(9)));
+  void resumesAfterLastCompleteChangeWhenConnectionDrops() {
+    node.sendsThenDisconnects(ROWS + insert(8) + "{\"change\":[\"ins", ID)
+        .sendsAndStaysOpen(insert(9), ID);
+    assertThat(take(5)).isEqualTo(concat(INITIAL_EVENTS, inserted(8), inserted(9)));
     assertThat(node.requests)
         .hasSize(2)
         .last()
@@ -122,75 +123,80 @@ class SubscriptionTest {
   }
 
   @Test
-  void anAnswerThatEndsInOrderIsResumedToo() {
-    node.finishes(ROWS, ID).holds(insert(8), ID);
-    assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+  void resumesWhenResponseEndsNormally() {
+    node.sendsAndFinishes(ROWS, ID).sendsAndStaysOpen(insert(8), ID);
+    assertThat(take(4)).isEqualTo(concat(INITIAL_EVENTS, inserted(8)));
   }
 
   @Test
-  void aConnectionThatBreaksAmongTheRowsBeginsAnew() {
-    node.cuts("{\"columns\":[\"name\"]}\n{\"row\":[1,[\"web\"]]}\n", ID).holds(ROWS, ID);
+  void restartsWhenConnectionDropsDuringInitialRows() {
+    node.sendsThenDisconnects("{\"columns\":[\"name\"]}\n{\"row\":[1,[\"web\"]]}\n", ID)
+        .sendsAndStaysOpen(ROWS, ID);
     assertThat(take(5))
-        .isEqualTo(all(ROWS_TOLD.subList(0, 2), ROWS_TOLD.toArray(LiveEvent[]::new)));
+        .isEqualTo(concat(INITIAL_EVENTS.subList(0, 2), INITIAL_EVENTS.toArray(LiveEvent[]::new)));
   }
 
   @Test
-  void aMissedChangeIsFetched() {
-    node.holds(ROWS + insert(9), ID).holds(insert(8) + insert(9), ID);
-    assertThat(take(5)).isEqualTo(all(ROWS_TOLD, inserted(8), inserted(9)));
+  void refetchesMissedChange() {
+    node.sendsAndStaysOpen(ROWS + insert(9), ID).sendsAndStaysOpen(insert(8) + insert(9), ID);
+    assertThat(take(5)).isEqualTo(concat(INITIAL_EVENTS, inserted(8), inserted(9)));
     assertThat(node.requests.get(1)).contains("from=7");
   }
 
   @Test
-  void changesThatStayAwayMakeTheResultBeginAnew() {
-    node.holds(ROWS + insert(9), ID).holds(insert(9), ID).holds(ROWS, ID);
-    assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
+  void restartsWhenMissedChangeCannotBeFetched() {
+    node.sendsAndStaysOpen(ROWS + insert(9), ID)
+        .sendsAndStaysOpen(insert(9), ID)
+        .sendsAndStaysOpen(ROWS, ID);
+    assertThat(take(6)).isEqualTo(concat(INITIAL_EVENTS, INITIAL_EVENTS.toArray(LiveEvent[]::new)));
     assertThat(node.requests.get(2)).doesNotContain("from=");
   }
 
   @Test
-  void aNodeThatHasForgottenTheSubscriptionBeginsAnew() {
-    node.cuts(ROWS, ID)
-        .refuses(400, "{\"error\":\"no existing subscription found\"}")
-        .holds(ROWS, ID);
-    assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
+  void restartsWhenNodeNoLongerHasSubscription() {
+    node.sendsThenDisconnects(ROWS, ID)
+        .rejects(400, "{\"error\":\"no existing subscription found\"}")
+        .sendsAndStaysOpen(ROWS, ID);
+    assertThat(take(6)).isEqualTo(concat(INITIAL_EVENTS, INITIAL_EVENTS.toArray(LiveEvent[]::new)));
   }
 
   @Test
-  void changesOfAnotherSubscriptionAreNotTakenForOurs() {
-    node.cuts(ROWS, ID).holds(insert(8), "corro-query-id: b").holds(ROWS, "corro-query-id: b");
-    assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
+  void restartsWhenQueryIdChanges() {
+    node.sendsThenDisconnects(ROWS, ID)
+        .sendsAndStaysOpen(insert(8), "corro-query-id: b")
+        .sendsAndStaysOpen(ROWS, "corro-query-id: b");
+    assertThat(take(6)).isEqualTo(concat(INITIAL_EVENTS, INITIAL_EVENTS.toArray(LiveEvent[]::new)));
   }
 
   @Test
-  void anotherNodeStandsInForOneThatStaysAway() throws IOException {
+  void failsOverWhenNodeStaysOffline() throws IOException {
     try (var other = new ScriptedNode()) {
-      node.holds(ROWS, ID);
-      other.holds(ROWS, ID);
+      node.sendsAndStaysOpen(ROWS, ID);
+      other.sendsAndStaysOpen(ROWS, ID);
       var client = new VerdigrisClient(List.of(node.uri(), other.uri()), null);
       try (Subscription subscription = client.subscribe(QUERY)) {
-        assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
+        assertThat(take(subscription, 3)).isEqualTo(INITIAL_EVENTS);
         node.close();
-        assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
+        assertThat(take(subscription, 3)).isEqualTo(INITIAL_EVENTS);
       }
       assertThat(other.requests).singleElement().asString().doesNotContain("from=");
     }
   }
 
   @Test
-  void aNodeThatIsBusyAtTheBeginningIsPassedOver() throws IOException {
+  void skipsBusyNodeOnFirstConnection() throws IOException {
     try (var other = new ScriptedNode()) {
-      node.refuses(503, "too many streams are open");
-      other.holds(ROWS, ID);
+      node.rejects(503, "too many streams are open");
+      other.sendsAndStaysOpen(ROWS, ID);
       var client = new VerdigrisClient(List.of(node.uri(), other.uri()), null);
       try (Subscription subscription = client.subscribe(QUERY)) {
-        assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
+        assertThat(take(subscription, 3)).isEqualTo(INITIAL_EVENTS);
       }
     }
   }
 
   @Test
-  void whatIsNoNodeIsSaidToBeNone() throws IOException {
+  void failsWhenServerIsNotHttp() throws IOException {
     try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
           .start(
@@ -202,25 +208,28 @@ class SubscriptionTest {
                   // The client closed the connection.
                 }
               });
-      URI there = URI.create("http://127.0.0.1:" + listener.getLocalPort());
-      assertThatThrownBy(() -> new VerdigrisClient(there, null).subscribe(QUERY))
+      URI address = URI.create("http://127.0.0.1:" + listener.getLocalPort());
+      assertThatThrownBy(() -> new VerdigrisClient(address, null).subscribe(QUERY))
           .isInstanceOf(ClientException.class)
-          .hasMessage("cannot communicate with " + there + ": the server did not send a valid HTTP response");
+          .hasMessage(
+              "cannot communicate with "
+                  + address
+                  + ": the server did not send a valid HTTP response");
     }
   }
 
   @Test
-  void aQueryThatIsRefusedIsRefusedAtOnce() {
-    node.refuses(400, "{\"error\":\"no such table: apps\"}");
+  void failsImmediatelyWhenQueryIsRejected() {
+    node.rejects(400, "{\"error\":\"no such table: apps\"}");
     assertThatThrownBy(() -> take(1))
         .isInstanceOf(ClientException.class)
         .hasMessage("no such table: apps");
   }
 
   @Test
-  void aNodeThatCannotGoOnIsBelievedTheThirdTime() {
+  void failsAfterThirdConsecutiveStreamError() {
     String broken = "{\"columns\":[\"name\"]}\n{\"error\":\"integer overflow\"}\n";
-    node.finishes(broken, ID).finishes(broken, ID).finishes(broken, ID);
+    node.sendsAndFinishes(broken, ID).sendsAndFinishes(broken, ID).sendsAndFinishes(broken, ID);
     assertThatThrownBy(() -> take(9))
         .isInstanceOf(ClientException.class)
         .hasMessage("integer overflow");
@@ -228,14 +237,16 @@ class SubscriptionTest {
   }
 
   @Test
-  void aNodeThatIsOnlyBusyIsAskedAgain() {
-    node.cuts(ROWS, ID).refuses(503, "max concurrency limit reached").holds(insert(8), ID);
-    assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+  void retriesBusyNode() {
+    node.sendsThenDisconnects(ROWS, ID)
+        .rejects(503, "max concurrency limit reached")
+        .sendsAndStaysOpen(insert(8), ID);
+    assertThat(take(4)).isEqualTo(concat(INITIAL_EVENTS, inserted(8)));
   }
 
   @Test
-  void changesAloneBeginWhereTheyAreAskedForAndAreResumed() {
-    node.cuts(insert(4) + insert(5), ID).holds(insert(6), ID);
+  void skipRowsDeliversOnlyChangesAndResumes() {
+    node.sendsThenDisconnects(insert(4) + insert(5), ID).sendsAndStaysOpen(insert(6), ID);
     try (Subscription subscription = subscribe(StreamOptions.DEFAULT.skippingRows())) {
       assertThat(take(subscription, 4))
           .containsExactly(new Start(List.of()), inserted(4), inserted(5), inserted(6));
@@ -244,67 +255,69 @@ class SubscriptionTest {
   }
 
   @Test
-  void aPositionThatWasKeptIsWhereTheNextProgramGoesOn() {
-    node.holds(ROWS + insert(8), ID).holds(insert(9), ID);
-    Position kept;
+  void newSubscriptionResumesFromSavedPosition() {
+    node.sendsAndStaysOpen(ROWS + insert(8), ID).sendsAndStaysOpen(insert(9), ID);
+    Position saved;
     try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
       take(subscription, 2);
-      assertThat(subscription.position()).as("position before the initial rows are complete").isNull();
+      assertThat(subscription.position())
+          .as("position before the initial rows are complete")
+          .isNull();
       take(subscription, 2);
-      kept = subscription.position();
+      saved = subscription.position();
     }
-    assertThat(kept).isEqualTo(new Position(node.uri(), "a", 8));
-    try (Subscription next = subscribe(StreamOptions.DEFAULT.from(kept))) {
+    assertThat(saved).isEqualTo(new Position(node.uri(), "a", 8));
+    try (Subscription next = subscribe(StreamOptions.DEFAULT.from(saved))) {
       assertThat(take(next, 1)).containsExactly(inserted(9));
     }
   }
 
   @Test
-  void aNodeThatMissesItsHeartbeatsIsLeft() {
-    node.holds(ROWS, ID, "verdigris-heartbeat: 0.3").holds(insert(8), ID);
-    assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+  void reconnectsAfterMissedHeartbeats() {
+    node.sendsAndStaysOpen(ROWS, ID, "verdigris-heartbeat: 0.3").sendsAndStaysOpen(insert(8), ID);
+    assertThat(take(4)).isEqualTo(concat(INITIAL_EVENTS, inserted(8)));
   }
 
   @Test
-  void aStreamThatHasNothingToTellIsNoFailure() throws IOException {
-    String soonSilent = "verdigris-heartbeat: 0.05";
-    node.cuts(ROWS, ID);
-    for (int i = 0; i <= ReconnectingStream.TRIES_PER_NODE; i++) {
-      node.holds("", ID, soonSilent);
+  void idleStreamDoesNotCountTowardFailover() throws IOException {
+    String shortHeartbeat = "verdigris-heartbeat: 0.05";
+    node.sendsThenDisconnects(ROWS, ID);
+    for (int i = 0; i <= ReconnectingStream.ATTEMPTS_PER_NODE; i++) {
+      node.sendsAndStaysOpen("", ID, shortHeartbeat);
     }
-    node.holds(insert(8), ID);
+    node.sendsAndStaysOpen(insert(8), ID);
     try (var other = new ScriptedNode();
         Subscription subscription =
             new VerdigrisClient(List.of(node.uri(), other.uri()), null)
                 .subscribe(QUERY, StreamOptions.DEFAULT.patience(Duration.ofMillis(50)))) {
-      assertThat(take(subscription, 4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+      assertThat(take(subscription, 4)).isEqualTo(concat(INITIAL_EVENTS, inserted(8)));
     }
   }
 
   @Test
-  void aConnectionThatIsThereAgainIsToldBeforeAnythingChanges() {
-    node.cuts(ROWS, ID).holds("", ID);
-    var told = new ArrayList<String>();
+  void reportsReconnectionWithoutWaitingForChange() {
+    node.sendsThenDisconnects(ROWS, ID).sendsAndStaysOpen("", ID);
+    var notifications = new ArrayList<String>();
     var resumed = new CompletableFuture<Boolean>();
     StreamOptions options =
         StreamOptions.DEFAULT
-            .interruptions(why -> told.add("broken"))
+            .interruptions(reason -> notifications.add("broken"))
             .resumptions(
                 () -> {
-                  told.add("resumed");
+                  notifications.add("resumed");
                   resumed.complete(true);
                 });
     try (Subscription subscription = subscribe(options)) {
       Thread reader = Thread.ofPlatform().start(() -> subscription.forEach(event -> {}));
       assertThat(resumed.orTimeout(60, TimeUnit.SECONDS).join()).isTrue();
-      assertThat(told).containsExactly("broken", "resumed");
+      assertThat(notifications).containsExactly("broken", "resumed");
       reader.interrupt();
     }
   }
 
   @Test
-  void patienceEnds() {
-    node.cuts(ROWS, ID).refuses(503, "").refuses(503, "").refuses(503, "");
+  void failsWhenReconnectTimeoutExpires() {
+    node.sendsThenDisconnects(ROWS, ID).rejects(503, "").rejects(503, "").rejects(503, "");
     var interruptions = new ArrayList<String>();
     StreamOptions options =
         StreamOptions.DEFAULT.patience(Duration.ZERO).interruptions(interruptions::add);
@@ -315,13 +328,13 @@ class SubscriptionTest {
     }
     assertThat(interruptions)
         .hasSizeGreaterThan(1)
-        .allSatisfy(why -> assertThat(why).startsWith(node.uri().toString()));
+        .allSatisfy(reason -> assertThat(reason).startsWith(node.uri().toString()));
   }
 
   @Test
-  void closingEndsTheLoopOfAnotherThread() throws Exception {
-    node.holds(ROWS, ID);
-    var told = new CompletableFuture<Integer>();
+  void closeEndsIterationInAnotherThread() throws Exception {
+    node.sendsAndStaysOpen(ROWS, ID);
+    var eventCount = new CompletableFuture<Integer>();
     Subscription subscription = subscribe(StreamOptions.DEFAULT);
     var complete = new CompletableFuture<Boolean>();
     Thread.ofPlatform()
@@ -334,17 +347,17 @@ class SubscriptionTest {
                   complete.complete(true);
                 }
               }
-              told.complete(events);
+              eventCount.complete(events);
             });
     complete.get(60, TimeUnit.SECONDS);
     subscription.close();
-    assertThat(told.get(60, TimeUnit.SECONDS)).isEqualTo(3);
+    assertThat(eventCount.get(60, TimeUnit.SECONDS)).isEqualTo(3);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void interruptingAThreadEndsItsLoop(boolean isVirtual) throws InterruptedException {
-    node.holds(ROWS, ID);
+  void interruptEndsIteration(boolean isVirtual) throws InterruptedException {
+    node.sendsAndStaysOpen(ROWS, ID);
     try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
       var complete = new CompletableFuture<Boolean>();
       Thread.Builder kind = isVirtual ? Thread.ofVirtual() : Thread.ofPlatform();

@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class TableUpdatesTest {
   @Test
-  void aConnectionThatBreaksIsFollowedByAStart() throws IOException {
+  void deliversStartEventAfterReconnecting() throws IOException {
     try (var node = new ScriptedNode()) {
-      node.cuts("{\"notify\":[\"update\",[1,\"a\"]]}\n{\"notify\":[\"delete\",[2,\"b\"]]}\n")
-          .holds("{\"notify\":[\"update\",[3,\"c\"]]}\n");
+      node.sendsThenDisconnects(
+              "{\"notify\":[\"update\",[1,\"a\"]]}\n{\"notify\":[\"delete\",[2,\"b\"]]}\n")
+          .sendsAndStaysOpen("{\"notify\":[\"update\",[3,\"c\"]]}\n");
       var events = new ArrayList<TableEvent>();
       try (TableUpdates updates =
           new VerdigrisClient(node.uri(), null).updates("my table", StreamOptions.DEFAULT)) {

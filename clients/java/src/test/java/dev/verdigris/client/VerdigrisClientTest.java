@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Timeout;
 class VerdigrisClientTest {
   private HttpServer server;
   private final List<String> requests = new ArrayList<>();
-  private @Nullable String errors;
+  private @Nullable String errorsHeader;
   private int status = 200;
-  private String answer = "";
+  private String response = "";
 
   @BeforeEach
   void listen() throws IOException {
@@ -33,14 +33,14 @@ class VerdigrisClientTest {
         exchange -> {
           String body =
               new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-          errors = exchange.getRequestHeaders().getFirst("verdigris-errors");
+          errorsHeader = exchange.getRequestHeaders().getFirst("verdigris-errors");
           requests.add(
               exchange.getRequestURI()
                   + " "
                   + exchange.getRequestHeaders().getFirst("authorization")
                   + " "
                   + body);
-          byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
+          byte[] bytes = response.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
           try (var out = exchange.getResponseBody()) {
             out.write(bytes);
@@ -78,8 +78,8 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void aTransactionCarriesItsStatementsAndToken() {
-    answer =
+  void transactionSendsStatementsAndToken() {
+    response =
         """
         {"results":[{"rows_affected":2,"time":0.1},{"rows_affected":0,"time":0.1}],\
         "time":0.25,"version":7,"actor_id":"ab"}\
@@ -99,8 +99,8 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void aTransactionTellsWhatItsStatementsGiveBack() {
-    answer =
+  void transactionResultIncludesReturnedRows() {
+    response =
         """
         {"results":[{"rows_affected":2,"time":0.1,"last_insert_rowid":9007199254740993,\
         "columns":["id","b"],"rows":[[1,2],[9007199254740993,[0,255]]]},\
@@ -121,24 +121,24 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void aQueryStreamsTypedRows() {
-    answer =
+  void queryStreamsTypedRows() {
+    response =
         """
         {"columns":["a","b","c","d","e"]}
         {"row":[1,[null,9223372036854775807,1.0,"é",[1,255]]]}
         {"eoq":{"time":0.5}}
         """;
-    Rows got = query();
-    assertThat(got.names()).containsExactly("a", "b", "c", "d", "e");
-    assertThat(got.rows()).hasSize(1);
-    assertThat(got.rows().getFirst())
+    Rows result = query();
+    assertThat(result.names()).containsExactly("a", "b", "c", "d", "e");
+    assertThat(result.rows()).hasSize(1);
+    assertThat(result.rows().getFirst())
         .containsExactly(null, Long.MAX_VALUE, 1.0, "é", new byte[] {1, -1});
     assertThat(requests).containsExactly("/v1/queries?timeout=2 null \"SELECT 1\"");
   }
 
   @Test
-  void numbersThatCouldBeBytesAreNumbersUnlessTheyAreInAnArray() {
-    answer =
+  void decodesOnlyNestedArraysAsBlobs() {
+    response =
         """
         {"columns":["a","b"]}
         {"row":[1,[255,0]]}
@@ -152,44 +152,44 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void anErrorAtTheEndOfTheStreamIsThrown() {
-    answer = "{\"columns\":[]}\n{\"error\":\"interrupted\"}\n";
+  void throwsErrorThatEndsStream() {
+    response = "{\"columns\":[]}\n{\"error\":\"interrupted\"}\n";
     assertThatThrownBy(this::query).isInstanceOf(ClientException.class).hasMessage("interrupted");
   }
 
   @Test
-  void errorsAreWantedAsSqliteWordsThem() {
-    answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
+  void requestsPlainSqliteErrors() {
+    response = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
     query();
-    assertThat(errors).isEqualTo("plain");
+    assertThat(errorsHeader).isEqualTo("plain");
   }
 
   @Test
-  void anAnswerThatBreaksOffIsNotTakenForTheWhole() {
-    answer = "{\"columns\":[]}\n{\"row\":[1,[1]]}\n";
+  void queryFailsWhenResponseIsIncomplete() {
+    response = "{\"columns\":[]}\n{\"row\":[1,[1]]}\n";
     assertThatThrownBy(this::query).hasMessageContaining("ended before");
   }
 
   @Test
-  void theNodesOwnWordsComeWithARefusal() {
+  void exceptionContainsErrorMessageFromNode() {
     status = 400;
-    answer = "{\"error\":\"no such table: nope\"}";
+    response = "{\"error\":\"no such table: nope\"}";
     assertThatThrownBy(this::query).hasMessage("no such table: nope");
-    answer = "{\"results\":[{\"error\":\"broken\"}],\"time\":0.0,\"version\":null}";
+    response = "{\"results\":[{\"error\":\"broken\"}],\"time\":0.0,\"version\":null}";
     assertThatThrownBy(() -> client(null).transact(List.of(), null)).hasMessage("broken");
     status = 503;
-    answer = "max concurrency limit reached";
+    response = "max concurrency limit reached";
     assertThatThrownBy(this::query).hasMessage("HTTP status 503: max concurrency limit reached");
     status = 401;
-    answer = "";
+    response = "";
     assertThatThrownBy(this::query)
         .hasMessageContaining("bearer token")
         .satisfies(e -> assertThat(((ClientException) e).status()).isEqualTo(401));
   }
 
   @Test
-  void aTimeoutBelowASecondIsNotNone() {
-    answer = "{\"results\":[],\"time\":0.0,\"version\":null,\"actor_id\":\"ab\"}";
+  void roundsTimeoutUpToWholeSeconds() {
+    response = "{\"results\":[],\"time\":0.0,\"version\":null,\"actor_id\":\"ab\"}";
     client(null).transact(List.of(), Duration.ofMillis(500));
     client(null).transact(List.of(), Duration.ofMillis(1_001));
     // sent unchanged, for the node to reject
@@ -202,7 +202,7 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void whatIsNoNumberInJsonIsNotSentAsText() {
+  void rejectsNanParameter() {
     var insert = Statement.of("INSERT INTO t VALUES(?)", Double.NaN);
     assertThatThrownBy(() -> client(null).transact(List.of(insert), null))
         .isInstanceOf(IllegalArgumentException.class)
@@ -211,8 +211,8 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void anInfiniteNumberGoesInAsItComesOut() {
-    answer =
+  void infinityRoundTrips() {
+    response =
         "{\"columns\":[\"a\",\"b\"]}\n{\"row\":[1,[9e999,-9e999]]}\n"
             + "{\"eoq\":{\"time\":0.0}}\n";
     var rows = new Rows(new ArrayList<>(), new ArrayList<>());
@@ -228,9 +228,9 @@ class VerdigrisClientTest {
 
   @Test
   @Timeout(120)
-  void aNodeThatHasVanishedIsNotWaitedForForEver() throws IOException {
+  void queryTimesOutWhenNodeStopsResponding() throws IOException {
     try (var node = new ScriptedNode()) {
-      node.holds("{\"columns\":[]}\n");
+      node.sendsAndStaysOpen("{\"columns\":[]}\n");
       var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
       var rows = new Rows(new ArrayList<>(), new ArrayList<>());
       assertThatThrownBy(() -> client.query(Statement.of("SELECT 1"), Duration.ofMillis(1), rows))
@@ -240,7 +240,7 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void nobodyThereIsSaidPlainly() {
+  void reportsUnreachableNode() {
     server.stop(0);
     assertThatThrownBy(this::query)
         .hasMessageContaining("cannot communicate with http://127.0.0.1:")
@@ -248,13 +248,13 @@ class VerdigrisClientTest {
   }
 
   @Test
-  void theNextNodeIsAskedIfOneCannotBeReached() throws IOException {
-    URI absent = URI.create("http://127.0.0.1:1"); // never assigned as an ephemeral port
-    answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
-    URI here = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+  void failsOverWhenFirstNodeIsUnreachable() throws IOException {
+    URI unreachable = URI.create("http://127.0.0.1:1"); // never assigned as an ephemeral port
+    response = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
+    URI reachable = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     var rows = new Rows(new ArrayList<>(), new ArrayList<>());
     assertThat(
-            new VerdigrisClient(List.of(absent, here), null)
+            new VerdigrisClient(List.of(unreachable, reachable), null)
                 .query(Statement.of("SELECT 1"), null, rows))
         .isEqualTo(0.5);
   }
@@ -262,10 +262,10 @@ class VerdigrisClientTest {
   /// The connection to the first node is pooled, and the client may notice that it is dead only when
   /// using it.
   @Test
-  void theNextNodeIsAskedIfOneHasGoneSinceItAnswered() throws IOException {
-    answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
+  void failsOverWhenNodeStopsAfterResponding() throws IOException {
+    response = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
     try (var next = new ScriptedNode()) {
-      next.finishes("{\"columns\":[]}\n{\"eoq\":{\"time\":0.7}}\n");
+      next.sendsAndFinishes("{\"columns\":[]}\n{\"eoq\":{\"time\":0.7}}\n");
       var client =
           new VerdigrisClient(
               List.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), next.uri()),

@@ -1,0 +1,120 @@
+package dev.verdigris.cli.doctor;
+
+import dev.verdigris.config.Config;
+import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.Revocations;
+import dev.verdigris.net.tls.Revocations.RevocationList;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.net.tls.TlsIdentity;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Checks the TLS files that the configuration refers to.
+public final class CertificateChecks {
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
+
+  private final Instant now;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private CertificateChecks(Instant now) {
+    this.now = now;
+  }
+
+  public static List<Finding> examine(Config config, Instant now) {
+    var certificates = new CertificateChecks(now);
+    TlsFiles gossip = config.gossip().tls();
+    if (gossip != null) {
+      certificates.checkGossip(gossip, HostChecks.advertised(config).getAddress());
+    }
+    for (PostgresConfig.Listener listener : config.get(PostgresConfig.class).listeners()) {
+      if (listener.tls() != null) {
+        certificates.checkPostgres(listener.tls());
+      }
+    }
+    return certificates.findings;
+  }
+
+  private void checkGossip(TlsFiles files, InetAddress advertised) {
+    try {
+      TlsIdentity identity = TlsIdentity.load(files);
+      identity.certificates().forEach(each -> checkValidity(each, "gossip.tls"));
+      checkRevocationLists(identity.revocations());
+      for (String objection : CertificateValidator.ofPeers(identity, advertised)) {
+        findings.add(
+            Finding.fault(
+                "peers will reject " + objection,
+                "generate a certificate for this address: `verdigris tls server generate "
+                    + advertised.getHostAddress()
+                    + "`"));
+      }
+    } catch (TlsException | IllegalArgumentException problem) {
+      reportUnusable("gossip.tls", problem);
+    }
+  }
+
+  private void checkPostgres(PostgresConfig.Tls files) {
+    try {
+      checkValidity(Credentials.load(files.own()).certificate(), "api.pg.tls");
+      var revocations = Revocations.load(files.crlFiles());
+      if (files.caFile() != null) {
+        revocations.authorities(files.caFile()).forEach(each -> checkValidity(each, "api.pg.tls"));
+      }
+      checkRevocationLists(revocations);
+    } catch (TlsException problem) {
+      reportUnusable("api.pg.tls", problem);
+    }
+  }
+
+  private void reportUnusable(String section, Exception problem) {
+    findings.add(
+        Finding.fault(
+            section + ": " + problem.getMessage(),
+            "fix the reported problem, or generate new certificates with `verdigris tls`; a running"
+                + " node reloads them automatically"));
+  }
+
+  private void checkRevocationLists(Revocations revocations) {
+    for (RevocationList list : revocations.lists()) {
+      if (list.isLate(now)) {
+        findings.add(
+            Finding.fault(
+                "the revocation list in "
+                    + list.file()
+                    + " was due for renewal at "
+                    + list.renewal()
+                    + ", so certificates revoked since it was issued are still accepted",
+                "replace it with the CA's latest list; a running node reloads it automatically"
+                    + " (docs/operations.md)"));
+      }
+    }
+  }
+
+  private void checkValidity(X509Certificate certificate, String section) {
+    String subject =
+        "the certificate of " + section + " for " + certificate.getSubjectX500Principal().getName();
+    Instant from = certificate.getNotBefore().toInstant();
+    Instant until = certificate.getNotAfter().toInstant();
+    String renew =
+        "generate a new certificate with `verdigris tls` and replace the file; a running node"
+            + " reloads it automatically (docs/operations.md)";
+    if (from.isAfter(now)) {
+      findings.add(
+          Finding.fault(
+              subject + " is not valid until " + from,
+              "correct this host's clock, or wait until the certificate is valid"));
+    } else if (until.isBefore(now)) {
+      findings.add(
+          Finding.fault(
+              subject + " expired at " + until + ", so new connections are rejected", renew));
+    } else if (until.isBefore(now.plus(EXPIRY_WARNING))) {
+      findings.add(Finding.notice(subject + " expires at " + until, renew));
+    }
+  }
+}

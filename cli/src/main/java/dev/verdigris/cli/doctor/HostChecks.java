@@ -1,0 +1,188 @@
+package dev.verdigris.cli.doctor;
+
+import dev.verdigris.config.Config;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.store.DiskSpace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the configuration and the host. These checks do not need a running node.
+public final class HostChecks {
+  /// QUIC requires 1,200-byte packets, and the IPv6 and UDP headers add 48 bytes.
+  private static final int MTU_MIN = 1_248;
+
+  private final Config config;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private HostChecks(Config config) {
+    this.config = config;
+  }
+
+  public static List<Finding> examine(Config config, Instant now) {
+    var checks = new HostChecks(config);
+    checks.checkDisk(config.db().path());
+    checks.checkSchemaPaths(config.db().schemaPaths());
+    checks.checkGossipSecurity();
+    checks.checkConfigWarnings();
+    checks.checkBootstrap();
+    checks.checkInterfaces();
+    checks.findings.addAll(CertificateChecks.examine(config, now));
+    return checks.findings;
+  }
+
+  private void checkDisk(Path database) {
+    Path directory = database.toAbsolutePath().getParent();
+    if (directory == null || !Files.isDirectory(directory)) {
+      return; // the node creates it
+    }
+    if (!Files.isWritable(directory) || Files.exists(database) && !Files.isWritable(database)) {
+      findings.add(
+          Finding.fault(
+              database + " is not writable by this user",
+              "run the node, and this command, as the user that owns " + directory));
+    }
+    checkFreeSpace(DiskSpace.of(directory.toFile()), directory).ifPresent(findings::add);
+  }
+
+  static Optional<Finding> checkFreeSpace(DiskSpace space, Path directory) {
+    String freeText =
+        (space.freeBytes() >> 20) + " MiB is free on the disk that holds " + directory;
+    if (space.isAlmostGone()) {
+      return Optional.of(
+          Finding.fault(
+              freeText + "; writes fail when the disk is full",
+              "free disk space or enlarge the disk; the node recovers automatically"));
+    }
+    return space.isNearlyFull()
+        ? Optional.of(
+            Finding.notice(
+                freeText + ", which is less than 5 %", "enlarge the disk before it is full"))
+        : Optional.empty();
+  }
+
+  private void checkSchemaPaths(List<Path> paths) {
+    if (paths.isEmpty() && config.db().ddl() != Ddl.CLUSTER) {
+      findings.add(
+          Finding.notice(
+              "no table is replicated: db.schema_paths is empty and db.ddl is not \"cluster\"",
+              "set db.schema_paths to a directory of schema files, or set db.ddl = \"cluster\""));
+    }
+    for (Path path : paths) {
+      if (!Files.isReadable(path)) {
+        findings.add(
+            Finding.fault(
+                "db.schema_paths lists "
+                    + path
+                    + ", which "
+                    + (Files.exists(path) ? "this user cannot read" : "does not exist"),
+                "make it readable by the node's user, then run `verdigris reload`"));
+      }
+    }
+  }
+
+  private void checkConfigWarnings() {
+    config
+        .warnings()
+        .forEach(
+            warning ->
+                findings.add(
+                    Finding.notice(
+                        warning,
+                        "change the configuration and verify it with `verdigris config check`")));
+  }
+
+  private void checkGossipSecurity() {
+    if (config.gossip().plaintext()
+        && !config.gossip().bindAddr().getAddress().isLoopbackAddress()) {
+      findings.add(
+          Finding.notice(
+              "gossip.plaintext is true on a non-loopback address, so anyone on the network can"
+                  + " join the cluster and read its traffic",
+              "generate certificates with `verdigris tls` and set gossip.tls"));
+    }
+    if (config.gossip().tls() != null && config.gossip().tls().insecure()) {
+      findings.add(
+          Finding.notice(
+              "gossip.tls.insecure is true, so this node does not verify the certificates of the"
+                  + " peers it connects to",
+              "set gossip.tls.ca_file instead"));
+    }
+  }
+
+  private void checkBootstrap() {
+    String ownAddress = text(advertised(config));
+    List<String> peers = config.gossip().bootstrap();
+    if (!peers.isEmpty() && peers.stream().allMatch(ownAddress::equals)) {
+      findings.add(
+          Finding.fault(
+              "gossip.bootstrap lists only this node's own address, " + ownAddress,
+              "add the addresses of other nodes"));
+    }
+  }
+
+  static InetSocketAddress advertised(Config config) {
+    InetSocketAddress external = config.gossip().externalAddr();
+    return external == null ? config.gossip().bindAddr() : external;
+  }
+
+  private void checkInterfaces() {
+    InetAddress bound = config.gossip().bindAddr().getAddress();
+    if (bound.isAnyLocalAddress()) {
+      return;
+    }
+    try {
+      checkMtu(bound, NetworkInterface.getByInetAddress(bound));
+    } catch (IOException failure) {
+      findings.add(
+          Finding.notice(
+              "the network interface for "
+                  + bound.getHostAddress()
+                  + " cannot be inspected: "
+                  + failure.getMessage(),
+              "inspect it with `ip link`"));
+    }
+  }
+
+  private void checkMtu(InetAddress bound, @Nullable NetworkInterface networkInterface)
+      throws IOException {
+    if (networkInterface == null) {
+      findings.add(
+          Finding.fault(
+              "gossip.bind_addr is "
+                  + bound.getHostAddress()
+                  + ", which is not assigned to any interface on this host",
+              "use an address that `ip address` lists, or 0.0.0.0"));
+    } else {
+      checkMtu(networkInterface.getName(), networkInterface.getMTU()).ifPresent(findings::add);
+    }
+  }
+
+  static Optional<Finding> checkMtu(String name, int bytes) {
+    return bytes >= MTU_MIN
+        ? Optional.empty()
+        : Optional.of(
+            Finding.fault(
+                name
+                    + " has an MTU of "
+                    + bytes
+                    + " bytes, but peer connections require at least "
+                    + MTU_MIN,
+                "raise the MTU with `ip link set "
+                    + name
+                    + " mtu 1500`; for a tunnel, also raise the MTU of the underlying path"));
+  }
+
+  private static String text(InetSocketAddress address) {
+    String host = address.getAddress().getHostAddress();
+    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+  }
+}

@@ -1,0 +1,186 @@
+package dev.verdigris.cli.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Checks a node's connections, membership, clock and replication lag.
+public final class PeerChecks {
+  /// Versions that have been missing for a shorter time are probably still in transit.
+  private static final double BEHIND_SECONDS_MIN = 10;
+
+  private static final long UNREACHED_SECONDS_MIN = 10;
+
+  /// The maximum number of peers that are reported individually for each kind of finding.
+  private static final int REPORTED_PEERS_MAX = 10;
+
+  private final List<Finding> findings = new ArrayList<>();
+
+  private PeerChecks() {}
+
+  /// @param stats the response to `"Stats"`
+  /// @param lags the response to `{"Cluster":"Lag"}`: this node's lag, followed by each member's
+  /// @param unreached the response to `{"Cluster":"Unreached"}`
+  public static List<Finding> examine(
+      AdminResponse stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
+    var checks = new PeerChecks();
+    checks.checkConnections(stats, unreached);
+    checks.checkMembership(stats.at("membership"));
+    checks.checkClocks(stats.at("clocks"));
+    checks.checkOwnLag(stats.number("peers"), lags.getFirst());
+    lags.stream()
+        .skip(1)
+        .filter(lag -> !lag.at("seconds").isNull() && lag.real("seconds") >= BEHIND_SECONDS_MIN)
+        .limit(REPORTED_PEERS_MAX)
+        .forEach(checks::reportPeerLag);
+    checks.checkDroppedMessages(stats);
+    return checks.findings;
+  }
+
+  private void checkConnections(AdminResponse stats, List<AdminResponse> unreached) {
+    for (AdminResponse peer : unreached.stream().limit(REPORTED_PEERS_MAX).toList()) {
+      if (peer.number("seconds") >= UNREACHED_SECONDS_MIN) {
+        findings.add(
+            Finding.fault(
+                peer.text("addr")
+                    + " has been unreachable for "
+                    + peer.number("seconds")
+                    + " s: "
+                    + peer.text("why"),
+                "check that the peer is running, that UDP is allowed in both directions, and that"
+                    + " both nodes have certificates from the same CA"));
+      }
+    }
+    if (stats.number("peers") == 0
+        && unreached.isEmpty()
+        && stats.number("membership", "down") == 0) {
+      findings.add(
+          Finding.notice(
+              "the node has no known peers",
+              "if it belongs to a cluster, list some of the other nodes in gossip.bootstrap"));
+    }
+  }
+
+  private void checkMembership(AdminResponse members) {
+    if (members.number("other_cluster") > 0) {
+      findings.add(
+          Finding.fault(
+              Finding.count(members.number("other_cluster"), "packet", "packets")
+                  + " arrived from nodes with a different cluster ID or gossip.member_id; such"
+                  + " nodes are ignored",
+              "if they should be in the same cluster, compare `verdigris status` on both and move"
+                  + " one with `verdigris cluster set-id`"));
+    }
+    long down = members.number("missed"); // excludes members that left gracefully
+    boolean isIsolated = down > 0 && members.number("alive") == 0;
+    if (isIsolated) {
+      findings.add(
+          Finding.fault(
+              "this node is isolated: " + Finding.count(down, "member is down", "members are down"),
+              "if they are running, check this node's network and certificates, and run `verdigris"
+                  + " doctor` on one of them"));
+    } else if (down > 0) {
+      findings.add(
+          Finding.notice(
+              Finding.count(down, "member is down", "members are down"),
+              "list them with `verdigris cluster membership-states`; members that stay down are"
+                  + " eventually removed"));
+    }
+    if (members.number("news_held_back") > 0) {
+      findings.add(
+          Finding.fault(
+              "a member is flapping: it repeatedly leaves and rejoins",
+              "run `verdigris cluster membership-states` twice to find the member whose `ts`"
+                  + " changes, then check its log, memory and network"));
+    }
+    if (members.number("health") >= 3 && !isIsolated) {
+      findings.add(
+          Finding.fault(
+              "this node responds too slowly to its peers",
+              "check the host for CPU contention and swapping"));
+    }
+    if (members.number("pauses") > 0) {
+      findings.add(
+          Finding.notice(
+              "the process was paused "
+                  + Finding.count(members.number("pauses"), "time", "times")
+                  + " for so long that peers may have declared it down",
+              "check for swapping, a suspended virtual machine, or a heap that is too small"));
+    }
+    if (members.number("members_refused") > 0) {
+      findings.add(
+          Finding.fault(
+              "the cluster exceeds the per-node member limit",
+              "split the cluster with `verdigris cluster set-id`"));
+    }
+  }
+
+  private void checkClocks(AdminResponse clocks) {
+    if (clocks.flag("ours_unset") || clocks.flag("ours_wrong")) {
+      findings.add(
+          Finding.fault(
+              "the clock of this host is wrong: "
+                  + (clocks.flag("ours_unset")
+                      ? "it was never set"
+                      : "most other nodes agree on another time"),
+              "synchronize the clock with NTP (`timedatectl`); writes made with the wrong clock may"
+                  + " win over newer values"));
+    } else if (clocks.number("ahead") + clocks.number("behind") > 0) {
+      findings.add(
+          Finding.fault(
+              "peer clocks differ from this node's by more than 10 s: "
+                  + clocks.number("ahead")
+                  + " ahead, "
+                  + clocks.number("behind")
+                  + " behind",
+              "find the peers in this node's log and synchronize their clocks with NTP"));
+    }
+  }
+
+  private void checkOwnLag(long peers, AdminResponse ownLag) {
+    if (ownLag.number("versions") > 0 && ownLag.real("seconds") >= BEHIND_SECONDS_MIN) {
+      findings.add(
+          Finding.fault(
+              "this node is behind: "
+                  + ownLag.number("versions")
+                  + " versions from "
+                  + ownLag.number("actors")
+                  + " actors have been missing for "
+                  + Math.round(ownLag.real("seconds"))
+                  + " s",
+              peers == 0
+                  ? "the node has no peers; fix its connectivity first"
+                  : "check with `verdigris sync lag` whether it is catching up; if not, the nodes"
+                      + " that have these versions are down or unreachable"));
+    }
+  }
+
+  private void reportPeerLag(AdminResponse peer) {
+    findings.add(
+        Finding.notice(
+            peer.text("addr")
+                + " is "
+                + peer.number("versions")
+                + " versions behind this node and has been lagging for "
+                + Math.round(peer.real("seconds"))
+                + " s",
+            "run `verdigris doctor` on that node"));
+  }
+
+  private void checkDroppedMessages(AdminResponse stats) {
+    long lost = stats.number("intake", "dropped") + stats.number("broadcast", "dropped");
+    if (lost > 0) {
+      findings.add(
+          Finding.notice(
+              "the node was overloaded: "
+                  + lost
+                  + " messages were dropped; sync recovers their changes",
+              "if the count keeps rising, give the node more CPU or reduce write bursts"));
+    }
+    if (stats.number("intake", "actors_refused") > 0) {
+      findings.add(
+          Finding.fault(
+              "the number of actors exceeds the limit that a node can track",
+              "find out what keeps creating new actor IDs; see docs/operations.md for the limit"));
+    }
+  }
+}
