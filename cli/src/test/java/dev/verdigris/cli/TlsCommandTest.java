@@ -56,7 +56,7 @@ class TlsCommandTest {
     tls("ca");
     String before = Files.readString(file("ca_key.pem"));
     assertThat(tls("ca")).isEqualTo(1);
-    assertThat(cli.err()).contains("exists already", "--force");
+    assertThat(cli.err()).contains("already exists", "--force");
     assertThat(Files.readString(file("ca_key.pem"))).isEqualTo(before);
     assertThat(tls("ca", "--force")).isZero();
     assertThat(Files.readString(file("ca_key.pem"))).isNotEqualTo(before);
@@ -67,8 +67,7 @@ class TlsCommandTest {
     assertThat(tls("server", "localhost")).isEqualTo(2);
     assertThat(cli.err()).contains("'localhost' is not an IP address");
     assertThat(tls("server", "127.0.0.1")).isEqualTo(1);
-    assertThat(cli.err())
-        .contains("cannot read " + file("ca_cert.pem") + ": there is no such file");
+    assertThat(cli.err()).contains("cannot read " + file("ca_cert.pem") + ": no such file");
   }
 
   @Test

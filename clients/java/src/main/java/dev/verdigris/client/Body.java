@@ -28,7 +28,7 @@ final class Body extends InputStream {
   private boolean hasEnded;
   private boolean isReleased;
 
-  /// @param length the length in bytes if the framing is `CONTENT_LENGTH`
+  /// @param parseLength the length in bytes if the framing is `CONTENT_LENGTH`
   /// @param release called once when the body is closed, with whether it was read to its end
   Body(ConnectionInput in, Framing framing, long length, Consumer<Boolean> release) {
     this.in = in;
@@ -88,7 +88,7 @@ final class Body extends InputStream {
       in.readLine(); // the line break after the previous chunk
     }
     hasReadChunk = true;
-    remaining = length(in.readLine().split(";", 2)[0].strip(), 16);
+    remaining = parseLength(in.readLine().split(";", 2)[0].strip(), 16);
     if (remaining == 0) {
       while (!in.readLine().isEmpty()) {
         // Ignore trailer fields.
@@ -98,7 +98,7 @@ final class Body extends InputStream {
   }
 
   /// Parses a content length or a chunk size.
-  static long length(String digits, int radix) throws IOException {
+  static long parseLength(String digits, int radix) throws IOException {
     long length;
     try {
       length = Long.parseLong(digits, radix);

@@ -189,7 +189,7 @@ final class Connection implements AutoCloseable {
     } else if (Response.header(headers, "transfer-encoding") != null) {
       return new Body(in, Body.Framing.CHUNKED, 0, this::release);
     } else if (length != null) {
-      return new Body(in, Body.Framing.CONTENT_LENGTH, Body.length(length, 10), this::release);
+      return new Body(in, Body.Framing.CONTENT_LENGTH, Body.parseLength(length, 10), this::release);
     }
     mustClose = true;
     return new Body(in, Body.Framing.UNTIL_CLOSE, 0, this::release);
