@@ -1,5 +1,9 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.agent.NodeLauncher;
+import dev.verdigris.cli.support.ApiAddress;
+import dev.verdigris.cli.support.CliEnvironment;
+import dev.verdigris.cli.support.Target;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,9 +2,14 @@ package dev.verdigris.cli;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.agent.NodeLauncher;
+import dev.verdigris.cli.agent.SqlitePreloader;
 import dev.verdigris.cli.nodes.Waiting;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.support.AdminOutput;
+import dev.verdigris.cli.support.DevNode;
+import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.RowSink;

@@ -1,5 +1,12 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.agent.NodeLauncher;
+import dev.verdigris.cli.agent.SqlitePreloader;
+import dev.verdigris.cli.support.ApiAddress;
+import dev.verdigris.cli.support.CliEnvironment;
+import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.Target;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

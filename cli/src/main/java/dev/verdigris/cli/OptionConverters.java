@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.support.ApiAddress;
 import dev.verdigris.model.ActorId;
 import java.util.UUID;
 import java.util.function.Function;

@@ -2,6 +2,8 @@ package dev.verdigris.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.cli.agent.AgentCommand;
+import dev.verdigris.cli.agent.NodeLauncher;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

@@ -6,11 +6,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 
 /// Runs commands in this process and captures their output.
-final class Cli {
+public final class Cli {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
-  int execute(String... arguments) {
+  public int execute(String... arguments) {
     return Main.commandLine(arguments)
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
@@ -19,7 +19,7 @@ final class Cli {
 
   /// Runs a command with `input` as standard input. Calls are serialized because the process has
   /// only one standard input.
-  int executeWithInput(byte[] input, String... arguments) {
+  public int executeWithInput(byte[] input, String... arguments) {
     synchronized (Cli.class) {
       InputStream before = System.in;
       System.setIn(new ByteArrayInputStream(input));
@@ -31,11 +31,11 @@ final class Cli {
     }
   }
 
-  String out() {
+  public String out() {
     return out.toString();
   }
 
-  String err() {
+  public String err() {
     return err.toString();
   }
 }

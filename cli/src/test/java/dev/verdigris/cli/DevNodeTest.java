@@ -6,8 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.service.ServiceManager;
+import dev.verdigris.cli.support.ApiAddress;
+import dev.verdigris.cli.support.CliEnvironment;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.DevNode;
+import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.Subscription;

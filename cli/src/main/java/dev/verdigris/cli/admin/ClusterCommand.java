@@ -1,0 +1,57 @@
+package dev.verdigris.cli.admin;
+
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.CommandGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// The `cluster` command, which inspects and changes a node's cluster membership.
+@Command(name = "cluster", description = "Inspect or change a node's cluster membership.")
+public final class ClusterCommand extends CommandGroup {
+  ClusterCommand() {}
+
+  @Command(name = "members", description = "List the other nodes that are up.")
+  void members() {
+    sendAndPrintList(
+        "{\"Cluster\":\"Members\"}",
+        "no other node is up; if you expected one, run `verdigris doctor` to find out why it is"
+            + " unreachable");
+  }
+
+  @Command(
+      name = "membership-states",
+      description = "List all known nodes, including those that are down.")
+  void membershipStates() {
+    send("{\"Cluster\":\"MembershipStates\"}");
+  }
+
+  @Command(
+      name = "lag",
+      description = {
+        "Show the replication lag of this node, then that of each member as of the last sync with"
+            + " it."
+      })
+  void lag() {
+    send("{\"Cluster\":\"Lag\"}");
+  }
+
+  @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
+  void rejoin() {
+    send("{\"Cluster\":\"Rejoin\"}");
+  }
+
+  @Command(
+      name = "set-id",
+      description = "Move the node to another cluster. The node keeps its data.")
+  void setId(@Parameters(paramLabel = "ID", description = "Cluster ID, from 0 to 65535.") int id) {
+    if (id < 0 || id > 0xffff) {
+      throw new CommandFailedException("the cluster ID must be between 0 and 65535, not " + id);
+    }
+    send("{\"Cluster\":{\"SetId\":" + id + "}}");
+  }
+
+  @Command(name = "stats", description = "Show broadcast, sync and transport statistics.")
+  void stats() {
+    send("\"Stats\"");
+  }
+}

@@ -1,0 +1,15 @@
+package dev.verdigris.cli.admin;
+
+import dev.verdigris.cli.support.AdminSocketCommand;
+import picocli.CommandLine.Command;
+
+/// Reports whether a node is healthy, for use by supervisors and monitoring.
+@Command(
+    name = "health",
+    description =
+        "Show a node's health and replication lag. Fails if the node cannot write to its disk.")
+public final class HealthCommand extends AdminSocketCommand {
+  HealthCommand() {
+    super("\"Health\"");
+  }
+}

@@ -1,0 +1,12 @@
+package dev.verdigris.cli.admin;
+
+import dev.verdigris.cli.support.AdminSocketCommand;
+import picocli.CommandLine.Command;
+
+/// Prints a node's identity, addresses and state.
+@Command(name = "status", description = "Show a node's identity, addresses and state.")
+public final class StatusCommand extends AdminSocketCommand {
+  StatusCommand() {
+    super("\"Status\"");
+  }
+}

@@ -1,0 +1,38 @@
+package dev.verdigris.cli.admin;
+
+import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.cli.support.CommandGroup;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// The `subs` command, which inspects a node's live queries.
+@Command(name = "subs", description = "Inspect a node's live queries.")
+public final class SubsCommand extends CommandGroup {
+  SubsCommand() {}
+
+  @Command(name = "list", description = "List the live queries and their cost.")
+  void list() {
+    send("{\"Subs\":\"List\"}");
+  }
+
+  @Command(name = "info", description = "Show the details of one live query.")
+  void info(
+      @Option(
+              names = "--hash",
+              paramLabel = "HASH",
+              description = "Hash of the query text, as shown by `subs list`.")
+          @Nullable String hash,
+      @Option(
+              names = "--id",
+              paramLabel = "UUID",
+              description = "ID of the live query. Ignored if --hash is given.")
+          @Nullable String id) {
+    send(
+        "{\"Subs\":{\"Info\":{\"hash\":"
+            + PrettyJson.line(hash)
+            + ",\"id\":"
+            + PrettyJson.line(id)
+            + "}}}");
+  }
+}

@@ -1,0 +1,67 @@
+package dev.verdigris.cli.admin;
+
+import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.model.ActorId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `sync` command, which reports and repairs a node's record of the versions it has and is
+/// missing.
+@Command(name = "sync", description = "Inspect which versions a node has and which it is missing.")
+public final class SyncCommand extends CommandGroup {
+  SyncCommand() {}
+
+  @Command(
+      name = "generate",
+      description =
+          "Print the sync state: the latest version of each actor, gaps and partial versions.")
+  void generate() {
+    send("{\"Sync\":\"Generate\"}");
+  }
+
+  @Command(
+      name = "lag",
+      description = {
+        "Show how many known versions the node is missing and for how long, in total and per actor."
+      })
+  void lag() {
+    send("{\"Sync\":\"Lag\"}");
+  }
+
+  @Command(
+      name = "check-bookie-consistency",
+      description = {
+        "Check that the node's in-memory version vector matches the one in its database."
+      })
+  void checkVersionVector() {
+    send("{\"Sync\":\"CheckBookieConsistency\"}");
+  }
+
+  @Command(
+      name = "reconcile-gaps",
+      description = {"Reload the in-memory version vector and its gaps from the database."})
+  void reconcileGaps() {
+    send("{\"Sync\":\"ReconcileGaps\"}");
+  }
+
+  @Command(
+      name = "process-buffered-changes",
+      description = {
+        "Apply a fully received version that is still buffered, or report why it cannot be applied."
+      })
+  void processBuffered(
+      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.")
+          ActorId actor,
+      @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.")
+          long version,
+      @Option(
+              names = "--chunk-size",
+              paramLabel = "N",
+              description =
+                  "Ignored (accepted for Corrosion compatibility). A version is applied in one"
+                      + " step.")
+          int size) {
+    send("{\"Sync\":{\"ProcessBufferedChanges\":" + ActorCommand.json(actor, version) + "}}");
+  }
+}

@@ -1,0 +1,125 @@
+package dev.verdigris.cli.agent;
+
+import dev.verdigris.agent.Agent;
+import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.output.Terminal;
+import dev.verdigris.cli.service.ServiceManager;
+import dev.verdigris.cli.support.AddressText;
+import dev.verdigris.cli.support.DevNode;
+import dev.verdigris.cli.support.Target;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.ConfigSource;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jline.utils.Signals;
+import org.jspecify.annotations.Nullable;
+
+/// The settings with which `verdigris agent` starts a node.
+///
+/// @param target the global options
+/// @param logLevel the log filter, or null to use the configured one
+public record NodeLauncher(
+    Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
+  /// Loads the node's configuration and applies the command-line overrides.
+  public Config config() throws IOException {
+    List<ConfigSource.Option> overrides =
+        logLevel == null
+            ? List.of()
+            : List.of(new ConfigSource.Option("log.level", logLevel, "--log-level"));
+    if (!dev) {
+      return target.config(overrides);
+    }
+    Config config = target.devConfig(overrides);
+    config.api().bindAddrs().forEach(DevNode::requireFree);
+    return config;
+  }
+
+  /// Runs the node until it is stopped, which ends the process.
+  ///
+  /// @throws AgentException if the node cannot start or fails later
+  public void run(Config config, PrintWriter out)
+      throws AgentException, IOException, InterruptedException {
+    var manager = ServiceManager.fromEnvironment(System.getenv());
+    Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
+    var running = new RunningAgent(agent, manager);
+    if (untilEof) {
+      RunningAgent.exitOnEof(System.in);
+    }
+    if (dev) {
+      printWelcome(agent, config, out);
+    }
+    throw running.awaitFailure();
+  }
+
+  /// Starts a development node. If another process took the gossip port after `config` was created,
+  /// retries once with a different port.
+  public Agent startAtFreePort(Config config, ServiceManager manager)
+      throws AgentException, IOException, InterruptedException {
+    try {
+      return start(config, manager);
+    } catch (AgentException failure) {
+      if (!isAddressInUse(failure)) {
+        throw failure;
+      }
+      return start(config(), manager);
+    }
+  }
+
+  private static boolean isAddressInUse(AgentException failure) {
+    Throwable cause = failure.getCause();
+    while (cause != null && !(cause instanceof BindException)) {
+      cause = cause.getCause();
+    }
+    return cause != null;
+  }
+
+  /// Starts the node and registers SIGHUP to reload its configuration.
+  public static Agent start(Config config, ServiceManager manager)
+      throws AgentException, InterruptedException {
+    manager.notifyStarting("opening " + config.db().path());
+    var started = new CompletableFuture<Agent>();
+    Thread hangup =
+        Thread.ofVirtual()
+            .name("hangup")
+            .unstarted(
+                () -> // slow, so it runs in parallel
+                Signals.register("HUP", () -> started.join().reload()));
+    if (!Terminal.isStandardInput()) { // in a terminal, a hangup must stop the node
+      hangup.start();
+    }
+    Agent agent = Agent.start(config);
+    started.complete(agent);
+    hangup.join(); // a supervisor may send SIGHUP as soon as the node is ready
+    return agent;
+  }
+
+  private static void printWelcome(Agent agent, Config config, PrintWriter out) {
+    var api = config.api().bindAddrs().getFirst();
+    String flag = api.equals(DevNode.API_ADDRESS) ? "" : " --api-addr " + AddressText.of(api);
+    out.print(
+        """
+
+        A development node is running. Press Ctrl-C to stop it. From this directory, try:
+            verdigris query%1$s "SELECT name FROM sqlite_schema"
+            verdigris exec%1$s "INSERT INTO ..."
+            verdigris query --watch%1$s "SELECT ..."
+            verdigris cluster members
+        Other nodes join it at %2$s. Its data is in %3$s.
+        """
+            .formatted(
+                flag,
+                AddressText.of(agent.gossipAddress()),
+                DevNode.dataDirectory(Path.of("")).toAbsolutePath()));
+    if (!DevNode.hasSchema(Path.of(""))) {
+      out.print(
+          "There is no ./schema directory. Only tables defined in a file there, such as"
+              + " ./schema/tables.sql, are replicated. The files are read at startup and by"
+              + " `verdigris reload`.\n");
+    }
+    out.flush();
+  }
+}

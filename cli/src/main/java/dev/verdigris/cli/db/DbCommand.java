@@ -1,0 +1,59 @@
+package dev.verdigris.cli.db;
+
+import dev.verdigris.cli.support.CommandGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// The `db` command, which inspects and maintains a node's database.
+@Command(
+    name = "db",
+    description = "Inspect and maintain a node's database.",
+    subcommands = {
+      DbCheckCommand.class,
+      DbLockCommand.class,
+      DbSampleChangesCommand.class,
+      DbVacuumCommand.class
+    })
+public final class DbCommand extends CommandGroup {
+  DbCommand() {}
+
+  @Command(
+      name = "checkpoint",
+      description =
+          "Copy the running node's write-ahead log into the database file and truncate the log.")
+  void checkpoint() {
+    send("\"Checkpoint\"");
+  }
+
+  @Command(
+      name = "conflicts",
+      description =
+          "List the rows that violate a schema constraint because of concurrent writes on several"
+              + " nodes.")
+  void conflicts() {
+    send("\"Conflicts\"");
+  }
+
+  @Command(
+      name = "digest",
+      description =
+          "Print a digest of all replicated rows. Nodes that have converged have the same digest.")
+  void digest() {
+    send("\"Digest\"");
+  }
+
+  @Command(
+      name = "schema",
+      description =
+          "Show the schema, the source of each table, any error in the schema files, and replicated"
+              + " data stored for unknown tables and columns.")
+  void schema(
+      @Option(names = "--sql", description = "Print the tables and indexes as a schema" + " file.")
+          boolean asSql) {
+    if (asSql) {
+      sendAndPrintText("{\"Schema\":\"Sql\"}");
+    } else {
+      send("{\"Schema\":\"State\"}");
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package dev.verdigris.cli.db;
+
+import dev.verdigris.cli.output.InfoLine;
+import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.client.AdminClient;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// Makes a running node release the disk space that deleted rows left unused. Ctrl-C cancels the
+/// operation.
+@Command(
+    name = "vacuum",
+    description =
+        "Shrink the running node's database file by releasing unused space. This blocks writes but"
+            + " not queries.")
+final class DbVacuumCommand implements Callable<Integer> {
+  private static final int SECONDS_MAX = 24 * 60 * 60;
+
+  @Option(
+      names = "--max-wait",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description =
+          "Maximum time to block writes (default: ${DEFAULT-VALUE}). A vacuum that takes longer is"
+              + " cancelled and changes nothing.")
+  private int maxWait;
+
+  @Spec private CommandSpec spec;
+
+  DbVacuumCommand() {}
+
+  @Override
+  public Integer call() {
+    if (maxWait < 1 || maxWait > SECONDS_MAX) {
+      throw new ParameterException(
+          spec.commandLine(), "--max-wait must be between 1 and " + SECONDS_MAX);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    var progress = new StageProgress(spec.commandLine().getErr());
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
+      admin.ask(
+          "{\"Vacuum\":{\"max_wait_seconds\":" + maxWait + "}}",
+          new AdminClient.Replies() {
+            @Override
+            public void log(String message) {
+              progress.end();
+              InfoLine.print(out, "verdigris::admin", message);
+            }
+
+            @Override
+            public void json(@Nullable Object value) {
+              showProgress(value, progress);
+            }
+          });
+    } finally {
+      progress.end();
+    }
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private static void showProgress(@Nullable Object value, StageProgress progress) {
+    if (value instanceof Map<?, ?> update
+        && update.get("done_bytes") instanceof Long done
+        && update.get("all_bytes") instanceof Long total) {
+      progress.update(
+          update.get("stage")
+              + (total == 0 ? "" : ": %,d of %,d MiB".formatted(done >> 20, total >> 20)),
+          0);
+    }
+  }
+}

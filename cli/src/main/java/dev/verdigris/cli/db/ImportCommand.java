@@ -1,0 +1,115 @@
+package dev.verdigris.cli.db;
+
+import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.DatabaseFile;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.importer.CorrosionImport;
+import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportReport;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Timestamp;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// Creates a node's database from a Corrosion database.
+@Command(
+    name = "import",
+    description = "Create a database from a Corrosion 1.x database or backup.")
+public final class ImportCommand implements Callable<Integer> {
+  @Option(
+      names = "--from",
+      paramLabel = "FILE",
+      required = true,
+      description = "Corrosion database or backup. It is not modified.")
+  private Path from = Path.of("");
+
+  @Option(
+      names = "--to",
+      paramLabel = "FILE",
+      description =
+          "Database file to create, which must not exist (default: --db-path, or db.path).")
+  private @Nullable Path to;
+
+  @Option(
+      names = "--actor-id",
+      paramLabel = "UUID",
+      description =
+          "Actor ID of the new database (default: that of the source, or a new ID for a backup).")
+  private @Nullable UUID actor;
+
+  @Spec private CommandSpec spec;
+
+  ImportCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    DatabaseFile.requireReadable(from, "--from");
+    Path database = to != null ? to : GlobalOptions.of(spec).target().database();
+    var progress = new StageProgress(spec.commandLine().getErr());
+    long startNanos = System.nanoTime();
+    Instant now = Instant.now();
+    ImportReport report;
+    try {
+      report =
+          CorrosionImport.run(
+              new CorrosionImport.Request(
+                  from,
+                  database,
+                  actor == null ? null : actorId(actor),
+                  actorId(UUID.randomUUID()),
+                  Timestamp.ofUnixNanos(
+                      TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())),
+              progress::update);
+    } catch (ImportRefused e) {
+      throw new CommandFailedException(String.valueOf(e.getMessage()));
+    } finally {
+      progress.end();
+    }
+    print(report, database, (System.nanoTime() - startNanos) / 1e9);
+    return ExitCode.OK;
+  }
+
+  static ActorId actorId(UUID uuid) {
+    return ActorId.ofBytes(
+        ByteBuffer.allocate(ActorId.BYTES)
+            .putLong(uuid.getMostSignificantBits())
+            .putLong(uuid.getLeastSignificantBits())
+            .array());
+  }
+
+  private void print(ImportReport report, Path database, double seconds) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.print("Imported %s into %s in %.1f s.%n".formatted(from, database, seconds));
+    out.print(
+        "Actor %s%s%n"
+            .formatted(
+                report.actor().toUuidString(),
+                report.isNewActor() ? " (generated because the source has no actor ID)" : ""));
+    for (ImportReport.Table table : report.tables()) {
+      out.print(
+          "Table %s: %,d rows, %,d tombstones%n"
+              .formatted(table.name(), table.rows(), table.tombstones()));
+    }
+    out.print(
+        "%,d rows, %,d tombstones, %,d non-replicated tables%n"
+            .formatted(report.rows(), report.tombstones(), report.plainTables()));
+    out.print(
+        "%,d sites, %,d versions with current data, %,d missing, %,d partial%n"
+            .formatted(report.sites(), report.versions(), report.missing(), report.partials()));
+    report.notes().forEach(note -> out.print("Note: " + note + "\n"));
+    out.flush();
+  }
+}

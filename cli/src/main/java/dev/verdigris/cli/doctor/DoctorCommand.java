@@ -1,0 +1,243 @@
+package dev.verdigris.cli.doctor;
+
+import dev.verdigris.cli.db.DbCheckCommand;
+import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.Target;
+import dev.verdigris.client.AdminClient;
+import dev.verdigris.client.ClientException;
+import dev.verdigris.client.Statement;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.ConfigException;
+import dev.verdigris.crr.check.CheckReport;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.DatabaseCheck;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// Diagnoses problems with a node's configuration, host, peers and database.
+@Command(
+    name = "doctor",
+    description = "Diagnose problems with a node and its host, and suggest fixes.")
+public final class DoctorCommand implements Callable<Integer> {
+  /// Databases up to this size are checked row by row even without `--check-data`.
+  private static final long CHECKED_BYTES_MAX = 256 << 20;
+
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  @Option(
+      names = "--check-data",
+      description =
+          "Check the database row by row, like `db check`, even if it is larger than 256 MiB.")
+  private boolean checkData;
+
+  @Spec private CommandSpec spec;
+
+  private final List<Finding> findings = new ArrayList<>();
+
+  DoctorCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    Target target = GlobalOptions.of(spec).target();
+    Config config = loadConfig(target);
+    if (config != null) {
+      findings.addAll(HostChecks.examine(config, Instant.now()));
+    }
+    if (checkNode(target)) {
+      checkWrites(target);
+    }
+    if (config != null && Files.exists(config.db().path())) {
+      checkRows(config.db().path());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(
+        json ? PrettyJson.of(findings.stream().map(DoctorCommand::json).toList()) + "\n" : text());
+    out.flush();
+    return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAULT)
+        ? DbCheckCommand.EXIT_FINDINGS
+        : ExitCode.OK;
+  }
+
+  private void addFault(String problem, String fix) {
+    findings.add(new Finding(Finding.Level.FAULT, problem, fix));
+  }
+
+  private @Nullable Config loadConfig(Target target) throws IOException {
+    try {
+      return target.nodeConfig();
+    } catch (ConfigException invalid) {
+      if (target.hasOnlyAdminSocket()) {
+        findings.add(
+            new Finding(
+                Finding.Level.NOTICE,
+                "the configuration and the host were not checked",
+                "specify the node's configuration file with --config"));
+        return null;
+      }
+      addFault(
+          String.valueOf(invalid.getMessage()).strip(),
+          "fix the configuration and verify it with `verdigris config check`, or specify a"
+              + " different file with --config");
+      return null;
+    }
+  }
+
+  /// @return whether the node is reachable
+  private boolean checkNode(Target target) {
+    try (AdminClient admin = target.admin()) {
+      AdminResponse stats = send(admin, "\"Stats\"").getFirst();
+      findings.addAll(
+          PeerChecks.examine(
+              stats,
+              send(admin, "{\"Cluster\":\"Lag\"}"),
+              send(admin, "{\"Cluster\":\"Unreached\"}")));
+      AdminResponse queries = send(admin, "{\"Subs\":\"List\"}").getFirst();
+      findings.addAll(
+          DataChecks.examine(
+              stats.at("store"), send(admin, "{\"Schema\":\"State\"}").getFirst(), queries.list()));
+      findings.addAll(BackupChecks.examine(stats));
+      findings.addAll(TemplateChecks.examine(send(admin, "{\"Templates\":\"Status\"}").getFirst()));
+      AdminResponse status = send(admin, "\"Status\"").getFirst();
+      findings.addAll(DataChecks.conflicts(status));
+      findings.addAll(DataChecks.unusedSpace(status));
+      findings.addAll(OpenFileChecks.examine(status.number("pid")));
+      return true;
+    } catch (ClientException unreachable) {
+      addFault(
+          String.valueOf(unreachable.getMessage()),
+          "start the node (`systemctl start verdigris` or `verdigris agent`); if it is already"
+              + " running, run this command as the node's user or as root");
+      return false;
+    } catch (ConfigException _) {
+      return false; // already reported as a finding
+    } catch (AdminResponse.MissingFieldException missingField) {
+      addFault(
+          String.valueOf(missingField.getMessage()),
+          "run `verdigris doctor` from the same release as the node");
+      return true;
+    }
+  }
+
+  private static List<AdminResponse> send(AdminClient admin, String command) {
+    var responses = new ArrayList<AdminResponse>();
+    admin.ask(
+        command,
+        new AdminClient.Replies() {
+          @Override
+          public void log(String message) {}
+
+          @Override
+          public void json(@Nullable Object value) {
+            responses.add(new AdminResponse(value));
+          }
+        });
+    return responses;
+  }
+
+  /// Checks that the node accepts writes, with a transaction that acquires the writer but changes
+  /// nothing.
+  private void checkWrites(Target target) {
+    try {
+      target.api().transact(List.of(Statement.of("SELECT 1 WHERE 0")), WRITE_TIMEOUT);
+    } catch (ClientException rejection) {
+      if (rejection.status() == FORBIDDEN
+          || rejection.status() == UNAUTHORIZED && target.token() == null) {
+        findings.add(
+            new Finding(
+                Finding.Level.NOTICE,
+                "the write check was skipped because this command has no write permission",
+                "set " + Target.TOKEN_VARIABLE + " to the token of a user with the write role"));
+      } else if (rejection.status() == UNAUTHORIZED) {
+        addFault(
+            "the node's API rejected the token",
+            "this command and the node use different configurations; specify the node's file with"
+                + " --config, or run `verdigris reload` if the token has changed");
+      } else {
+        addFault(
+            "the node does not accept writes: " + rejection.getMessage(),
+            "check whether another program has locked the database, for example with `fuser -v` on"
+                + " the database file");
+      }
+    } catch (CommandFailedException | ConfigException unknown) {
+      addFault(
+          "cannot determine the node's API address: " + unknown.getMessage(),
+          "specify the address with --api-addr");
+    }
+  }
+
+  private void checkRows(Path database) throws IOException {
+    if (!checkData && Files.size(database) > CHECKED_BYTES_MAX) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "Skipped the row-by-row check because the database is large. Use --check-data to run"
+                  + " it.");
+      return;
+    }
+    var progress = new StageProgress(spec.commandLine().getErr());
+    try {
+      CheckReport report = DatabaseCheck.run(database, progress::update);
+      if (!report.isClean()) {
+        addFault(
+            "the database is inconsistent (findings: "
+                + (report.findings().size() + report.notShown())
+                + "); the first is: "
+                + report.findings().getFirst()
+                + ". Another program may have modified the file directly",
+            "list all findings with `verdigris db check`, rebuild the node from a peer or a backup"
+                + " (docs/backup.md), and write only through the node");
+      }
+    } catch (SqliteException | IllegalStateException unreadable) {
+      addFault(
+          "the database cannot be read: " + unreadable.getMessage(),
+          "rebuild the node from a peer or a backup (docs/backup.md)");
+    } finally {
+      progress.end();
+    }
+  }
+
+  private String text() {
+    var text = new StringBuilder();
+    for (Finding finding : findings) {
+      text.append(finding.level().name().toLowerCase(Locale.ROOT))
+          .append(": ")
+          .append(finding.problem())
+          .append("\n  fix: ")
+          .append(finding.fix())
+          .append('\n');
+    }
+    return text.isEmpty() ? "Nothing is wrong.\n" : text.toString();
+  }
+
+  private static Map<String, String> json(Finding finding) {
+    var json = new LinkedHashMap<String, String>();
+    json.put("level", finding.level().name().toLowerCase(Locale.ROOT));
+    json.put("problem", finding.problem());
+    json.put("fix", finding.fix());
+    return json;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.verdigris.cli.query;
+
+import dev.verdigris.cli.output.InfoLine;
+import dev.verdigris.cli.sql.CellText;
+import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.client.ClientException;
+import dev.verdigris.client.Returned;
+import dev.verdigris.client.Statement;
+import dev.verdigris.client.TransactionResult;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// Runs statements in one transaction.
+@Command(
+    name = "exec",
+    preprocessor = SqlArguments.class,
+    description = "Run SQL write statements in one transaction.")
+public final class ExecCommand implements Callable<Integer> {
+  @Mixin private StatementOptions statement;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "Output format for RETURNING rows: list (values separated by '|', the default), table,"
+              + " csv, json or ndjson.")
+  private Format format = Format.LIST;
+
+  @Option(
+      names = {"--columns", "--header"},
+      description = "Print a header with the column names in the list and csv formats.")
+  private boolean columns;
+
+  @Option(names = "--timer", description = "Print how long the transaction took.")
+  private boolean timer;
+
+  @Spec private CommandSpec spec;
+
+  ExecCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    List<Statement> changes = statement.statements();
+    TransactionResult result;
+    try {
+      result =
+          GlobalOptions.of(spec)
+              .target()
+              .api()
+              .transact(
+                  changes, statement.timeout(), notice -> err.println("verdigris: " + notice));
+    } catch (ClientException rejection) {
+      throw statement.explainTimeout(rejection);
+    }
+    PrintWriter statusOut =
+        format.supportsMultipleResults() ? out : err; // keeps machine-readable output clean
+    for (int i = 0; i < result.rowsAffected().size(); i++) {
+      Returned returned = result.returned().get(i);
+      if (returned.columns().isEmpty()) {
+        InfoLine.print(
+            statusOut,
+            GlobalOptions.of(spec).programName(),
+            "Rows affected: " + result.rowsAffected().get(i));
+      } else {
+        format.printer(out, columns).print(returned);
+      }
+    }
+    if (timer) {
+      statusOut.print("Run Time: real " + CellText.of(result.seconds()) + "\n");
+    }
+    err.flush();
+    out.flush();
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,22 @@
+package dev.verdigris.cli.support;
+
+import picocli.CommandLine.Model.CommandSpec;
+
+/// The options that apply to every subcommand. The root command implements this interface.
+public interface GlobalOptions {
+  /// Returns the global options of the command line that `spec` belongs to.
+  static GlobalOptions of(CommandSpec spec) {
+    return (GlobalOptions) spec.root().userObject();
+  }
+
+  /// Returns the node that the options and the environment select.
+  Target target();
+
+  /// Returns whether the output must have the format that scripts written for Corrosion expect.
+  boolean isCorrosionCompat();
+
+  /// Returns the program name that informational lines show.
+  default String programName() {
+    return isCorrosionCompat() ? "corrosion" : "verdigris";
+  }
+}

@@ -1,0 +1,153 @@
+package dev.verdigris.cli.template;
+
+import dev.verdigris.cli.support.AdminOutput;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.client.VerdigrisClient;
+import dev.verdigris.templates.Delays;
+import dev.verdigris.templates.LiveTemplate;
+import dev.verdigris.templates.LiveTemplates;
+import dev.verdigris.templates.Renderer;
+import dev.verdigris.templates.Rendering;
+import dev.verdigris.templates.Template;
+import dev.verdigris.templates.TemplateException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// Renders files from templates that query a node.
+@Command(
+    name = "template",
+    description = "Render files from templates and update them when the data changes.")
+public final class TemplateCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "SRC:DST[:CMD]",
+      arity = "0..*",
+      description =
+          "Template file, output file, and an optional command to run when the output changes."
+              + " Write a ':' in a file name as '\\:'.")
+  private List<String> specs = List.of();
+
+  @Option(
+      names = {"-o", "--once"},
+      description = "Render the files once and exit instead of running until Ctrl-C.")
+  private boolean once;
+
+  @Option(
+      names = "--delay-least",
+      paramLabel = "MILLIS",
+      defaultValue = "100",
+      description =
+          "Render only after the data has been unchanged for this long (default:"
+              + " ${DEFAULT-VALUE}).")
+  private int minDelayMillis;
+
+  @Option(
+      names = "--delay-most",
+      paramLabel = "MILLIS",
+      defaultValue = "2000",
+      description =
+          "Render after this long even if the data keeps changing (default: ${DEFAULT-VALUE}).")
+  private int maxDelayMillis;
+
+  @Option(
+      names = "--command-timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description = "Terminate CMD after this time (default: ${DEFAULT-VALUE}).")
+  private int commandSeconds;
+
+  @Spec private CommandSpec spec;
+
+  TemplateCommand() {}
+
+  @Override
+  public Integer call() throws InterruptedException {
+    List<Template> templates = templates();
+    if (templates.isEmpty()) {
+      return ExitCode.OK;
+    }
+    VerdigrisClient api = GlobalOptions.of(spec).target().api();
+    var reporter =
+        new TemplateReporter(
+            spec.commandLine().getOut(),
+            spec.commandLine().getErr(),
+            GlobalOptions.of(spec).programName());
+    Duration commandTimeout = Duration.ofSeconds(commandSeconds);
+    if (!once) {
+      var delays = new Delays(Duration.ofMillis(minDelayMillis), Duration.ofMillis(maxDelayMillis));
+      try (var live =
+          LiveTemplates.start(
+              templates.stream()
+                  .map(
+                      template -> new LiveTemplate(template, api, delays, commandTimeout, reporter))
+                  .toList())) {
+        live.await();
+      }
+    }
+    boolean succeeded = true;
+    for (Template template : templates) {
+      succeeded &= render(template, api, commandTimeout, reporter);
+    }
+    return succeeded ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  @Command(
+      name = "status",
+      description = "Show the status of the templates in the node's configuration.")
+  void status() {
+    AdminOutput.send(spec, "{\"Templates\":\"Status\"}");
+  }
+
+  private static boolean render(
+      Template template, VerdigrisClient api, Duration commandTimeout, TemplateReporter reporter)
+      throws InterruptedException {
+    try {
+      Rendering rendering =
+          new Renderer(template, api, commandTimeout, line -> reporter.printed(template, line))
+              .render();
+      reporter.rendered(template, rendering);
+      return rendering.command().isWell();
+    } catch (TemplateException failure) {
+      reporter.printError(String.valueOf(failure.getMessage()));
+      return false;
+    }
+  }
+
+  private List<Template> templates() {
+    if (specs.isEmpty() && !GlobalOptions.of(spec).isCorrosionCompat()) {
+      throw new ParameterException(spec.commandLine(), "Missing template; specify SRC:DST");
+    }
+    if (commandSeconds <= 0) {
+      throw new ParameterException(spec.commandLine(), "--command-timeout must be greater than 0");
+    }
+    if (minDelayMillis < 0 || maxDelayMillis < minDelayMillis) {
+      throw new ParameterException(
+          spec.commandLine(), "--delay-least must not be negative or greater than --delay-most");
+    }
+    var templates = new ArrayList<Template>();
+    var targets = new HashSet<>();
+    for (String templateSpec : specs) {
+      Template template;
+      try {
+        template = TemplateSpecParser.parse(templateSpec);
+      } catch (IllegalArgumentException invalid) {
+        throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()));
+      }
+      if (!targets.add(template.target().toAbsolutePath().normalize())) {
+        throw new ParameterException(
+            spec.commandLine(), "Two templates would write " + template.target());
+      }
+      templates.add(template);
+    }
+    return templates;
+  }
+}

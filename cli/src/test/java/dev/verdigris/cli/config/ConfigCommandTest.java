@@ -1,0 +1,89 @@
+package dev.verdigris.cli.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.cli.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConfigCommandTest {
+  private static final String VALID =
+      """
+      [db]
+      path = "a \\"b\\".db"
+      [api]
+      addr = ["127.0.0.1:1", "[::1]:2"]
+      authz.bearer = "s3cret"
+      [gossip]
+      addr = "127.0.0.1:3"
+      plaintext = "on"
+      idle_timeout_secs = 7
+      """;
+
+  private final Cli cli = new Cli();
+
+  @TempDir private Path directory;
+
+  private String file(String text) throws IOException {
+    return Files.writeString(directory.resolve("c.toml"), text).toString();
+  }
+
+  @Test
+  void reportsAllErrorsInOneRun() throws IOException {
+    String file =
+        file(VALID.replace("= 7", "= 0").replace("\"on\"", "\"perhaps\"") + "bootstrp = []\n");
+    assertThat(cli.execute("config", "check", "-c", file)).isEqualTo(1);
+    assertThat(cli.err())
+        .contains(
+            "c.toml line 8) must be true or false",
+            "c.toml line 9) must be a number from 1",
+            "\nwarning: gossip.bootstrp (");
+    assertThat(cli.out()).isEmpty();
+  }
+
+  @Test
+  void acceptsConfigurationWithWarnings() throws IOException {
+    String file = file(VALID + "[perf]\napply_channel_len = 1\n");
+    assertThat(cli.execute("config", "check", "-c", file)).isZero();
+    assertThat(cli.out()).isEqualTo("the configuration is valid: " + file + "\n");
+    assertThat(cli.err()).startsWith("warning: perf.apply_channel_len");
+  }
+
+  @Test
+  void warnsAboutUnusableCertificates() throws IOException {
+    String file =
+        file(
+            VALID.replace(
+                "plaintext = \"on\"",
+                "tls.insecure = true\n" + "tls.cert_file = 'none.pem'\ntls.key_file = 'none.key'"));
+    assertThat(cli.execute("config", "check", "-c", file)).isZero();
+    assertThat(cli.err()).contains("\nwarning: gossip.tls: cannot read none.pem");
+  }
+
+  @Test
+  void showPrintsEffectiveSettingsAsEquivalentToml() throws IOException {
+    assertThat(cli.execute("config", "check", "--show", "-c", file(VALID), "--db-path", "x"))
+        .isZero();
+    assertThat(cli.out())
+        .containsPattern("db.path = \"x\" +# --db-path\n")
+        .containsPattern("gossip.idle_timeout_secs = 7 +# .*c.toml line 9\n")
+        .contains("# api.authorization.bearer-token is set and not shown #")
+        .doesNotContain("s3cret");
+    String shown = cli.out();
+    var again = new Cli();
+    assertThat(again.execute("config", "check", "--show", "-c", file(shown))).isZero();
+    assertThat(values(again.out())).isEqualTo(values(shown));
+  }
+
+  private static List<String> values(String shown) {
+    return shown
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> line.substring(0, line.lastIndexOf('#')).strip())
+        .toList();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.verdigris.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.agent.Agent;
+import dev.verdigris.cli.Cli;
+import dev.verdigris.config.Config;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs `doctor` against a real node, with each fault caused as it would be in production.
+class DoctorCommandTest {
+  @TempDir private Path directory;
+  private Path config;
+  private Agent agent;
+
+  @BeforeEach
+  void start() throws Exception {
+    Files.writeString(
+        directory.resolve("schema.sql"),
+        "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);");
+    config = directory.resolve("config.toml");
+    writeConfig("127.0.0.1:0", "first");
+    agent = Agent.start(Config.load(config, Map.of()));
+    writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "first");
+  }
+
+  @AfterEach
+  void stop() {
+    agent.close();
+  }
+
+  private void writeConfig(String api, String token) throws IOException {
+    Files.writeString(
+        config,
+        """
+        db.path = '%1$s/state.db'
+        db.schema_paths = ['%1$s/schema.sql']
+        api.bind_addr = '%2$s'
+        api.authorization = { bearer-token = '%3$s' }
+        gossip.bind_addr = '127.0.0.1:0'
+        gossip.plaintext = true
+        admin.uds_path = '%1$s/admin.sock'
+        """
+            .formatted(directory, api, token));
+  }
+
+  private void assertFound(int exitCode, String... texts) {
+    var cli = new Cli();
+    assertThat(cli.execute("doctor", "--config", config.toString()))
+        .as(cli.out())
+        .isEqualTo(exitCode);
+    assertThat(cli.out()).contains(texts);
+  }
+
+  @Test
+  void reportsNoFaultsForHealthyNode() {
+    assertFound(0, "notice: the node has no known peers");
+  }
+
+  @Test
+  void reportsStoppedNode() {
+    agent.close();
+    assertFound(3, "cannot reach the admin socket", "start the node");
+  }
+
+  @Test
+  void reportsInvalidConfiguration() throws Exception {
+    Files.writeString(config, "db.path = 3\n");
+    assertFound(3, "fault: ", "gossip.bind_addr", "config check");
+  }
+
+  @Test
+  void reportsRejectedToken() throws Exception {
+    writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "second");
+    assertFound(3, "rejected the token");
+  }
+
+  @Test
+  void reportsWriteLockHeldByAnotherProgram() {
+    try (Connection other = open()) {
+      other.exec("BEGIN IMMEDIATE");
+      assertFound(3, "does not accept writes", "database is locked", "another program has locked");
+    }
+  }
+
+  @Test
+  void reportsRowsWrittenDirectlyToDatabaseFile() {
+    try (Connection other = open()) {
+      other.exec(
+          "CREATE TEMP TABLE kept AS SELECT name, sql FROM sqlite_schema"
+              + " WHERE type = 'trigger' AND tbl_name = 't'");
+      other.exec("PRAGMA writable_schema = ON");
+      other.exec("DELETE FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = 't'");
+    }
+    try (Connection other = open()) {
+      other.exec("INSERT INTO t VALUES (1, 'direct write')");
+    }
+    assertFound(3, "the database is inconsistent", "modified the file directly");
+  }
+
+  private Connection open() {
+    return Connection.open(directory.resolve("state.db"), OpenMode.READ_WRITE_CREATE);
+  }
+}
