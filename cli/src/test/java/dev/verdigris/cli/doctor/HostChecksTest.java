@@ -114,7 +114,7 @@ class HostChecksTest {
 
   @Test
   void reportsCertificateForWrongAddress() {
-    assertFound(examineTls(NOW, "127.0.0.2:8787"), "peers dial 127.0.0.2");
+    assertFound(examineTls(NOW, "127.0.0.2:8787"), "peers connect to 127.0.0.2");
   }
 
   @Test
