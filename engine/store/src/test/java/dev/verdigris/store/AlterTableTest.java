@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What PostgreSQL's clients change with `ALTER TABLE`, beyond what SQLite can, on two nodes.
+/// Tests, on two nodes, the PostgreSQL forms of `ALTER TABLE` that SQLite does not support.
 class AlterTableTest {
   private final List<Replica> replicas = new ArrayList<>();
   private final Replica a = replica();
@@ -46,21 +46,21 @@ class AlterTableTest {
         });
   }
 
-  private void meet() {
+  private void syncAll() {
     for (int round = 0; round < 2; round++) {
       for (Replica from : replicas) {
-        replicas.stream().filter(to -> to != from).forEach(to -> tell(from, to));
+        replicas.stream().filter(to -> to != from).forEach(to -> sendAll(from, to));
       }
     }
   }
 
-  private static void tell(Replica from, Replica to) {
+  private static void sendAll(Replica from, Replica to) {
     from.books()
         .forEach(
-            (actor, book) -> {
-              var told = new ArrayList<Changeset>();
-              from.read(new Need.Whole(actor, VersionRange.of(1, book.head().value())), told::add);
-              assertThat(to.apply(told).parked()).isEmpty();
+            (actor, versions) -> {
+              var changesets = new ArrayList<Changeset>();
+              from.read(new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+              assertThat(to.apply(changesets).parked()).isEmpty();
             });
   }
 
@@ -79,14 +79,14 @@ class AlterTableTest {
   }
 
   @Test
-  void aNullThatNobodyKnewOfWhenItWasForbiddenIsThereAgainOnceItIsAllowed() {
+  void concurrentNullReappearsWhenNotNullIsDropped() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT DEFAULT 'none', n INTEGER UNIQUE)");
-    meet();
+    syncAll();
     run(b, "INSERT INTO t VALUES (1, NULL, NULL), (2, 'x', NULL), (3, 'y', 3)");
     run(a, "ALTER TABLE t ALTER x SET NOT NULL, ALTER n SET NOT NULL");
-    meet();
+    syncAll();
     Replica late = replica();
-    tell(a, late);
+    sendAll(a, late);
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT id, x, n < 0 FROM t WHERE n <> 0 OR id = 1"))
           .isEqualTo("1,none,0 2,x,1 3,y,0");
@@ -94,7 +94,7 @@ class AlterTableTest {
           .isEqualTo("2,0,1");
     }
     run(b, "ALTER TABLE t ALTER x DROP NOT NULL, ALTER n DROP NOT NULL");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT * FROM t")).isEqualTo("1,null,null 2,x,null 3,y,3");
       assertThat(rows(replica, "SELECT * FROM verdigris_conflicts")).isEmpty();
@@ -102,7 +102,7 @@ class AlterTableTest {
   }
 
   @Test
-  void aNullIsNotForbiddenWhereRowsHaveIt() {
+  void setNotNullFailsIfRowsContainNull() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT DEFAULT 'none')",
@@ -112,17 +112,17 @@ class AlterTableTest {
   }
 
   @Test
-  void rowsKeepWhatADefaultGaveThemWhenItIsDropped() {
+  void rowsKeepTheirValueWhenDefaultIsDropped() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT)", "INSERT INTO t VALUES (1, 'x')");
-    meet();
+    syncAll();
     run(b, "INSERT INTO t VALUES (2, 'y')");
     run(
         a,
         "ALTER TABLE t ADD COLUMN kind VARCHAR(9) DEFAULT 'it''s' NOT NULL",
         "ALTER TABLE t ALTER COLUMN kind DROP DEFAULT");
-    meet();
+    syncAll();
     Replica late = replica();
-    tell(a, late);
+    sendAll(a, late);
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT * FROM t")).isEqualTo("1,x,it's 2,y,it's");
       assertThatThrownBy(() -> run(replica, "INSERT INTO t(id, x) VALUES (3, 'z')"))
@@ -132,27 +132,27 @@ class AlterTableTest {
         b,
         "ALTER TABLE t ALTER kind SET DEFAULT 'new', ALTER kind DROP NOT NULL",
         "INSERT INTO t(id, x) VALUES (3, 'z')");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT kind FROM t")).isEqualTo("it's it's new");
     }
   }
 
   @Test
-  void aColumnGetsAnotherTypeOnAllNodes() {
+  void columnTypeChangeReachesAllNodes() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, n TEXT)", "INSERT INTO t VALUES (1, '07')");
     run(a, "ALTER TABLE t ALTER COLUMN n TYPE integer USING n::integer");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT n, typeof(n) FROM t")).isEqualTo("7,integer");
     }
     run(b, "ALTER TABLE t ALTER COLUMN n SET DATA TYPE text");
-    meet();
+    syncAll();
     assertThat(rows(a, "SELECT n FROM t")).isEqualTo("07");
   }
 
   @Test
-  void oneStatementMayChangeSeveralThings() {
+  void oneStatementCanMakeSeveralChanges() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT, y TEXT)",
@@ -160,7 +160,7 @@ class AlterTableTest {
         "ALTER TABLE ONLY t ADD COLUMN p TEXT, ADD COLUMN IF NOT EXISTS x TEXT, "
             + "DROP COLUMN y CASCADE, DROP COLUMN IF EXISTS z, "
             + "ADD CONSTRAINT short CHECK (length(p) < 3)");
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT name FROM pragma_table_info('t')")).isEqualTo("id x p");
     assertThat(rows(b, "SELECT name FROM pragma_index_list('t')")).isEqualTo("i");
     assertThatThrownBy(() -> run(b, "INSERT INTO t(p) VALUES ('long')"))
@@ -177,14 +177,14 @@ class AlterTableTest {
           n INT CONSTRAINT positive CHECK (n > 0)     | positive
           n INT, CONSTRAINT "Positive" CHECK (n > 0)  | "Positive"
           """)
-  void aConstraintIsDroppedByTheNameThatPostgresqlGivesIt(String columns, String name) {
+  void constraintIsDroppedByItsPostgresName(String columns, String name) {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, " + columns + ")",
         "ALTER TABLE t DROP CONSTRAINT " + name,
         "INSERT INTO t VALUES (1, -1)",
         "ALTER TABLE t DROP CONSTRAINT IF EXISTS " + name);
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT n FROM t")).isEqualTo("-1");
   }
 
@@ -196,13 +196,13 @@ class AlterTableTest {
           n INT CHECK (n > 0)                         | t_n_check
           n INT, CONSTRAINT positive CHECK (n > 0)    | positive
           """)
-  void aConstraintGetsAnotherNameOnAllNodes(String columns, String name) {
+  void constraintRenameReachesAllNodes(String columns, String name) {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, " + columns + ")",
         "ALTER TABLE t RENAME CONSTRAINT " + name + " TO above_zero",
         "ALTER TABLE t RENAME CONSTRAINT t_pkey TO key_of_t");
-    meet();
+    syncAll();
     assertThatThrownBy(() -> run(b, "INSERT INTO t(n) VALUES (-1)"))
         .hasMessageContaining("CHECK constraint failed: above_zero");
   }
@@ -216,7 +216,7 @@ class AlterTableTest {
           ALTER TABLE t RENAME CONSTRAINT missing TO x        | no such constraint: missing
           ALTER TABLE t DROP CONSTRAINT missing               | no such constraint: missing
           """)
-  void whatIsNotThereIsNotChanged(String sql, String message) {
+  void alteringMissingColumnOrConstraintFails(String sql, String message) {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT)");
     assertThatThrownBy(() -> run(a, sql))
         .isInstanceOf(SqliteException.class)

@@ -37,14 +37,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Damages a database in each way and expects exactly the finding that names the damage.
+/// Corrupts a database in various ways and expects exactly the findings that describe the
+/// corruption.
 class CheckerTest {
   private static final String FIRST = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
   private static final String KEYS =
       "CREATE TABLE \"odd \"\"name\"(x TEXT NOT NULL, y NOT NULL, "
           + "PRIMARY KEY (y, x)) WITHOUT ROWID";
   private static final HybridClock CLOCK = new HybridClock(() -> 1_700_000_000_000_000_000L);
-  private static final ActorId OWN = new ActorId(0, 1);
+  private static final ActorId LOCAL = new ActorId(0, 1);
   private static final ActorId OTHER = new ActorId(0, 2);
   private static final ActorId THIRD = new ActorId(0, 3);
 
@@ -52,30 +53,30 @@ class CheckerTest {
 
   private static byte[] image = {};
 
-  /// A database with rows of its own and of others, tombstones, rows born again, a column that
-  /// came later, a gap, a version that has come in part, and a parked one.
+  /// Builds a database with local and remote rows, tombstones, reinserted rows, an added column, a
+  /// gap, a partially received version and a parked version.
   @BeforeAll
   static void build() {
-    try (Replica own = open(ReplicaConfig.memory(OWN));
+    try (Replica local = open(ReplicaConfig.memory(LOCAL));
         Replica other = open(ReplicaConfig.memory(OTHER))) {
-      own.applySchema(List.of(FIRST, KEYS));
+      local.applySchema(List.of(FIRST, KEYS));
       other.applySchema(List.of(FIRST, KEYS));
-      write(own, "INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3), (4, 'd', 4)");
-      write(own, "INSERT INTO \"odd \"\"name\" VALUES ('k', x'01'), ('l', 2.5)");
-      write(own, "DELETE FROM t WHERE id IN (2, 3)");
-      write(own, "INSERT INTO t VALUES (3, 'again', 0)");
-      pass(own, other);
+      write(local, "INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3), (4, 'd', 4)");
+      write(local, "INSERT INTO \"odd \"\"name\" VALUES ('k', x'01'), ('l', 2.5)");
+      write(local, "DELETE FROM t WHERE id IN (2, 3)");
+      write(local, "INSERT INTO t VALUES (3, 'again', 0)");
+      sendAll(local, other);
       write(other, "UPDATE t SET a = 'other' WHERE id = 1", "INSERT INTO t VALUES (5, 5, 5)");
       write(other, "UPDATE t SET id = 6 WHERE id = 4");
-      pass(other, own);
-      own.applySchema(List.of(FIRST.replace("b)", "b, later DEFAULT 7)"), KEYS));
-      write(own, "UPDATE t SET later = 8 WHERE id = 5");
-      own.apply(
+      sendAll(other, local);
+      local.applySchema(List.of(FIRST.replace("b)", "b, later DEFAULT 7)"), KEYS));
+      write(local, "UPDATE t SET later = 8 WHERE id = 5");
+      local.apply(
           List.of(
               chunk(THIRD, 1, 0, 0, 1, "a"),
               chunk(THIRD, 9, 0, 0, 0, "a"),
-              chunk(THIRD, 4, 0, 0, 0, "id"))); // which is a key here
-      image = own.image();
+              chunk(THIRD, 4, 0, 0, 0, "id"))); // Parked, because "id" is a key column here.
+      image = local.image();
     }
   }
 
@@ -93,7 +94,7 @@ class CheckerTest {
         });
   }
 
-  private static void pass(Replica from, Replica to) {
+  private static void sendAll(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
     from.read(new Need.Whole(from.actor(), VersionRange.of(1, 100)), changesets::add);
     to.apply(changesets);
@@ -136,7 +137,7 @@ class CheckerTest {
   }
 
   @Test
-  void aSoundDatabaseHasNoFindings() {
+  void intactDatabaseHasNoFindings() {
     CheckReport report = check();
     assertThat(report.findings()).isEmpty();
     assertThat(report.isClean()).isTrue();
@@ -147,7 +148,8 @@ class CheckerTest {
     assertThat(report.logged()).isPositive();
   }
 
-  /// `check-findings.txt`: after `> ` what damages the database, below it the findings.
+  /// Reads `check-findings.txt`, in which a line starting with `> ` is the corrupting SQL and the
+  /// following lines are the expected findings.
   static List<Arguments> damages() throws IOException {
     try (InputStream in = CheckerTest.class.getResourceAsStream("/check-findings.txt")) {
       String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
@@ -161,7 +163,7 @@ class CheckerTest {
 
   @ParameterizedTest
   @MethodSource("damages")
-  void eachDamageIsNamed(String damage, List<String> findings) {
+  void eachCorruptionIsReported(String damage, List<String> findings) {
     assertThat(findings).isNotEmpty();
     assertThat(check(damage).findings())
         .extracting(finding -> finding.toString().replace("0".repeat(31), "…"))
@@ -169,19 +171,19 @@ class CheckerTest {
   }
 
   @Test
-  void aBrokenPageIsAFinding() {
-    byte[] sound = image;
+  void corruptPageIsReported() {
+    byte[] intact = image;
     try {
       image = image.clone();
       Arrays.fill(image, 2 * PAGE_BYTES, 3 * PAGE_BYTES, (byte) 0x55);
       assertThat(check().findings().getFirst().part()).isEqualTo(Finding.Part.FILE);
     } finally {
-      image = sound;
+      image = intact;
     }
   }
 
   @Test
-  void beyondALimitFindingsAreOnlyCounted() {
+  void findingsBeyondTheLimitAreOnlyCounted() {
     CheckReport report =
         check(
             "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n "
@@ -191,7 +193,7 @@ class CheckerTest {
   }
 
   @Test
-  void aDatabaseOfSomebodyElseIsRefused() {
+  void foreignDatabaseIsRejected() {
     try (Connection connection = Connection.openMemory()) {
       assertThatThrownBy(() -> Checker.check(connection, CheckProgress.NONE))
           .isInstanceOf(IllegalStateException.class)

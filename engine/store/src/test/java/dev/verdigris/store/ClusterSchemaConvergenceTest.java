@@ -22,9 +22,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Nodes whose clients change the schema at will, while they write and hear of each other in any
-/// order and in pieces, end with one schema and the same rows. What is written to a table that
-/// nobody drops is never lost.
+/// Nodes run random DDL and writes, and exchange partial changes in random order. They must converge
+/// on one schema and the same rows, and must not lose a row of a table that is never dropped.
 class ClusterSchemaConvergenceTest {
   private static final List<String> TYPES =
       List.of(
@@ -64,7 +63,7 @@ class ClusterSchemaConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void nodesWhoseClientsChangeTheSchemaMeet(long seed) {
+  void nodesConvergeUnderConcurrentDdl(long seed) {
     var random = new Random(seed);
     try {
       for (int i = 2 + random.nextInt(3); i > 0; i--) {
@@ -77,7 +76,7 @@ class ClusterSchemaConvergenceTest {
       for (int steps = 30 + random.nextInt(90); steps > 0; steps--) {
         step(random);
       }
-      settle(random);
+      converge(random);
     } finally {
       replicas.forEach(Replica::close);
     }
@@ -108,7 +107,8 @@ class ClusterSchemaConvergenceTest {
     }
   }
 
-  /// SQLite and the rules refuse many of them, as the table is there or not, or a name is taken.
+  /// Runs random statements. Many are rejected, for example because a table is missing or a name is
+  /// taken.
   private static void transact(Replica replica, Random random) {
     boolean isSchema = random.nextInt(3) > 0;
     try {
@@ -119,8 +119,8 @@ class ClusterSchemaConvergenceTest {
             }
             return true;
           });
-    } catch (SqliteException refused) {
-      assertThat(refused.isFatal()).isFalse();
+    } catch (SqliteException rejection) {
+      assertThat(rejection.isFatal()).isFalse();
     }
   }
 
@@ -187,7 +187,7 @@ class ClusterSchemaConvergenceTest {
     return list.get(random.nextInt(list.size()));
   }
 
-  /// Tells `to` some of what `from` holds, in any order.
+  /// Sends a random subset of the changesets of `from` to `to`, in random order.
   private static void exchange(Replica from, Replica to, Random random) {
     List<ActorId> actors = List.copyOf(from.books().keySet());
     if (actors.isEmpty()) {
@@ -195,14 +195,14 @@ class ClusterSchemaConvergenceTest {
     }
     ActorId actor = any(actors, random);
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
-    var told = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), told::add);
-    told.removeIf(_ -> random.nextInt(3) == 0);
-    Collections.shuffle(told, random);
-    to.apply(told);
+    var changesets = new ArrayList<Changeset>();
+    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
+    changesets.removeIf(_ -> random.nextInt(3) == 0);
+    Collections.shuffle(changesets, random);
+    to.apply(changesets);
   }
 
-  private void settle(Random random) {
+  private void converge(Random random) {
     for (int round = 0; round < 8; round++) {
       for (Replica to : replicas) {
         var order = new ArrayList<>(replicas);
@@ -223,7 +223,7 @@ class ClusterSchemaConvergenceTest {
     }
   }
 
-  /// Columns stand in the order in which the node has got them.
+  /// Describes the schema independently of column order, which depends on the order of arrival.
   private static List<String> schema(Replica replica) {
     return column(
         replica,

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tables that clients make on one node exist on all, and rows that come before them wait.
+/// Tests that tables created with DDL on one node appear on all nodes, and that rows which arrive
+/// before their table are kept.
 class ClusterSchemaTest {
   private final List<Replica> replicas = new ArrayList<>();
   private final Replica a = replica(Ddl.CLUSTER);
@@ -52,26 +53,26 @@ class ClusterSchemaTest {
         });
   }
 
-  /// @return the definitions that were overruled
-  private static List<String> tell(Replica from, Replica to) {
-    var overruled = new ArrayList<String>();
+  /// Sends all changesets, and returns the definitions that `to` reports as overridden.
+  private static List<String> sendAll(Replica from, Replica to) {
+    var overridden = new ArrayList<String>();
     from.books()
         .forEach(
-            (actor, book) -> {
-              var told = new ArrayList<Changeset>();
-              from.read(new Need.Whole(actor, VersionRange.of(1, book.head().value())), told::add);
-              SchemaResult schema = to.apply(told).schema();
-              overruled.addAll(schema == null ? List.of() : schema.outcome().overruled());
+            (actor, versions) -> {
+              var changesets = new ArrayList<Changeset>();
+              from.read(new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+              SchemaResult schema = to.apply(changesets).schema();
+              overridden.addAll(schema == null ? List.of() : schema.outcome().overruled());
             });
-    return overruled;
+    return overridden;
   }
 
-  private void meet() {
+  private void syncAll() {
     for (int round = 0; round < 2; round++) {
       for (Replica from : replicas) {
         for (Replica to : replicas) {
           if (from != to) {
-            tell(from, to);
+            sendAll(from, to);
           }
         }
       }
@@ -97,13 +98,13 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void aTableThatIsMadeOnOneNodeIsOnAllWithItsRowsAndIndexes() {
+  void tableCreatedOnOneNodeReplicatesWithRowsAndIndexes() {
     run(
         a,
         "CREATE TABLE t(name TEXT, id INTEGER PRIMARY KEY, n INTEGER DEFAULT 4)",
         "CREATE INDEX t_name ON t(name)",
         "INSERT INTO t(id, name) VALUES (1, 'Ida')");
-    tell(a, b);
+    sendAll(a, b);
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("Ida,1,4");
     assertThat(
             rows(
@@ -112,15 +113,15 @@ class ClusterSchemaTest {
                     + " AND sql IS NOT NULL"))
         .isEqualTo("t_name");
     run(b, "INSERT INTO t(id, name) VALUES (2, 'Bo')");
-    tell(b, a);
+    sendAll(b, a);
     assertThat(rows(a, "SELECT name FROM t ORDER BY id")).isEqualTo("Ida Bo");
   }
 
   @Test
-  void aRequiredColumnIsRefusedWhereRowsWouldHaveNothingInIt() {
+  void notNullColumnWithoutDefaultIsRejectedIfTableHasRows() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT NOT NULL, x TEXT)");
-    tell(a, b);
-    run(a, "ALTER TABLE t ADD COLUMN y INT NOT NULL"); // nobody is there yet
+    sendAll(a, b);
+    run(a, "ALTER TABLE t ADD COLUMN y INT NOT NULL"); // The table is still empty on this node.
     run(b, "INSERT INTO t VALUES (1, 'Ida', NULL)");
     for (String statement :
         List.of(
@@ -130,34 +131,34 @@ class ClusterSchemaTest {
           .isInstanceOf(SqliteException.class)
           .hasMessageContaining("has rows without a value for it: say DEFAULT");
     }
-    meet();
+    syncAll();
     assertThat(rows(a, "SELECT * FROM t"))
         .isEqualTo("1,Ida,null,0")
         .isEqualTo(rows(b, "SELECT * FROM t"));
   }
 
   @Test
-  void columnsThatTwoNodesAddAtOnceAreBothThere() {
+  void concurrentlyAddedColumnsAreBothKept() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t ADD COLUMN p TEXT", "INSERT INTO t VALUES (1, 2, 'p')");
     run(b, "ALTER TABLE t ADD COLUMN q TEXT", "INSERT INTO t VALUES (2, 3, 'q')");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT id, x, p, q FROM t ORDER BY id"))
           .isEqualTo("1,2,p,null 2,3,null,q");
     }
     run(b, "ALTER TABLE t DROP COLUMN p", "DROP INDEX IF EXISTS none");
-    meet();
+    syncAll();
     assertThat(columns(a, "t")).isEqualTo("id x q");
   }
 
   @Test
-  void ofTwoDefinitionsOfOneColumnOneWinsAndTheOthersNodeSaysSo() {
+  void concurrentColumnDefinitionsHaveOneWinnerAndLoserReportsIt() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x INTEGER)", "INSERT INTO t VALUES (1, '007')");
     run(b, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT)", "INSERT INTO t VALUES (2, '007')");
-    assertThat(tell(a, b)).isEmpty();
-    assertThat(tell(b, a)).containsExactly("table t: x INTEGER became x TEXT");
+    assertThat(sendAll(a, b)).isEmpty();
+    assertThat(sendAll(b, a)).containsExactly("table t: x INTEGER became x TEXT");
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT id, x, typeof(x) FROM t ORDER BY id"))
           .isEqualTo("1,7,text 2,007,text");
@@ -165,30 +166,30 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void aLaterDefinitionOverrulesNobody() {
+  void sequentialRedefinitionIsNotReportedAsOverridden() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x INTEGER)");
-    tell(a, b);
+    sendAll(a, b);
     run(b, "ALTER TABLE t DROP COLUMN x", "ALTER TABLE t ADD COLUMN x TEXT");
-    assertThat(tell(b, a)).isEmpty();
+    assertThat(sendAll(b, a)).isEmpty();
     assertThat(rows(a, "SELECT type FROM pragma_table_info('t') WHERE name = 'x'"))
         .isEqualTo("TEXT");
   }
 
   @Test
-  void aTableThatIsDroppedIsGoneEverywhereAndBeginsEmptyIfItIsMadeAgain() {
+  void droppedTableDisappearsEverywhereAndIsEmptyWhenRecreated() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
-    meet();
+    syncAll();
     run(b, "DROP TABLE t");
-    meet();
+    syncAll();
     assertThat(columns(a, "t")).isEmpty();
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (7, 8)");
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("7,8");
     assertThat(columns(b, "t")).isEqualTo("id y");
   }
 
   @Test
-  void aStatementThatTheRulesForbidChangesNothing() {
+  void rejectedDdlChangesNothing() {
     assertThatThrownBy(
             () ->
                 run(
@@ -204,27 +205,27 @@ class ClusterSchemaTest {
     assertThatThrownBy(() -> run(a, "ALTER TABLE t RENAME TO crsql_t"))
         .hasMessageContaining("the name crsql_t is reserved");
     run(a, "INSERT INTO t VALUES (1)");
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1");
   }
 
   @Test
-  void whatASchemaFileDefinesIsNotForStatementsToChange() {
+  void ddlCannotChangeSchemaFileTable() {
     a.applySchema(
         List.of(new SchemaText("service.sql", "\nCREATE TABLE service(id INTEGER PRIMARY KEY)")),
         Permission.ADDITIVE);
-    assertThat(refusal(a, "ALTER TABLE Service ADD COLUMN x"))
+    assertThat(denialReason(a, "ALTER TABLE Service ADD COLUMN x"))
         .contains("service.sql line 2 (CREATE TABLE service(id INTEGER PRIMARY KEY))");
-    assertThat(refusal(a, "DROP TABLE service")).contains("service.sql line 2");
+    assertThat(denialReason(a, "DROP TABLE service")).contains("service.sql line 2");
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
     a.applySchema(
         List.of(new SchemaText("service.sql", "CREATE TABLE service(id INTEGER PRIMARY KEY)")),
         Permission.DESTRUCTIVE);
-    assertThat(columns(a, "t")).as("is no file's to drop").isEqualTo("id");
+    assertThat(columns(a, "t")).as("schema files must not drop a table created with DDL").isEqualTo("id");
   }
 
-  /// Why a statement is refused.
-  private static String refusal(Replica replica, String sql) {
+  /// Returns the reason for which a statement is denied.
+  private static String denialReason(Replica replica, String sql) {
     return replica
         .<String, RuntimeException>transact(
             session -> {
@@ -237,21 +238,21 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void whatClientsOfOtherNodesSayOfATableOfAFileIsNotFollowed() {
+  void remoteDdlOnSchemaFileTableIsIgnored() {
     a.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY, x)"));
     run(b, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
-    meet();
+    syncAll();
     assertThat(columns(a, "t")).isEqualTo("id x");
     assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,null");
     run(b, "DROP TABLE t");
-    meet();
+    syncAll();
     assertThat(columns(a, "t")).isEqualTo("id x");
   }
 
   @Test
-  void statementsCanBeRefusedOrMakeTablesOnTheirNodeOnly() {
-    Replica refusing = replica(Ddl.REFUSE);
-    assertThat(refusal(refusing, "CREATE TABLE t(id INTEGER PRIMARY KEY)")).contains("db.ddl");
+  void ddlModeRejectsStatementsOrKeepsTablesLocal() {
+    Replica rejecting = replica(Ddl.REFUSE);
+    assertThat(denialReason(rejecting, "CREATE TABLE t(id INTEGER PRIMARY KEY)")).contains("db.ddl");
     Replica local = replica(Ddl.LOCAL);
     String notice =
         local
@@ -261,13 +262,13 @@ class ClusterSchemaTest {
                   return String.valueOf(session.takeNotice());
                 })
             .value();
-    assertThat(notice).contains("on this node only");
-    meet();
+    assertThat(notice).contains("only on this node");
+    syncAll();
     assertThat(columns(a, "t")).isEmpty();
   }
 
   @Test
-  void aChangeThatIsUndoneWithItsSavepointOrTransactionLeavesNothing() {
+  void rolledBackDdlLeavesNoTrace() {
     a.transact(
         session -> {
           session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
@@ -291,14 +292,14 @@ class ClusterSchemaTest {
       group.run(session -> session.execute("INSERT INTO t VALUES (3, 3, 3)"));
       group.commit();
     }
-    meet();
+    syncAll();
     assertThat(columns(b, "t")).isEqualTo("id x z");
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,3 2,2,2 3,3,3");
     assertThat(columns(b, "u")).isEmpty();
   }
 
   @Test
-  void rowsOfATableThatIsUndoneWithItsSavepointAreForgotten() {
+  void rowsOfRolledBackTableAreDiscarded() {
     a.transact(
         session -> {
           session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
@@ -310,17 +311,17 @@ class ClusterSchemaTest {
           session.execute("CREATE TABLE v(x, y, PRIMARY KEY (x, y))");
           return session.execute("INSERT INTO t VALUES (2)");
         });
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1 2");
   }
 
   @Test
-  void aTableThatIsInTheWayStaysAndIsTriedAgain() {
+  void localTableWithSameNameBlocksClusterTableUntilDropped() {
     Replica local = replica(Ddl.LOCAL);
     run(local, "CREATE TABLE t(x)");
     local.govern(Ddl.CLUSTER);
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
-    tell(a, local);
+    sendAll(a, local);
     assertThat(columns(local, "t")).isEqualTo("x");
     assertThat(SchemaView.read(local.sql()).refused().get("t")).contains("is not the same");
     run(local, "DROP TABLE t");
@@ -330,30 +331,30 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void aTableOfFormerFilesIsTheClustersOnceAStatementChangesIt() {
+  void formerSchemaFileTableJoinsClusterSchemaOnFirstDdl() {
     for (Replica replica : replicas) {
       replica.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY, x)"));
       replica.applySchema(List.of());
     }
     run(a, "ALTER TABLE t DROP COLUMN x");
-    meet();
+    syncAll();
     assertThat(columns(b, "t")).isEqualTo("id");
     run(b, "DROP TABLE t");
-    meet();
+    syncAll();
     assertThat(columns(a, "t")).isEmpty();
   }
 
   @Test
-  void whatDoesNotFitTogetherIsLeftOutOnAllNodes() {
+  void objectsThatDependOnConcurrentlyDroppedColumnAreOmitted() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t DROP COLUMN x");
     run(
         b,
         "CREATE INDEX t_x ON t(x)",
         "ALTER TABLE t ADD COLUMN twice AS (x || x)",
         "ALTER TABLE t ADD COLUMN z");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT name FROM pragma_table_xinfo('t') ORDER BY name"))
           .isEqualTo("id y z");
@@ -362,27 +363,27 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void indexesOfTwoTablesCanExchangeTheirNames() {
+  void indexesOfTwoTablesCanSwapNames() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
         "CREATE INDEX i ON t(x)",
         "CREATE TABLE u(id INTEGER PRIMARY KEY, x)",
         "CREATE INDEX j ON u(x)");
-    meet();
+    syncAll();
     run(a, "DROP INDEX i", "DROP INDEX j", "CREATE INDEX i ON u(x)", "CREATE INDEX j ON t(x)");
-    meet();
+    syncAll();
     assertThat(indexes(b)).isEqualTo("u.i t.j").isEqualTo(indexes(a));
     assertThat(SchemaView.read(b.sql()).refused()).isEmpty();
   }
 
   @Test
-  void ofATableAndAnIndexOfOneNameAllNodesHaveTheTable() {
+  void tableWinsNameConflictWithIndexOnAllNodes() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
         "CREATE TABLE u(id INTEGER PRIMARY KEY, x)");
-    meet();
+    syncAll();
     run(a, "CREATE INDEX s ON t(x)", "CREATE INDEX v ON u(x)", "ALTER TABLE t ADD COLUMN y");
     run(
         b,
@@ -390,7 +391,7 @@ class ClusterSchemaTest {
         "INSERT INTO s VALUES (1)",
         "CREATE TABLE v(id INTEGER PRIMARY KEY)",
         "INSERT INTO v VALUES (2)");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT s.id, v.id FROM s, v")).isEqualTo("1,2");
       assertThat(columns(replica, "t")).isEqualTo("id x y");
@@ -400,13 +401,13 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void whatHasLostItsNameToAnotherIsThereOnceThatIsDropped() {
+  void loserOfNameConflictAppearsWhenWinnerIsDropped() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
         "CREATE TABLE u(id INTEGER PRIMARY KEY, x)",
         "CREATE TABLE w(id INTEGER PRIMARY KEY, x)");
-    meet();
+    syncAll();
     run(
         a,
         "CREATE INDEX i ON t(x)",
@@ -417,7 +418,7 @@ class ClusterSchemaTest {
         "CREATE INDEX i ON u(x)",
         "CREATE TABLE s(id INTEGER PRIMARY KEY)",
         "CREATE TABLE v(id INTEGER PRIMARY KEY)");
-    meet();
+    syncAll();
     assertThat(indexes(a)).isEqualTo("t.i").isEqualTo(indexes(b));
     run(
         a,
@@ -425,9 +426,9 @@ class ClusterSchemaTest {
         "CREATE INDEX i ON t(id)",
         "DROP TABLE s",
         "CREATE TABLE s(id INTEGER PRIMARY KEY)");
-    assertThat(indexes(a)).as("is used again at once").isEqualTo("t.i");
+    assertThat(indexes(a)).as("the name is reused in the same transaction").isEqualTo("t.i");
     run(a, "DROP INDEX i", "DROP TABLE s", "DROP TABLE V");
-    meet();
+    syncAll();
     assertThat(indexes(a)).isEqualTo("u.i w.s").isEqualTo(indexes(b));
     assertThat(columns(a, "v")).isEqualTo("id").isEqualTo(columns(b, "v"));
   }
@@ -440,8 +441,8 @@ class ClusterSchemaTest {
   }
 
   @Test
-  void aClusterBegunAnewFromASnapshotHasTheTablesOfClients(@TempDir Path folder) {
-    Path file = folder.resolve("copy.db");
+  void newClusterFromSnapshotKeepsDdlTables(@TempDir Path directory) {
+    Path file = directory.resolve("copy.db");
     var clock = new HybridClock(() -> 1_000_000_000L);
     try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(7, 7)), clock)) {
       node.govern(Ddl.CLUSTER);
@@ -452,20 +453,20 @@ class ClusterSchemaTest {
     try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(8, 8)), clock)) {
       node.govern(Ddl.CLUSTER);
       run(node, "ALTER TABLE t ADD COLUMN y");
-      tell(node, a);
+      sendAll(node, a);
     }
     assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,2,null");
   }
 
   @Test
-  void aNodeThatDoesNotFollowHoldsItAllAndDoesOnceItMay() {
+  void nodeInLocalModeRelaysDdlAndAppliesItInClusterMode() {
     Replica local = replica(Ddl.LOCAL);
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
-    tell(a, local);
+    sendAll(a, local);
     run(a, "ALTER TABLE t ADD COLUMN y DEFAULT 5");
-    tell(a, local);
+    sendAll(a, local);
     assertThat(columns(local, "t")).isEmpty();
-    tell(local, b);
+    sendAll(local, b);
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,5");
     assertThat(local.digest().clocks()).isEqualTo(a.digest().clocks());
     local.govern(Ddl.CLUSTER);

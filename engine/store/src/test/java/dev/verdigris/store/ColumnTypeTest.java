@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A column's type is changed node by node: for a while it is TEXT on some and INTEGER on others.
-/// Each shows what its own type makes of a value; what is merged is what was written.
+/// Tests a rolling change of a column's type, during which it is TEXT on some nodes and INTEGER on
+/// others. Each node shows a value as converted by its own type, but merges the value as written.
 class ColumnTypeTest {
   private static final String TEXT = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, v TEXT, w)";
   private static final String INTEGER =
       "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, v INTEGER, w)";
-  private static final String SHOWN = "SELECT id, quote(v) FROM t";
-  private static final String KEPT = "SELECT quote(value) FROM __vg_attic";
+  private static final String VISIBLE = "SELECT id, quote(v) FROM t";
+  private static final String ORIGINALS = "SELECT quote(value) FROM __vg_attic";
 
   private final HybridClock clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
   private final List<Replica> opened = new ArrayList<>();
@@ -44,14 +44,14 @@ class ColumnTypeTest {
   }
 
   @AfterEach
-  void allAgreeAndClose() {
+  void assertConvergedAndClose() {
     for (Replica to : opened) {
       opened.forEach(from -> tellWhatIsMissing(from, to));
     }
     for (Replica replica : opened) {
       change(replica, TEXT);
       assertThat(replica.digest()).isEqualTo(upgraded.digest());
-      assertThat(rows(replica, SHOWN)).isEqualTo(rows(upgraded, SHOWN));
+      assertThat(rows(replica, VISIBLE)).isEqualTo(rows(upgraded, VISIBLE));
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
     }
     opened.forEach(Replica::close);
@@ -86,10 +86,10 @@ class ColumnTypeTest {
   }
 
   @Test
-  void aValueThatTheOldTypeAltersIsPassedOnAndComesBackAsItWasWritten() {
+  void convertedValueIsRelayedAndRestoredAsWritten() {
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL), (2, 'x', NULL)");
     tellWhatIsMissing(upgraded, old);
-    assertThat(rows(old, SHOWN)).isEqualTo("1,7 2,'x'");
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,7 2,'x'");
     assertThat(rows(old, "SELECT quote(val) FROM crsql_changes WHERE cid = 'v'"))
         .isEqualTo("'007' 'x'");
     assertThat(old.digest()).isEqualTo(upgraded.digest());
@@ -99,15 +99,15 @@ class ColumnTypeTest {
     }
 
     tellWhatIsMissing(old, third);
-    assertThat(rows(third, SHOWN)).isEqualTo("1,'007' 2,'x'");
+    assertThat(rows(third, VISIBLE)).isEqualTo("1,'007' 2,'x'");
 
     change(old, TEXT);
-    assertThat(rows(old, SHOWN)).isEqualTo("1,'007' 2,'x'");
-    assertThat(rows(old, KEPT)).isEmpty();
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,'007' 2,'x'");
+    assertThat(rows(old, ORIGINALS)).isEmpty();
   }
 
   @Test
-  void aNullThatIsForbiddenHereShowsAsAnEmptyValueAndIsPassedOn() {
+  void nullInNotNullColumnShowsAsEmptyValueAndIsRelayed() {
     change(old, TEXT.replace("v TEXT", "v TEXT NOT NULL"));
     write(
         upgraded,
@@ -116,34 +116,34 @@ class ColumnTypeTest {
             + "(SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 40) "
             + "INSERT INTO t SELECT i, NULL, 1 FROM n");
     tellWhatIsMissing(upgraded, old);
-    assertThat(rows(old, SHOWN + " WHERE id < 4")).isEqualTo("1,'' 2,'x' 3,''");
+    assertThat(rows(old, VISIBLE + " WHERE id < 4")).isEqualTo("1,'' 2,'x' 3,''");
     assertThat(old.digest()).isEqualTo(upgraded.digest());
     write(old, "UPDATE t SET w = 2, v = v WHERE id = 1", "UPDATE t SET v = 'y' WHERE id = 3");
     tellWhatIsMissing(old, third);
-    assertThat(rows(third, SHOWN + " WHERE id < 4")).isEqualTo("1,NULL 2,'x' 3,'y'");
+    assertThat(rows(third, VISIBLE + " WHERE id < 4")).isEqualTo("1,NULL 2,'x' 3,'y'");
     change(old, TEXT);
-    assertThat(rows(old, SHOWN)).isEqualTo(rows(third, SHOWN));
+    assertThat(rows(old, VISIBLE)).isEqualTo(rows(third, VISIBLE));
   }
 
   @Test
-  void writesAtTheSameTimeAreSettledByWhatWasWritten() {
+  void concurrentWritesAreResolvedByOriginalValues() {
     write(upgraded, "INSERT INTO t VALUES (1, '1', NULL)");
     write(third, "INSERT INTO t VALUES (1, '007', NULL)");
     tellWhatIsMissing(third, old);
-    tellWhatIsMissing(upgraded, old); // '1' is greater than '007', and less than 7
-    assertThat(rows(old, SHOWN)).isEqualTo("1,1");
+    tellWhatIsMissing(upgraded, old); // '1' is greater than '007', but less than 7.
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,1");
     tellWhatIsMissing(old, third);
-    assertThat(rows(third, SHOWN)).isEqualTo("1,'1'");
+    assertThat(rows(third, VISIBLE)).isEqualTo("1,'1'");
   }
 
-  /// Clocks are written later or at once, depending on triggers of users.
+  /// Clocks are written immediately if the table has user-defined triggers, and deferred otherwise.
   @ParameterizedTest
   @ValueSource(
       strings = {
         "CREATE TABLE seen(v)",
         "CREATE TRIGGER mine AFTER UPDATE ON t " + "BEGIN SELECT 1; END"
       })
-  void whatIsWrittenOverAnAlteredValueTakesItsPlace(String first) {
+  void overwritingConvertedValueDiscardsTheOriginal(String first) {
     write(old, first);
     write(
         upgraded,
@@ -158,58 +158,58 @@ class ColumnTypeTest {
         "INSERT INTO t VALUES (3, 9, 9)",
         "UPDATE t SET id = 40 WHERE id = 4",
         "UPDATE t SET id = 50, v = 55 WHERE id = 5");
-    assertThat(rows(old, SHOWN)).isEqualTo("1,8 2,2 3,9 6,6 40,4 50,55");
-    assertThat(rows(old, KEPT)).isEqualTo("'02' '06' '04'");
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,8 2,2 3,9 6,6 40,4 50,55");
+    assertThat(rows(old, ORIGINALS)).isEqualTo("'02' '06' '04'");
     tellWhatIsMissing(old, upgraded);
-    assertThat(rows(upgraded, SHOWN)).isEqualTo("1,'8' 2,'02' 3,'9' 6,'06' 40,'04' 50,'55'");
+    assertThat(rows(upgraded, VISIBLE)).isEqualTo("1,'8' 2,'02' 3,'9' 6,'06' 40,'04' 50,'55'");
     write(upgraded, "UPDATE t SET v = 'six' WHERE id = 6", "DELETE FROM t WHERE id = 2");
     tellWhatIsMissing(upgraded, old);
-    assertThat(rows(old, KEPT)).isEqualTo("'04'");
+    assertThat(rows(old, ORIGINALS)).isEqualTo("'04'");
   }
 
   @Test
-  void aNewTypeAltersWhatIsShownAndNotWhatWasWritten() {
+  void typeChangeAffectsShownValuesButNotOriginals() {
     write(old, "INSERT INTO t VALUES (1, 7, NULL), (2, 1.5, NULL), (3, 'x', NULL)");
     change(old, TEXT);
-    assertThat(rows(old, SHOWN)).isEqualTo("1,'7' 2,'1.5' 3,'x'");
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,'7' 2,'1.5' 3,'x'");
     tellWhatIsMissing(old, upgraded);
     change(old, INTEGER);
-    assertThat(rows(old, SHOWN)).isEqualTo("1,7 2,1.5 3,'x'");
-    assertThat(rows(old, KEPT)).isEmpty();
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,7 2,1.5 3,'x'");
+    assertThat(rows(old, ORIGINALS)).isEmpty();
     change(upgraded, INTEGER);
-    assertThat(rows(upgraded, SHOWN)).isEqualTo("1,7 2,1.5 3,'x'");
+    assertThat(rows(upgraded, VISIBLE)).isEqualTo("1,7 2,1.5 3,'x'");
   }
 
   @Test
-  void droppedColumnsAndTablesComeBackAsTheyWereWritten() {
+  void droppedColumnsAndTablesAreRestoredWithOriginalValues() {
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
     tellWhatIsMissing(upgraded, old);
     change(old, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, w)");
     change(old, INTEGER);
-    assertThat(rows(old, SHOWN)).isEqualTo("1,7");
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,7");
     change(old, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL)");
     change(old, INTEGER);
-    assertThat(rows(old, SHOWN)).isEqualTo("1,7");
+    assertThat(rows(old, VISIBLE)).isEqualTo("1,7");
     tellWhatIsMissing(old, third);
-    assertThat(rows(third, SHOWN)).isEqualTo("1,'007'");
+    assertThat(rows(third, VISIBLE)).isEqualTo("1,'007'");
   }
 
-  /// There a type is a constraint like any other.
+  /// In a STRICT table, a type is a constraint like any other.
   @Test
-  void aStrictTableParksWhatItsTypeForbids() {
+  void strictTableParksVersionWithWrongType() {
     Replica strict = open(4, INTEGER.replace("w)", "w ANY) STRICT"));
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
     tellWhatIsMissing(upgraded, strict);
-    assertThat(rows(strict, SHOWN)).isEqualTo("1,7");
+    assertThat(rows(strict, VISIBLE)).isEqualTo("1,7");
     write(upgraded, "INSERT INTO t VALUES (2, 'x', NULL)");
     tellWhatIsMissing(upgraded, strict);
-    assertThat(rows(strict, SHOWN)).isEqualTo("1,7");
+    assertThat(rows(strict, VISIBLE)).isEqualTo("1,7");
     assertThat(rows(strict, "SELECT count(*) FROM __vg_parked")).isEqualTo("1");
   }
 
-  /// A key names a row on all nodes: it cannot be one thing there and another here.
+  /// A key identifies a row on all nodes, so it cannot be converted on some of them.
   @Test
-  void aVersionWhoseKeyTheTypeHereWouldAlterIsParked() {
+  void versionIsParkedIfLocalTypeWouldConvertItsKey() {
     String numbers =
         "CREATE TABLE k(id INTEGER PRIMARY KEY NOT NULL, v); CREATE TABLE pair("
             + "a TEXT NOT NULL, b REAL NOT NULL, PRIMARY KEY (a, b))";
@@ -232,15 +232,15 @@ class ColumnTypeTest {
     assertThat(rows(old, "SELECT * FROM k")).isEqualTo("007,x");
     assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7");
 
-    // A table that the schema did not have may be given to no key that alters those of peers.
+    // A new table is rejected if its key type would convert keys that peers have already written.
     tellWhatIsMissing(upgraded, third);
     assertThatThrownBy(() -> third.applySchema(List.of(TEXT, numbers)))
         .hasMessageContaining("peers have written the key 007 into table 'k'");
   }
 
-  /// A program that does not know of originals would pass on what the table shows.
+  /// An older version, which does not store original values, would relay the converted ones.
   @Test
-  void theFileHasANewFormatOnceAValueIsAltered() {
+  void fileFormatIsUpgradedOnceValueIsConverted() {
     String format = "SELECT value FROM __vg_state WHERE key = 'format'";
     write(upgraded, "INSERT INTO t VALUES (1, 'x', NULL)");
     tellWhatIsMissing(upgraded, old);

@@ -24,8 +24,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Replicas that write at will, and hear of each other in pieces, late, twice, in any order and
-/// through third parties, end up with the same rows and clocks: those that the plain model names.
+/// Replicas write at random and exchange changes partially, late, repeatedly, out of order and
+/// through third parties. They must converge on the rows and clocks that [ModelReplica] predicts.
 class ConvergenceTest {
   private static final String FIRST_SCHEMA =
       "CREATE TABLE t(id TEXT PRIMARY KEY NOT NULL, a, b DEFAULT 'q')";
@@ -48,7 +48,7 @@ class ConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void replicasMeet(long seed) {
+  void replicasConverge(long seed) {
     var random = new Random(seed);
     try {
       int count = 2 + random.nextInt(3);
@@ -64,9 +64,9 @@ class ConvergenceTest {
       for (int step = 0; step < steps; step++) {
         step(random, step > steps / 2);
       }
-      settle(random);
+      converge(random);
       check(seed);
-      newcomer(random);
+      addLateReplica(random);
       check(seed);
     } finally {
       replicas.forEach(Replica::close);
@@ -98,15 +98,15 @@ class ConvergenceTest {
               return 0L;
             });
     if (result.commit() != null) {
-      var told = new ArrayList<Changeset>();
-      replica.readVersion(result.commit().version(), told::add);
-      for (Changeset changeset : told) {
+      var changesets = new ArrayList<Changeset>();
+      replica.readVersion(result.commit().version(), changesets::add);
+      for (Changeset changeset : changesets) {
         if (changeset instanceof Changeset.Full full) {
           model.add(full);
         }
       }
       if (result.commit().changes() != null) {
-        assertThat(told).containsExactly(result.commit().changes());
+        assertThat(changesets).containsExactly(result.commit().changes());
       }
     }
   }
@@ -146,7 +146,7 @@ class ConvergenceTest {
               + ", 'y"
               + " ".repeat(random.nextInt(3))
               + "')";
-      // Big enough for several chunks, and soon written over in part.
+      // Large enough for several chunks, and soon partly overwritten.
       default ->
           "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 60) "
               + "INSERT INTO t(id, a, b) SELECT 'many' || i, "
@@ -160,7 +160,8 @@ class ConvergenceTest {
     return List.of("'a'", "'A'", "'ab'", "'aB'", "'AB'").get(random.nextInt(5));
   }
 
-  /// Tells `to` some of what `from` holds of somebody, in any order, some of it twice.
+  /// Sends a random subset of one actor's changesets from `from` to `to`, in random order and with
+  /// duplicates.
   private static void exchange(Replica from, Replica to, Random random) {
     List<ActorId> actors = List.copyOf(from.books().keySet());
     if (actors.isEmpty()) {
@@ -169,10 +170,10 @@ class ConvergenceTest {
     ActorId actor = actors.get(random.nextInt(actors.size()));
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     long first = 1 + random.nextLong(head);
-    var told = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(first, head)), told::add);
+    var changesets = new ArrayList<Changeset>();
+    from.read(new Need.Whole(actor, VersionRange.of(first, head)), changesets::add);
     var delivered = new ArrayList<Changeset>();
-    for (Changeset changeset : told) {
+    for (Changeset changeset : changesets) {
       for (int times = random.nextInt(3); times > 0; times--) {
         delivered.add(changeset);
       }
@@ -181,8 +182,8 @@ class ConvergenceTest {
     to.apply(delivered);
   }
 
-  /// Asks for what is missing, as sync does, until nobody misses anything.
-  private void settle(Random random) {
+  /// Requests the missing versions, as sync does, until every replica has all of them.
+  private void converge(Random random) {
     for (Replica replica : replicas) {
       replica.applySchema(List.of(SECOND_SCHEMA));
     }
@@ -190,48 +191,49 @@ class ConvergenceTest {
       for (Replica to : replicas) {
         var order = new ArrayList<>(replicas);
         Collections.shuffle(order, random);
-        order.forEach(from -> repair(from, to));
+        order.forEach(from -> syncMissing(from, to));
       }
     }
   }
 
-  /// One that joins when all is settled and pruned hears everything from those who are there.
-  private void newcomer(Random random) {
+  /// Adds a replica after the others have converged and pruned their logs, and syncs it from one of
+  /// them.
+  private void addLateReplica(Random random) {
     replicas.forEach(Replica::pruneLog);
     var clock = new HybridClock(() -> 1_000_000_000L);
     Replica late =
         Replica.open(ReplicaConfig.memory(new ActorId(random.nextLong(), replicas.size())), clock);
     late.applySchema(List.of(SECOND_SCHEMA, KEYS_ONLY, NO_CASE, TRIMMED));
     replicas.add(late);
-    repair(replicas.get(random.nextInt(replicas.size() - 1)), late);
+    syncMissing(replicas.get(random.nextInt(replicas.size() - 1)), late);
   }
 
-  private static void repair(Replica from, Replica to) {
+  private static void syncMissing(Replica from, Replica to) {
     from.books()
         .forEach(
-            (actor, theirs) -> {
-              ActorVersions ours = to.books().getOrDefault(actor, ActorVersions.EMPTY);
+            (actor, sourceVersions) -> {
+              ActorVersions targetVersions = to.books().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
-              theirs
+              sourceVersions
                   .held()
-                  .minus(ours.held())
+                  .minus(targetVersions.held())
                   .ranges()
                   .forEach(
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, Partial> partial : ours.partials().entrySet()) {
+              for (Map.Entry<DbVersion, Partial> partial : targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
-              var told = new ArrayList<Changeset>();
-              needs.forEach(need -> from.read(need, told::add));
-              to.apply(told);
+              var changesets = new ArrayList<Changeset>();
+              needs.forEach(need -> from.read(need, changesets::add));
+              to.apply(changesets);
             });
   }
 
   private void check(long seed) {
     for (Replica replica : replicas) {
-      assertThat(replica.books()).as("books, seed %d", seed).isEqualTo(replicas.getFirst().books());
+      assertThat(replica.books()).as("version vectors, seed %d", seed).isEqualTo(replicas.getFirst().books());
       assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
       assertThat(replica.digest())
           .as("digests, seed %d", seed)

@@ -17,10 +17,10 @@ class DiskSpaceTest {
     "0, 1000, true, true",
     "0, 0, false, false"
   })
-  void aDiskIsNearlyFullByWhatIsFreeAndByWhichPartOfItThatIs(
-      long free, long all, boolean isNearlyFull, boolean isAlmostGone) {
-    var room = new DiskSpace(free << 20, all << 20);
-    assertThat(room.isNearlyFull()).isEqualTo(isNearlyFull);
-    assertThat(room.isAlmostGone()).isEqualTo(isAlmostGone);
+  void nearlyFullDependsOnFreeBytesAndFreeShare(
+      long free, long total, boolean isNearlyFull, boolean isCriticallyLow) {
+    var space = new DiskSpace(free << 20, total << 20);
+    assertThat(space.isNearlyFull()).isEqualTo(isNearlyFull);
+    assertThat(space.isAlmostGone()).isEqualTo(isCriticallyLow);
   }
 }

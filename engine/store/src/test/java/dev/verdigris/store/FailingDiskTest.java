@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// A disk that is full, is read-only or fails, and is well again.
-@Isolated("its limit on the size of files is the whole process's")
+/// Tests a disk that becomes full, read-only or faulty, and then recovers.
+@Isolated("the file size limit applies to the whole process")
 class FailingDiskTest {
   private static final long LARGE = 300_000;
 
   private final OneRowStore node;
 
-  FailingDiskTest(@TempDir Path folder) {
-    node = new OneRowStore(folder);
+  FailingDiskTest(@TempDir Path directory) {
+    node = new OneRowStore(directory);
   }
 
   @AfterEach
@@ -34,38 +34,38 @@ class FailingDiskTest {
     node.close();
   }
 
-  private void assertBookAgrees(long head) {
-    ActorVersions book = node.store.books().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
-    assertThat(book.head()).isEqualTo(new DbVersion(head));
-    node.assertSound();
+  private void assertVersionVectorHead(long head) {
+    ActorVersions versions = node.store.books().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
+    assertThat(versions.head()).isEqualTo(new DbVersion(head));
+    node.assertConsistent();
     node.close();
     try (Replica stored =
         Replica.open(ReplicaConfig.file(node.file, null), new HybridClock(() -> 1_000_000_000L))) {
-      assertThat(stored.books().get(stored.actor())).isEqualTo(book);
+      assertThat(stored.books().get(stored.actor())).isEqualTo(versions);
     }
   }
 
   @Test
-  void aFullDiskFailsWritesUntilThereIsRoomAgain() {
-    node.set("PRAGMA max_page_count = 1"); // as many as it has
+  void fullDiskFailsWritesUntilSpaceIsFreed() {
+    node.runPragma("PRAGMA max_page_count = 1"); // SQLite raises this to the current page count.
     node.assertFails(ResultCode.FULL, LARGE);
-    node.set("PRAGMA max_page_count = 100000");
+    node.runPragma("PRAGMA max_page_count = 100000");
     node.assertRecovers(LARGE);
-    assertBookAgrees(2);
+    assertVersionVectorHead(2);
   }
 
   @Test
-  void aDiskThatFailsTheCommitLeavesVersionsAndBookAsTheyWere() throws IOException {
+  void failedCommitLeavesVersionVectorUnchanged() throws IOException {
     try (var limit = new FileSizeLimit(Files.size(Path.of(node.file + "-wal")) + 8_192)) {
       assertThat(limit).isNotNull();
       node.assertFails(ResultCode.IOERR, LARGE);
     }
     node.assertRecovers(LARGE);
-    assertBookAgrees(2);
+    assertVersionVectorHead(2);
   }
 
   @Test
-  void aTableWithoutRowNumbersLeftIsNoFullDisk() {
+  void rowidExhaustionIsNotReportedAsFullDisk() {
     assertThatThrownBy(
             () ->
                 node.store.transact(
@@ -83,19 +83,19 @@ class FailingDiskTest {
   }
 
   @Test
-  void aReadOnlyDiskFailsWritesUntilItTakesThemAgain() {
-    node.set("PRAGMA query_only = ON");
+  void readOnlyDiskFailsWritesUntilItIsWritableAgain() {
+    node.runPragma("PRAGMA query_only = ON");
     node.assertFails(ResultCode.READONLY, LARGE);
-    node.set("PRAGMA query_only = OFF");
+    node.runPragma("PRAGMA query_only = OFF");
     node.assertRecovers(LARGE);
-    assertBookAgrees(2);
+    assertVersionVectorHead(2);
   }
 
   @Test
-  void aCheckpointThatFailsMakesTheNodeUnwellToo() throws IOException {
+  void failedCheckpointMakesNodeUnhealthy() throws IOException {
     node.write(2, 4 * LARGE);
-    // The store's own checkpoint may be under way.
-    Patience.await()
+    // A background checkpoint may be running.
+    Eventually.await()
         .until(
             () ->
                 node.store.onWriter(
@@ -105,11 +105,11 @@ class FailingDiskTest {
                             .checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1))));
     try (var limit = new FileSizeLimit(Files.size(node.file) + 4_096)) {
       assertThat(limit).isNotNull();
-      node.write(3, LARGE); // fits into the log, which is shorter than the file is to become
-      node.awaitUnwell("checkpoints");
+      node.write(3, LARGE); // This fits in the WAL, but the database file cannot grow to hold it.
+      node.awaitUnhealthy("checkpoints");
     }
-    node.awaitWell();
+    node.awaitHealthy();
     assertThat(node.rows()).isEqualTo(3);
-    assertBookAgrees(3);
+    assertVersionVectorHead(3);
   }
 }

@@ -10,11 +10,11 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// A limit on the size of all files that this process writes, as a disk that fails writes beyond
-/// some offset: `setrlimit(RLIMIT_FSIZE)`. Needs no rights. The JVM ignores the signal that comes
-/// with it, so that writes fail.
+/// Simulates a disk that fails writes beyond an offset, by limiting the size of all files that this
+/// process writes with `setrlimit(RLIMIT_FSIZE)`. It needs no privileges. The JVM ignores the
+/// resulting signal, so the write returns an error.
 final class FileSizeLimit implements AutoCloseable {
-  private static final int RLIMIT_FSIZE = 1; // on Linux
+  private static final int RLIMIT_FSIZE = 1; // The value on Linux.
   private static final MethodHandle GET = of("getrlimit");
   private static final MethodHandle SET = of("setrlimit");
 

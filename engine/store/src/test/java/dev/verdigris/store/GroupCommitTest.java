@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clients' transactions that wait at the same time, without threads: a group is what the queue
-/// holds.
+/// Tests group commit without threads: a group consists of the transactions in a test queue.
 class GroupCommitTest {
   private static final String SCHEMA =
       "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a INTEGER CHECK (a < 100))";
@@ -38,27 +37,27 @@ class GroupCommitTest {
       "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 3000000) "
           + "INSERT INTO t SELECT 9, sum(i) % 7 FROM n";
 
-  private final List<Long> announced = new ArrayList<>();
+  private final List<Long> published = new ArrayList<>();
   private long nanos;
-  private long nanosPerLook;
+  private long nanosPerClockRead;
   private final List<Replica> opened = new ArrayList<>();
   private final Replica replica = open(1);
   private final GroupCommit groups =
       new GroupCommit(
           replica.core(),
           new DiskMonitor(),
-          () -> nanos += nanosPerLook,
-          commits -> commits.forEach(commit -> announced.add(commit.version().value())),
+          () -> nanos += nanosPerClockRead,
+          commits -> commits.forEach(commit -> published.add(commit.version().value())),
           () -> {});
   private final Deque<LocalTransaction<Long, RuntimeException>> waiting = new ArrayDeque<>();
   private int commits;
 
   private Replica open(long id) {
     var clock = new HybridClock(() -> 1_000_000_000L);
-    Replica made = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
-    made.applySchema(List.of(SCHEMA));
-    opened.add(made);
-    return made;
+    Replica created = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
+    created.applySchema(List.of(SCHEMA));
+    opened.add(created);
+    return created;
   }
 
   @AfterEach
@@ -86,7 +85,7 @@ class GroupCommitTest {
     return enqueue(Deadline.NONE, sql);
   }
 
-  /// Has the writer do all that waits.
+  /// Runs all queued transactions, as the writer would.
   private void runAll() {
     replica.core().transactions().beforeCommit(() -> commits++);
     while (!waiting.isEmpty()) {
@@ -99,9 +98,9 @@ class GroupCommitTest {
     return commit == null ? 0 : commit.version().value();
   }
 
-  private String rows(Replica of) {
+  private String rows(Replica source) {
     var text = new StringBuilder();
-    try (Statement row = of.connection().prepare("SELECT id, a FROM t ORDER BY id")) {
+    try (Statement row = source.connection().prepare("SELECT id, a FROM t ORDER BY id")) {
       while (row.step()) {
         text.append(row.columnText(0)).append('=').append(row.columnText(1)).append(' ');
       }
@@ -109,9 +108,9 @@ class GroupCommitTest {
     return text.toString().strip();
   }
 
-  private void assertBookAgrees(long head) {
-    ActorVersions book = replica.books().getOrDefault(replica.actor(), ActorVersions.EMPTY);
-    assertThat(book.head()).isEqualTo(new DbVersion(head));
+  private void assertVersionVectorHead(long head) {
+    ActorVersions versions = replica.books().getOrDefault(replica.actor(), ActorVersions.EMPTY);
+    assertThat(versions.head()).isEqualTo(new DbVersion(head));
     var clock = new HybridClock(() -> 1_000_000_000L);
     try (Replica stored = Replica.open(ReplicaConfig.image(replica.image()), clock)) {
       assertThat(replica.books()).isEqualTo(stored.books());
@@ -119,7 +118,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void membersShareACommitAndHaveVersionsOfTheirOwn() {
+  void membersShareOneCommitAndHaveTheirOwnVersions() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var two = enqueue("UPDATE t SET a = 2 WHERE id = 1", "INSERT INTO t VALUES (2, 2)");
     var none = enqueue("UPDATE t SET a = 2 WHERE id = 1");
@@ -129,9 +128,9 @@ class GroupCommitTest {
     assertThat(List.of(version(one), version(two), version(none), version(three)))
         .containsExactly(1L, 2L, 0L, 3L);
     assertThat(two.await().value()).isEqualTo(2);
-    assertThat(announced).containsExactly(1L, 2L, 3L);
+    assertThat(published).containsExactly(1L, 2L, 3L);
     assertThat(rows(replica)).isEqualTo("1=2");
-    assertBookAgrees(3);
+    assertVersionVectorHead(3);
 
     Replica peer = open(2);
     replica.read(
@@ -141,7 +140,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void aMemberThatFailsIsUndoneAlone() {
+  void failingMemberIsRolledBackAlone() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var bad = enqueue("INSERT INTO t VALUES (7, 7)", "INSERT INTO t VALUES (8, 800)");
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
@@ -152,11 +151,11 @@ class GroupCommitTest {
         .hasMessageContaining("CHECK");
     assertThat(List.of(version(one), version(two))).containsExactly(1L, 2L);
     assertThat(rows(replica)).isEqualTo("1=1 2=2");
-    assertBookAgrees(2);
+    assertVersionVectorHead(2);
   }
 
   @Test
-  void whenTheFirstFailsTheOthersGoOn() {
+  void othersCommitWhenFirstMemberFails() {
     var bad = enqueue("INSERT INTO t VALUES (7, 7)", "INSERT INTO t VALUES (8, 800)");
     var worse = enqueue("no SQL");
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
@@ -168,7 +167,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void aMemberThatEndsTheTransactionOfAllHurtsNobodyElse() {
+  void othersCommitWhenMemberRollsBackTheSharedTransaction() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
     var bad = enqueue("INSERT OR ROLLBACK INTO t VALUES (1, 3)");
@@ -176,13 +175,13 @@ class GroupCommitTest {
     runAll();
     assertThatThrownBy(bad::await).isInstanceOf(SqliteException.class);
     assertThat(List.of(version(one), version(two), version(three))).containsExactly(1L, 2L, 3L);
-    assertThat(announced).containsExactly(1L, 2L, 3L);
+    assertThat(published).containsExactly(1L, 2L, 3L);
     assertThat(rows(replica)).isEqualTo("1=1 2=2 3=3");
-    assertBookAgrees(3);
+    assertVersionVectorHead(3);
   }
 
   @Test
-  void aMemberWhoseDeadlinePassesWhileItWritesHurtsNobodyElse() {
+  void othersCommitWhenMemberIsInterruptedAtItsDeadline() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var passed = new boolean[1];
     var late = enqueue(Deadline.NONE.orWhen(() -> passed[0]), SLOW);
@@ -192,22 +191,22 @@ class GroupCommitTest {
         waiting.removeFirst(),
         () -> {
           LocalTransaction<Long, RuntimeException> next = waiting.pollFirst();
-          passed[0] = next != null; // once it has been taken
+          passed[0] = next != null; // The deadline passes once the transaction has been dequeued.
           return next;
         });
     assertThatThrownBy(late::await)
         .isInstanceOfSatisfying(SqliteException.class, e -> assertThat(e.isInterrupted()).isTrue());
     assertThat(version(one)).isEqualTo(1);
     assertThat(rows(replica)).isEqualTo("1=1");
-    assertBookAgrees(1);
+    assertVersionVectorHead(1);
   }
 
   @Test
-  void aMemberThatTakesLongRunsAfterThoseThatWouldWaitForIt() {
+  void slowMemberRunsAloneAfterEarlierMembersCommit() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var slow = enqueue(SLOW);
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
-    nanosPerLook = 100_000;
+    nanosPerClockRead = 100_000;
     runAll();
     assertThat(commits).as("one, slow, two").isEqualTo(3);
     assertThat(List.of(version(one), version(slow), version(two))).containsExactly(1L, 2L, 3L);
@@ -215,8 +214,9 @@ class GroupCommitTest {
   }
 
   @Test
-  void whoeverIsStoppedWhileATransactionBeginsLeavesNoneOpen() {
-    nanosPerLook = GroupCommit.INLINE_NANOS_MAX; // each is stopped when SQLite asks
+  void interruptDuringBeginLeavesNoTransactionOpen() {
+    // Each transaction is interrupted at SQLite's first progress check.
+    nanosPerClockRead = GroupCommit.INLINE_NANOS_MAX;
     for (int i = 0; i < Connection.INSTRUCTIONS_PER_STOP_CHECK; i++) {
       enqueue("UPDATE t SET a = 1");
       var transaction = waiting.remove();
@@ -228,7 +228,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void aDeferredConstraintFailsOnlyWhoBrokeIt() {
+  void deferredConstraintFailsOnlyTheViolatingMember() {
     enqueue("CREATE TABLE parent(id INTEGER PRIMARY KEY)");
     enqueue("CREATE TABLE child(p REFERENCES parent DEFERRABLE INITIALLY DEFERRED)");
     runAll();
@@ -244,7 +244,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void whenTheCommitFailsNobodyIsAnsweredAsIfItHadNotAndNothingIsAnnounced() {
+  void failedCommitFailsAllMembersAndPublishesNothing() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
     replica
@@ -257,8 +257,8 @@ class GroupCommitTest {
     groups.run(waiting.removeFirst(), waiting::pollFirst);
     assertThatThrownBy(one::await).hasMessage("no commit");
     assertThatThrownBy(two::await).hasMessage("no commit");
-    assertThat(announced).isEmpty();
-    assertBookAgrees(0);
+    assertThat(published).isEmpty();
+    assertVersionVectorHead(0);
 
     var again = enqueue("INSERT INTO t VALUES (1, 1)");
     runAll();
@@ -266,7 +266,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void aGroupEndsAtItsLimitAndBeforeOneThatSharesWithNobody() {
+  void groupIsLimitedInSizeAndUngroupableTransactionRunsAlone() {
     var all =
         IntStream.range(0, GroupCommit.MEMBERS_MAX + 1)
             .mapToObj(i -> enqueue("INSERT INTO t VALUES (" + i + ", 1)"))
@@ -282,15 +282,15 @@ class GroupCommitTest {
             Deadline.NONE, session -> session.execute("DELETE FROM t WHERE id = 0"), false);
     var after = enqueue("DELETE FROM t WHERE id = 1");
     groups.run(alone, waiting::pollFirst);
-    assertThat(waiting).as("it waits for its own turn").containsExactly(after);
+    assertThat(waiting).as("it must not join a transaction that runs alone").containsExactly(after);
     assertThat(version(alone)).isEqualTo(GroupCommit.MEMBERS_MAX + 2L);
   }
 
   @Test
-  void aGroupDoesNotGatherForLong() {
+  void groupClosesAtItsTimeLimit() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
-    nanosPerLook = GroupCommit.BATCH_NANOS_MAX;
+    nanosPerClockRead = GroupCommit.BATCH_NANOS_MAX;
     runAll();
     assertThat(commits).isEqualTo(2);
     assertThat(List.of(version(one), version(two))).containsExactly(1L, 2L);
@@ -302,7 +302,7 @@ class GroupCommitTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void groupsDoWhatTheirMembersWouldDoOneByOne(long seed) {
+  void groupCommitIsEquivalentToSerialExecution(long seed) {
     var random = new Random(seed);
     Replica oneByOne = open(1);
     replica.core().transactions().beforeCommit(() -> commits++);

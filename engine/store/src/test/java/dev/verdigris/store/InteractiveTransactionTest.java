@@ -16,35 +16,35 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A transaction in steps, beside others.
+/// Tests an interactive transaction that runs concurrently with other writes.
 class InteractiveTransactionTest {
   private static final Deadline SOON = Deadline.after(Duration.ofMinutes(1));
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Store store;
-  private InteractiveTransaction dialogue;
+  private InteractiveTransaction transaction;
 
   @BeforeEach
   void open() {
     var clock = new HybridClock(() -> 1_000_000_000L);
     store =
         Store.open(
-            StoreConfig.of(ReplicaConfig.file(folder.resolve("db"), new ActorId(0, 1))),
+            StoreConfig.of(ReplicaConfig.file(directory.resolve("db"), new ActorId(0, 1))),
             clock,
             _ -> {});
     store.applySchema(
         Deadline.NONE,
         List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a INTEGER CHECK (a < 100))"));
-    dialogue = store.dialogue();
+    transaction = store.dialogue();
   }
 
   @AfterEach
   void close() {
-    dialogue.close();
+    transaction.close();
     store.close();
   }
 
-  /// Runs SQL and answers the first column of its last row.
+  /// A step that runs SQL and returns the first column of its last row.
   private record Sql(String sql, long bytes) implements InteractiveTransaction.Step<Long> {
     @Override
     public Long run(LocalSession session) {
@@ -58,16 +58,16 @@ class InteractiveTransactionTest {
     }
 
     @Override
-    public long digest(Long answer) {
-      return answer;
+    public long digest(Long result) {
+      return result;
     }
   }
 
   private long run(String sql) {
-    return dialogue.run(SOON, new Sql(sql, sql.length()));
+    return transaction.run(SOON, new Sql(sql, sql.length()));
   }
 
-  private void another(String sql) {
+  private void writeConcurrently(String sql) {
     store.transact(SOON, session -> session.execute(sql));
   }
 
@@ -83,127 +83,127 @@ class InteractiveTransactionTest {
   }
 
   @Test
-  void othersSeeItsStepsOnceAllAreCommitted() {
+  void stepsAreVisibleOnlyAfterCommit() {
     run("INSERT INTO t VALUES (1, 10)");
     assertThat(run("SELECT a FROM t")).isEqualTo(10);
     assertThat(read("SELECT count(*) FROM t")).isZero();
-    Commit commit = dialogue.commit(SOON);
+    Commit commit = transaction.commit(SOON);
     assertThat(commit).isNotNull();
     assertThat(read("SELECT a FROM t")).isEqualTo(10);
   }
 
   @Test
-  void nothingIsLeftOfOneThatWasNotCommitted() {
+  void closeWithoutCommitRollsBack() {
     run("INSERT INTO t VALUES (1, 10)");
-    dialogue.close();
+    transaction.close();
     assertThat(read("SELECT count(*) FROM t")).isZero();
   }
 
   @Test
-  void othersWriteWhileItsClientThinksAndItGoesOnAfterThem() {
+  void otherWritesProceedWhileIdleAndTransactionResumes() {
     run("INSERT INTO t VALUES (1, 10)");
-    another("INSERT INTO t VALUES (2, 20)");
+    writeConcurrently("INSERT INTO t VALUES (2, 20)");
     assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
-    dialogue.commit(SOON);
+    transaction.commit(SOON);
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(30);
   }
 
   @Test
-  void itFailsIfOthersHaveChangedWhatItWasTold() {
-    another("INSERT INTO t VALUES (1, 10)");
+  void failsIfConcurrentWriteChangedAnEarlierResult() {
+    writeConcurrently("INSERT INTO t VALUES (1, 10)");
     assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
-    another("UPDATE t SET a = 11");
+    writeConcurrently("UPDATE t SET a = 11");
     assertThatThrownBy(() -> run("UPDATE t SET a = 20")).isInstanceOf(TransactionChanged.class);
-    dialogue.close();
+    transaction.close();
     assertThat(read("SELECT a FROM t")).isEqualTo(11);
   }
 
   @Test
-  void aKeyThatItWasToldStaysWhatItIs() {
+  void generatedKeyIsStableAcrossReplay() {
     long key = run("INSERT INTO t(a) VALUES (1) RETURNING id");
-    another("INSERT INTO t(a) VALUES (2)");
+    writeConcurrently("INSERT INTO t(a) VALUES (2)");
     run("UPDATE t SET a = 3 WHERE id = " + key);
-    dialogue.commit(SOON);
+    transaction.commit(SOON);
     assertThat(read("SELECT a FROM t WHERE id = " + key)).isEqualTo(3);
   }
 
   @Test
-  void aStepThatFailsChangesNothingAndTheNextOneGoesOn() {
+  void failedStepHasNoEffectAndTransactionContinues() {
     run("INSERT INTO t VALUES (1, 10)");
     assertThatThrownBy(() -> run("INSERT INTO t VALUES (2, 20), (3, 300)"))
         .isInstanceOf(SqliteException.class);
-    another("INSERT INTO t VALUES (4, 40)");
+    writeConcurrently("INSERT INTO t VALUES (4, 40)");
     run("INSERT INTO t VALUES (5, 50)");
-    dialogue.commit(SOON);
+    transaction.commit(SOON);
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(100);
   }
 
   @Test
-  void whatWasDoneSinceASavepointCanBeUndone() {
+  void rollbackToSavepointUndoesLaterSteps() {
     run("INSERT INTO t VALUES (1, 10)");
-    dialogue.savepoint(SOON, "s");
+    transaction.savepoint(SOON, "s");
     run("INSERT INTO t VALUES (2, 20)");
     run("UPDATE t SET a = 11 WHERE id = 1");
-    assertThat(dialogue.rollbackTo(SOON, "s")).isTrue();
+    assertThat(transaction.rollbackTo(SOON, "s")).isTrue();
     run("INSERT INTO t VALUES (3, 30)");
-    dialogue.commit(SOON);
+    transaction.commit(SOON);
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(40);
-    assertThat(DatabaseCheck.run(folder.resolve("db"), CheckProgress.NONE).findings()).isEmpty();
+    assertThat(DatabaseCheck.run(directory.resolve("db"), CheckProgress.NONE).findings()).isEmpty();
   }
 
   @Test
-  void savepointsOutliveAPause() {
-    dialogue.savepoint(SOON, "a");
+  void savepointsSurviveReplay() {
+    transaction.savepoint(SOON, "a");
     run("INSERT INTO t VALUES (1, 10)");
-    dialogue.savepoint(SOON, "b");
+    transaction.savepoint(SOON, "b");
     run("INSERT INTO t VALUES (2, 20)");
-    another("INSERT INTO t VALUES (3, 30)");
-    assertThat(dialogue.rollbackTo(SOON, "b")).isTrue();
-    assertThat(dialogue.release(SOON, "a")).isTrue();
-    assertThat(dialogue.rollbackTo(SOON, "b")).isFalse();
-    dialogue.commit(SOON);
+    writeConcurrently("INSERT INTO t VALUES (3, 30)");
+    assertThat(transaction.rollbackTo(SOON, "b")).isTrue();
+    assertThat(transaction.release(SOON, "a")).isTrue();
+    assertThat(transaction.rollbackTo(SOON, "b")).isFalse();
+    transaction.commit(SOON);
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(40);
   }
 
   @Test
-  void oneThatIsTooLargeToBeDoneAgainGivesWay() {
-    dialogue.run(
+  void transactionTooLargeToReplayFailsUnderContention() {
+    transaction.run(
         SOON, new Sql("INSERT INTO t VALUES (1, 10)", InteractiveTransaction.STEPS_BYTES_MAX + 1));
-    another("INSERT INTO t VALUES (2, 20)");
+    writeConcurrently("INSERT INTO t VALUES (2, 20)");
     assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(TransactionChanged.class);
-    dialogue.close();
+    transaction.close();
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(20);
   }
 
   @Test
-  void manyStepsCanBeDoneInOneGo() {
+  void severalStepsCanRunInOneWriterCall() {
     run("INSERT INTO t VALUES (1, 10)");
-    dialogue.together(
+    transaction.together(
         SOON,
         () -> {
           run("INSERT INTO t VALUES (2, 20)");
           assertThat(run("SELECT a FROM t WHERE id = 2")).isEqualTo(20);
         });
-    another("INSERT INTO t VALUES (3, 30)");
+    writeConcurrently("INSERT INTO t VALUES (3, 30)");
     run("INSERT INTO t VALUES (4, 40)");
-    dialogue.commit(SOON);
+    transaction.commit(SOON);
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(100);
   }
 
   @Test
-  void aStepEndsWithItsDeadline() {
+  void stepIsInterruptedAtItsDeadline() {
     run("INSERT INTO t VALUES (1, 10)");
     var slow =
         new Sql(
             "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) " + "SELECT count(*) FROM n", 1);
-    assertThatThrownBy(() -> dialogue.run(Deadline.after(Duration.ofMillis(20)), slow))
+    assertThatThrownBy(() -> transaction.run(Deadline.after(Duration.ofMillis(20)), slow))
         .isInstanceOfSatisfying(
             SqliteException.class, failure -> assertThat(failure.isInterrupted()).isTrue());
     assertThat(run("SELECT a FROM t")).isEqualTo(10);
   }
 
   @Test
-  void aStoreThatClosesEndsIt() {
+  void closingTheStoreFailsTheTransaction() {
     run("INSERT INTO t VALUES (1, 10)");
     store.close();
     assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(StoreException.class);

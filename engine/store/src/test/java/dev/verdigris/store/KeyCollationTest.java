@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tables whose key has a collation, on two replicas that write the same row in two spellings.
+/// Tests tables whose key has a collation, on two replicas that write the same key with different
+/// text.
 class KeyCollationTest {
   private static final String T =
       "CREATE TABLE t(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, a, b)";
@@ -64,20 +65,20 @@ class KeyCollationTest {
     return String.join(" ", rows);
   }
 
-  private static void tell(Replica from, Replica to) {
-    var told = new ArrayList<Changeset>();
+  private static void sendAll(Replica from, Replica to) {
+    var changesets = new ArrayList<Changeset>();
     from.books()
         .forEach(
-            (actor, book) ->
+            (actor, versions) ->
                 from.read(
-                    new Need.Whole(actor, VersionRange.of(1, book.head().value())), told::add));
-    assertThat(to.apply(told).parked()).isEmpty();
+                    new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add));
+    assertThat(to.apply(changesets).parked()).isEmpty();
   }
 
-  /// Both hear of each other, and then agree.
-  private void meet() {
-    tell(one, two);
-    tell(two, one);
+  /// Syncs in both directions and asserts that the replicas have converged.
+  private void syncAll() {
+    sendAll(one, two);
+    sendAll(two, one);
     assertThat(one.books().values()).allMatch(ActorVersions::isComplete);
     assertThat(one.books()).isEqualTo(two.books());
     assertThat(one.digest()).isEqualTo(two.digest());
@@ -87,35 +88,35 @@ class KeyCollationTest {
   }
 
   @Test
-  void twoSpellingsOfAKeyAreOneRowInTheGreaterSpelling() {
+  void equivalentKeysMergeIntoOneRowWithTheGreaterText() {
     write(one, "INSERT INTO t VALUES ('KEY', 1, 1)");
     write(two, "INSERT INTO t VALUES ('Key', 2, 0)");
-    meet();
+    syncAll();
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("Key,2,1");
     assertThat(rows(two, "SELECT a FROM t WHERE id = 'kEY'")).isEqualTo("2");
   }
 
   @Test
-  void aDeathUnderOneSpellingIsTheDeathOfTheRow() {
+  void deleteWithEquivalentKeyDeletesTheRow() {
     write(one, "INSERT INTO t VALUES ('key', 1, 1)");
-    meet();
+    syncAll();
     write(two, "DELETE FROM t WHERE id = 'KEY'");
-    meet();
+    syncAll();
     assertThat(rows(one, "SELECT count(*) FROM t")).isEqualTo("0");
     write(one, "INSERT INTO t VALUES ('KEY', 2, 2)");
-    meet();
-    // What kills a row at upstream: the tombstone of the old spelling once more.
-    tell(one, two);
+    syncAll();
+    // In cr-sqlite, receiving the tombstone with the old key text again would delete the row.
+    sendAll(one, two);
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("KEY,2,2");
   }
 
   @Test
-  void anotherSpellingIsAWriteToOneColumn() {
+  void changingKeyTextIsAWriteToOneColumn() {
     write(one, "INSERT INTO t VALUES ('key', 1, 1)");
-    meet();
+    syncAll();
     write(one, "UPDATE t SET id = 'KEY'");
     write(two, "UPDATE t SET a = 7 WHERE id = 'Key'");
-    meet();
+    syncAll();
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("KEY,7,1");
     assertThat(
             rows(
@@ -126,11 +127,11 @@ class KeyCollationTest {
   }
 
   @Test
-  void replacingARowUnderAnotherSpellingIsANewLife() {
+  void replacingRowWithEquivalentKeyReinsertsIt() {
     write(one, "INSERT INTO t VALUES ('key', 1, 1)");
-    meet();
+    syncAll();
     write(two, "INSERT OR REPLACE INTO t(id, a) VALUES ('KEY', 2)");
-    meet();
+    syncAll();
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("KEY,2,null");
     assertThatThrownBy(() -> write(one, "INSERT INTO t(id) VALUES ('kEy')"))
         .isInstanceOf(SqliteException.class)
@@ -138,33 +139,33 @@ class KeyCollationTest {
   }
 
   @Test
-  void anotherKeyIsAnotherRow() {
+  void changingToDifferentKeyMovesTheRow() {
     write(one, "INSERT INTO t VALUES ('Old', 1, 2)");
-    meet();
+    syncAll();
     write(one, "UPDATE t SET id = 'New' WHERE id = 'OLD'");
-    meet();
+    syncAll();
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("New,1,2");
   }
 
   @Test
-  void aReplicaWithoutTheTableKeepsTheSpellingForThoseWhoHaveIt() {
-    Replica between = open(3, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL)");
+  void replicaWithoutTheTableRelaysKeyText() {
+    Replica relay = open(3, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL)");
     write(one, "INSERT INTO t VALUES ('KEY', 1, 1)");
     write(two, "INSERT INTO t VALUES ('Key', 2, 0)");
-    tell(one, between);
-    tell(two, between);
-    meet();
-    assertThat(between.digest().clocks()).isEqualTo(one.digest().clocks());
+    sendAll(one, relay);
+    sendAll(two, relay);
+    syncAll();
+    assertThat(relay.digest().clocks()).isEqualTo(one.digest().clocks());
     Replica late = open(4, T);
-    tell(between, late);
+    sendAll(relay, late);
     assertThat(rows(late, "SELECT * FROM t")).isEqualTo("Key,2,1");
-    between.applySchema(List.of(T));
-    assertThat(rows(between, "SELECT * FROM t")).isEqualTo("Key,2,1");
-    assertThat(between.digest()).isEqualTo(late.digest());
+    relay.applySchema(List.of(T));
+    assertThat(rows(relay, "SELECT * FROM t")).isEqualTo("Key,2,1");
+    assertThat(relay.digest()).isEqualTo(late.digest());
   }
 
   @Test
-  void aPlainTableIsAdoptedWithItsSpellings() {
+  void localTableKeepsKeyTextWhenItBecomesReplicated() {
     String plain =
         "CREATE TABLE p(x TEXT COLLATE RTRIM NOT NULL, y INTEGER NOT NULL, z, "
             + "PRIMARY KEY (y, x)) WITHOUT ROWID";
@@ -173,34 +174,34 @@ class KeyCollationTest {
     one.applySchema(List.of(T, plain));
     two.applySchema(List.of(T, plain));
     write(two, "INSERT INTO p VALUES (' end', 1, 'other')");
-    meet();
+    syncAll();
     assertThat(rows(two, "SELECT quote(x), z FROM p ORDER BY x"))
         .isEqualTo("' end',other 'end  ',z");
   }
 
   @Test
-  void aWriterWithoutTheCollationIsParked() {
+  void versionWrittenWithDifferentCollationIsParked() {
     Replica exact = open(3, T.replace(" COLLATE NOCASE", ""));
     write(exact, "INSERT INTO t VALUES ('Key', 1, 1)");
-    var told = new ArrayList<Changeset>();
-    exact.read(new Need.Whole(exact.actor(), VersionRange.of(1, 1)), told::add);
-    assertThat(one.apply(told).parked())
+    var changesets = new ArrayList<Changeset>();
+    exact.read(new Need.Whole(exact.actor(), VersionRange.of(1, 1)), changesets::add);
+    assertThat(one.apply(changesets).parked())
         .singleElement()
         .satisfies(parked -> assertThat(parked.reason()).contains("another collation"));
     assertThat(rows(one, "SELECT count(*) FROM t")).isEqualTo("0");
     write(one, "INSERT INTO t VALUES ('Mine', 2, 2)");
-    told.clear();
-    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 1)), told::add);
-    assertThat(exact.apply(told).parked())
+    changesets.clear();
+    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 1)), changesets::add);
+    assertThat(exact.apply(changesets).parked())
         .singleElement()
         .satisfies(parked -> assertThat(parked.reason()).contains("part of the key"));
   }
 
   @Test
-  void aSchemaWhoseCollationPeersDoNotHaveIsRefused() {
+  void schemaIsRejectedIfPeersUseDifferentCollation() {
     Replica exact = open(3, "CREATE TABLE x(id TEXT PRIMARY KEY NOT NULL)");
     write(exact, "INSERT INTO x VALUES ('Key')");
-    tell(exact, one);
+    sendAll(exact, one);
     assertThatThrownBy(
             () ->
                 one.applySchema(
@@ -213,11 +214,11 @@ class KeyCollationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " COLLATE RTRIM"})
-  void theCollationOfAKeyCannotBeReplaced(String other) {
+  void keyCollationCannotBeChanged(String other) {
     List<SchemaText> texts = SchemaText.all("test", List.of(T.replace(" COLLATE NOCASE", other)));
     assertThatThrownBy(() -> one.applySchema(texts, Permission.DESTRUCTIVE))
         .isInstanceOfSatisfying(
             SchemaRefused.class,
-            refused -> assertThat(refused.code()).isEqualTo(SchemaRefused.Code.KEY_REPLACED));
+            rejection -> assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.KEY_REPLACED));
   }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tables that get their primary key after their rows, as those of dumps, on two nodes.
+/// Tests, on two nodes, tables that get their primary key after their rows, as in a database dump.
 class KeylessTableTest {
   private final List<Replica> replicas = new ArrayList<>();
   private final Replica a = replica();
@@ -36,7 +36,7 @@ class KeylessTableTest {
     Replicas.checkAndClose(replicas);
   }
 
-  /// @return what the client is told
+  /// @return the notices that the client receives
   private static List<String> run(Replica replica, String... statements) {
     return replica
         .<List<String>, RuntimeException>transact(
@@ -54,21 +54,21 @@ class KeylessTableTest {
         .value();
   }
 
-  private void meet() {
+  private void syncAll() {
     for (int round = 0; round < 2; round++) {
       for (Replica from : replicas) {
-        replicas.stream().filter(to -> to != from).forEach(to -> tell(from, to));
+        replicas.stream().filter(to -> to != from).forEach(to -> sendAll(from, to));
       }
     }
   }
 
-  private static void tell(Replica from, Replica to) {
+  private static void sendAll(Replica from, Replica to) {
     from.books()
         .forEach(
-            (actor, book) -> {
-              var told = new ArrayList<Changeset>();
-              from.read(new Need.Whole(actor, VersionRange.of(1, book.head().value())), told::add);
-              assertThat(to.apply(told).parked()).isEmpty();
+            (actor, versions) -> {
+              var changesets = new ArrayList<Changeset>();
+              from.read(new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+              assertThat(to.apply(changesets).parked()).isEmpty();
             });
   }
 
@@ -87,33 +87,33 @@ class KeylessTableTest {
   }
 
   @Test
-  void aTableIsOfItsNodeUntilItGetsAPrimaryKeyAndThenOfAllWithItsRows() {
+  void tableIsLocalUntilItGetsPrimaryKeyAndThenReplicatesItsRows() {
     assertThat(run(a, "CREATE TABLE t(id integer NOT NULL, name TEXT, n INT DEFAULT 4)"))
         .singleElement()
         .asString()
-        .contains("table t is on this node only")
+        .contains("table t and its rows exist only on this node")
         .contains("ADD PRIMARY KEY");
     run(
         a,
         "INSERT INTO t(id, name) VALUES (2, 'Bo'), (1, 'Ida')",
         "CREATE INDEX t_n ON t(n)",
         "ALTER TABLE ONLY t ADD CONSTRAINT t_name UNIQUE (name)");
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT 1 FROM sqlite_schema WHERE name = 't'")).isEmpty();
     assertThat(run(a, "ALTER TABLE ONLY t ADD CONSTRAINT t_pkey PRIMARY KEY (id)")).isEmpty();
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,Ida,4 2,Bo,4");
     assertThat(rows(b, "SELECT name FROM pragma_index_list('t') WHERE origin = 'c'"))
         .isEqualTo("t_n");
     assertThatThrownBy(() -> run(b, "INSERT INTO t(name) VALUES ('Ida')"))
         .hasMessageContaining("UNIQUE constraint failed: t.name");
     run(b, "INSERT INTO t(name) VALUES ('Eve')");
-    meet();
+    syncAll();
     assertThat(rows(a, "SELECT name, n FROM t WHERE id > 1000")).isEqualTo("Eve,4");
   }
 
   @Test
-  void itMayAllHappenInOneTransactionOrNotAtAll() {
+  void addingPrimaryKeyIsTransactional() {
     run(a, "CREATE TABLE u(id TEXT)", "INSERT INTO u VALUES ('kept')");
     a.transact(
         session -> {
@@ -125,14 +125,14 @@ class KeylessTableTest {
           session.rollbackTo("s");
           return session.execute("INSERT INTO u VALUES ('kept')");
         });
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("a,1");
     assertThat(rows(b, "SELECT 1 FROM sqlite_schema WHERE name = 'u'")).isEmpty();
     assertThat(rows(a, "SELECT * FROM u")).isEqualTo("kept kept");
   }
 
   @Test
-  void whatASequenceCountedIsPicked() {
+  void sequenceColumnsGetGeneratedValues() {
     run(
         a,
         "CREATE TABLE t(id bigint NOT NULL, n int, x TEXT)",
@@ -141,9 +141,9 @@ class KeylessTableTest {
         "ALTER TABLE ONLY t ALTER COLUMN n SET DEFAULT nextval('public.t_n_seq'::regclass)",
         "INSERT INTO t(x) VALUES ('b')",
         "ALTER TABLE t ADD PRIMARY KEY (id)");
-    meet();
+    syncAll();
     run(b, "INSERT INTO t(x) VALUES ('c')");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT x, id > 1000, n > 1000 FROM t ORDER BY x"))
           .isEqualTo("a,0,0 b,1,1 c,1,1");
@@ -153,7 +153,7 @@ class KeylessTableTest {
   }
 
   @Test
-  void aKeyIsOf32BitsIfItsTypeWas() {
+  void generatedKeyHas32BitsIfDeclaredAsInt() {
     run(
         a,
         "CREATE TABLE t(id int)",
@@ -164,47 +164,47 @@ class KeylessTableTest {
         "ALTER TABLE u ALTER id ADD GENERATED ALWAYS AS IDENTITY",
         "ALTER TABLE u ALTER id SET DEFAULT nextval('s')",
         "INSERT INTO u DEFAULT VALUES");
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT t.id < 1 << 31, u.id > 1 << 31 FROM t, u")).isEqualTo("1,1");
   }
 
   @Test
-  void rowsGetKeysIfTheColumnIsNew() {
+  void existingRowsGetKeysWhenKeyColumnIsAdded() {
     run(
         a,
         "CREATE TABLE t AS SELECT 'a' AS x UNION ALL SELECT 'b'",
         "ALTER TABLE t ADD COLUMN id INTEGER PRIMARY KEY");
-    meet();
+    syncAll();
     assertThat(rows(b, "SELECT x FROM t WHERE id > 1000")).isEqualTo("a b");
   }
 
-  /// As two instances of an application do that start at once.
+  /// This happens when two instances of an application start at the same time.
   @Test
-  void twoNodesMayGiveAKeyToTablesOfOneName() {
+  void twoNodesCanAddKeyToTablesWithTheSameName() {
     for (Replica replica : replicas) {
       run(replica, "CREATE TABLE t(id INT NOT NULL, x TEXT)", "INSERT INTO t VALUES (1, 'x')");
     }
     run(b, "INSERT INTO t VALUES (2, 'of b')", "ALTER TABLE t ADD COLUMN y INT");
     run(a, "ALTER TABLE t ADD CONSTRAINT t_pk PRIMARY KEY (id)");
-    meet();
-    assertThat(rows(b, "SELECT x FROM t")).as("stays as it is").isEqualTo("x of b");
+    syncAll();
+    assertThat(rows(b, "SELECT x FROM t")).as("the local table is unchanged").isEqualTo("x of b");
     run(b, "ALTER TABLE t ADD CONSTRAINT t_pk PRIMARY KEY (id)");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT id, x, y FROM t")).isEqualTo("1,x,null 2,of b,null");
     }
   }
 
   @Test
-  void aTableCannotReplaceOneOfTheClusterThatHasAnotherKey() {
+  void localTableCannotReplaceClusterTableWithDifferentKey() {
     run(b, "CREATE TABLE t(id INT, x TEXT)", "INSERT INTO t VALUES (7, 'of b')");
     run(a, "CREATE TABLE t(x TEXT PRIMARY KEY)", "INSERT INTO t VALUES ('of a')");
-    meet();
+    syncAll();
     assertThatThrownBy(() -> run(b, "ALTER TABLE t ADD PRIMARY KEY (id)"))
         .hasMessageContaining("with another key: ALTER TABLE … RENAME TO …");
     run(b, "ALTER TABLE t RENAME TO u", "ALTER TABLE u ADD PRIMARY KEY (id)");
     b.govern(Ddl.CLUSTER);
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT * FROM t")).isEqualTo("of a");
       assertThat(rows(replica, "SELECT * FROM u")).isEqualTo("7,of b");
@@ -212,9 +212,9 @@ class KeylessTableTest {
   }
 
   @Test
-  void aTableThatIsDroppedAndLoadedAnewHasTheRowsThatWereLoaded() {
+  void droppedAndReloadedTableHasOnlyReloadedRows() {
     run(a, "CREATE TABLE t(id INT PRIMARY KEY, x TEXT)", "INSERT INTO t VALUES (1, 'a'), (2, 'b')");
-    meet();
+    syncAll();
     run(
         b,
         "ALTER TABLE IF EXISTS ONLY t DROP CONSTRAINT IF EXISTS t_pkey",
@@ -226,14 +226,14 @@ class KeylessTableTest {
         "CREATE TABLE t(id INT NOT NULL, x TEXT)",
         "INSERT INTO t VALUES (1, 'c'), (3, 'd')");
     run(b, "ALTER TABLE ONLY t ADD CONSTRAINT t_pkey PRIMARY KEY (id)");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT * FROM t")).isEqualTo("1,c 3,d");
     }
   }
 
   @Test
-  void rowsThatAKeyCannotTellApartRefuseIt() {
+  void addingKeyFailsOnDuplicateOrNullValues() {
     run(a, "CREATE TABLE t(id INT, x TEXT)", "INSERT INTO t VALUES (1, 'a'), (1, 'b')");
     assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD PRIMARY KEY (id)"))
         .isInstanceOf(SqliteException.class)
@@ -245,7 +245,7 @@ class KeylessTableTest {
   }
 
   @Test
-  void theKeyOfAReplicatedTableStays() {
+  void keyOfReplicatedTableCannotBeChanged() {
     run(a, "CREATE TABLE t(id INT, x TEXT, CONSTRAINT named PRIMARY KEY (id))");
     assertThatThrownBy(() -> run(a, "ALTER TABLE t DROP CONSTRAINT named"))
         .hasMessageContaining("which cannot be dropped");
@@ -253,9 +253,9 @@ class KeylessTableTest {
         .hasMessageContaining("more than one primary key");
   }
 
-  /// As `sqlite3 .dump` writes it: tables in the order in which they were made.
+  /// `sqlite3 .dump` writes tables in the order of their creation.
   @Test
-  void childrenMayComeBeforeTheirParentsWhereReferencesAreOff() {
+  void childrenMayPrecedeParentsWhenForeignKeysAreOff() {
     run(
         a,
         "PRAGMA foreign_keys=OFF",
@@ -263,7 +263,7 @@ class KeylessTableTest {
         "INSERT INTO child VALUES (1, 7), (2, 8)",
         "CREATE TABLE parent(id INTEGER PRIMARY KEY)",
         "INSERT INTO parent VALUES (7)");
-    meet();
+    syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT * FROM child")).isEqualTo("1,7 2,8");
       assertThat(rows(replica, "SELECT key, value FROM verdigris_conflicts")).isEqualTo("2,8");

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Transactions that are too large to be in memory at once.
+/// Tests transactions that are too large to hold in memory.
 class LargeVersionTest {
   private static final String TABLE = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
 
-  /// With [#FILL], several slices and several pieces of a reader.
+  /// Enough for [#FILL] to span several merge slices and several read batches.
   private static final int ROWS = 3_000;
 
   private static final String NUMBERS =
@@ -47,7 +47,7 @@ class LargeVersionTest {
   }
 
   @Test
-  void aSmallHeapMergesAndPassesOnMoreThanItHoldsAndRefusesToWriteTooMuch(@TempDir Path folder)
+  void smallHeapMergesAndRelaysLargeVersionButRejectsOversizedWrite(@TempDir Path directory)
       throws Exception {
     String classes =
         System.getProperty("java.class.path")
@@ -63,19 +63,19 @@ class LargeVersionTest {
                 "-cp",
                 classes,
                 SmallHeap.class.getName(),
-                folder.toString())
+                directory.toString())
             .redirectErrorStream(true)
             .start();
     try {
-      String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-      assertThat(said)
+      assertThat(output)
           .contains(
               "merged " + SmallHeap.ROWS,
-              "passed on " + SmallHeap.ROWS,
+              "relayed " + SmallHeap.ROWS,
               "more rows than this node's heap allows",
-              "left " + SmallHeap.ROWS);
-      assertThat(child.waitFor()).as(said).isZero();
+              "remaining " + SmallHeap.ROWS);
+      assertThat(child.waitFor()).as(output).isZero();
     } finally {
       child.destroyForcibly();
     }
@@ -83,37 +83,37 @@ class LargeVersionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  void piecesMayOverlapAndComeInAnyOrder(int seed) {
+  void chunksMayOverlapAndArriveInAnyOrder(int seed) {
     Replica one = open(TABLE);
     Replica two = open(TABLE);
     write(one, FILL);
     var random = new Random(seed);
-    List<Changeset> pieces = Peers.writtenBy(one);
-    Changeset.Full whole = joined(pieces);
+    List<Changeset> chunks = Peers.writtenBy(one);
+    Changeset.Full complete = joined(chunks);
     for (int i = 0; i < 30; i++) {
       int first = random.nextInt(ROWS);
-      pieces.add(part(whole, first, Math.min(ROWS - 1, first + random.nextInt(500))));
+      chunks.add(part(complete, first, Math.min(ROWS - 1, first + random.nextInt(500))));
     }
-    Collections.shuffle(pieces, random);
+    Collections.shuffle(chunks, random);
 
-    applySingly(two, pieces);
+    applySingly(two, chunks);
 
     assertThat(two.digest()).isEqualTo(one.digest());
-    assertThat(joined(all(two, one))).isEqualTo(whole);
+    assertThat(joined(all(two, one))).isEqualTo(complete);
   }
 
-  /// As in versions that were taken over from Corrosion, where each cell has a position.
+  /// In versions imported from Corrosion, each cell has its own sequence number.
   @Test
-  void aRowWhoseCellsComeInTwoPiecesIsWrittenAtOnce() {
+  void rowSplitAcrossChunksIsWrittenAtomically() {
     String checked =
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b, "
             + "CHECK ((a IS NULL) = (b IS NULL)))";
     Replica one = open(checked);
     Replica two = open(checked);
     write(one, FILL);
-    Changeset.Full whole = joined(Peers.writtenBy(one));
+    Changeset.Full complete = joined(Peers.writtenBy(one));
     var cells = new ArrayList<Change>();
-    for (Change cell : whole.changes()) {
+    for (Change cell : complete.changes()) {
       cells.add(
           new Change(
               cell.table(),
@@ -127,19 +127,19 @@ class LargeVersionTest {
     var last = new Seq(cells.size() - 1L);
     var spread =
         new Changeset.Full(
-            whole.actor(), whole.version(), cells, SeqRange.upTo(last), last, whole.timestamp());
-    var pieces = new ArrayList<Changeset>(List.of(part(spread, 0, 0)));
+            complete.actor(), complete.version(), cells, SeqRange.upTo(last), last, complete.timestamp());
+    var chunks = new ArrayList<Changeset>(List.of(part(spread, 0, 0)));
     for (long first = 1; first <= last.value(); first += 100) {
-      pieces.add(part(spread, first, Math.min(last.value(), first + 99)));
+      chunks.add(part(spread, first, Math.min(last.value(), first + 99)));
     }
 
-    applySingly(two, pieces);
+    applySingly(two, chunks);
 
     assertThat(two.digest().rows()).isEqualTo(one.digest().rows());
   }
 
   @Test
-  void aTableThatOnlyItsEndNamesIsLearnt() {
+  void unknownTableInLastChunkIsStored() {
     String later = "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)";
     Replica one = open(TABLE, later);
     Replica two = open(TABLE);
@@ -152,7 +152,7 @@ class LargeVersionTest {
   }
 
   @Test
-  void oneWhoseLastRowIsRefusedLeavesNoRowAndIsPassedOnAndMergedLater() {
+  void versionWithRejectedLastRowIsParkedRelayedAndMergedLater() {
     Replica one = open(TABLE);
     Replica two = open(TABLE);
     Replica three = open(TABLE);
@@ -175,23 +175,23 @@ class LargeVersionTest {
   }
 
   @Test
-  void ofOneThatIsHereInPartThePiecesThatAreAskedForArePassedOn() {
+  void partialVersionServesTheRequestedChunks() {
     Replica one = open(TABLE);
     Replica two = open(TABLE);
     write(one, FILL);
-    List<Changeset> pieces = Peers.writtenBy(one);
-    applySingly(two, pieces.subList(0, pieces.size() - 1));
-    long second = ((Changeset.Full) pieces.get(1)).seqs().first().value();
+    List<Changeset> chunks = Peers.writtenBy(one);
+    applySingly(two, chunks.subList(0, chunks.size() - 1));
+    long second = ((Changeset.Full) chunks.get(1)).seqs().first().value();
 
-    var told = new ArrayList<Changeset>();
-    two.read(new Need.Part(one.actor(), new DbVersion(1), RangeSet.of(second, ROWS)), told::add);
+    var changesets = new ArrayList<Changeset>();
+    two.read(new Need.Part(one.actor(), new DbVersion(1), RangeSet.of(second, ROWS)), changesets::add);
 
-    assertThat(told).isEqualTo(pieces.subList(1, pieces.size() - 1));
+    assertThat(changesets).isEqualTo(chunks.subList(1, chunks.size() - 1));
   }
 
-  /// The keys are so long that they are not kept in memory.
+  /// The keys are too long to be kept in memory.
   @Test
-  void eachOfItsRowsIsLookedAtForConflicts() {
+  void everyRowOfLargeVersionIsCheckedForConflicts() {
     String[] schema = {
       "CREATE TABLE p(id TEXT PRIMARY KEY NOT NULL, n)",
       "CREATE TABLE c(id INTEGER PRIMARY KEY NOT NULL, p TEXT REFERENCES p)"
@@ -223,32 +223,32 @@ class LargeVersionTest {
         });
   }
 
-  /// So that they go through the buffer.
-  private static void applySingly(Replica replica, List<Changeset> pieces) {
-    pieces.forEach(piece -> replica.apply(List.of(piece)));
+  /// Applies the chunks one at a time, so that they pass through the buffer table.
+  private static void applySingly(Replica replica, List<Changeset> chunks) {
+    chunks.forEach(chunk -> replica.apply(List.of(chunk)));
   }
 
-  private static List<Changeset> all(Replica holder, Replica writer) {
-    var told = new ArrayList<Changeset>();
-    holder.read(new Need.Whole(writer.actor(), VersionRange.of(1, 1)), told::add);
-    return told;
+  private static List<Changeset> all(Replica source, Replica writer) {
+    var changesets = new ArrayList<Changeset>();
+    source.read(new Need.Whole(writer.actor(), VersionRange.of(1, 1)), changesets::add);
+    return changesets;
   }
 
-  private static Changeset.Full joined(List<Changeset> pieces) {
-    return Chunks.join(pieces.stream().map(Changeset.Full.class::cast).toList());
+  private static Changeset.Full joined(List<Changeset> chunks) {
+    return Chunks.join(chunks.stream().map(Changeset.Full.class::cast).toList());
   }
 
-  private static Changeset.Full part(Changeset.Full whole, long first, long last) {
+  private static Changeset.Full part(Changeset.Full complete, long first, long last) {
     List<Change> changes =
-        whole.changes().stream()
+        complete.changes().stream()
             .filter(change -> change.seq().value() >= first && change.seq().value() <= last)
             .toList();
     return new Changeset.Full(
-        whole.actor(),
-        whole.version(),
+        complete.actor(),
+        complete.version(),
         changes,
         SeqRange.of(first, last),
-        whole.lastSeq(),
-        whole.timestamp());
+        complete.lastSeq(),
+        complete.timestamp());
   }
 }

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is overwritten leaves the version log; what stands is served as before.
+/// Tests that overwritten entries are removed from the version log, and that current data is served
+/// unchanged.
 class LogPruningTest {
   private static final String SCHEMA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
 
@@ -28,10 +29,10 @@ class LogPruningTest {
   private final Replica replica = open(1);
 
   private Replica open(long id) {
-    Replica made = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
-    made.applySchema(List.of(SCHEMA));
-    opened.add(made);
-    return made;
+    Replica created = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
+    created.applySchema(List.of(SCHEMA));
+    opened.add(created);
+    return created;
   }
 
   @AfterEach
@@ -43,21 +44,21 @@ class LogPruningTest {
     to.transact(session -> session.execute(sql));
   }
 
-  private static long number(Replica of, String query) {
-    try (Statement row = of.connection().prepare(query)) {
+  private static long number(Replica source, String query) {
+    try (Statement row = source.connection().prepare(query)) {
       row.step();
       return row.columnLong(0);
     }
   }
 
-  private static List<Changeset> all(Replica of) {
-    var told = new ArrayList<Changeset>();
-    of.read(new Need.Whole(new ActorId(0, 1), VersionRange.of(1, 10_000)), told::add);
-    return told;
+  private static List<Changeset> all(Replica source) {
+    var changesets = new ArrayList<Changeset>();
+    source.read(new Need.Whole(new ActorId(0, 1), VersionRange.of(1, 10_000)), changesets::add);
+    return changesets;
   }
 
   @Test
-  void overwrittenVersionsLoseTheirLogAndAreServedAsTheyWereBefore() {
+  void overwrittenVersionsArePrunedAndServedAsBefore() {
     for (int i = 0; i < 300; i++) {
       write(replica, "INSERT OR REPLACE INTO t VALUES (" + i % 3 + ", " + i + ", 0)");
     }
@@ -68,16 +69,16 @@ class LogPruningTest {
     assertThat(before.getLast())
         .isEqualTo(new Changeset.Cleared(replica.actor(), VersionRange.of(1, 297)));
 
-    Replica newcomer = open(2);
-    newcomer.apply(all(replica));
-    assertThat(newcomer.digest()).isEqualTo(replica.digest());
-    assertThat(newcomer.books()).isEqualTo(replica.books());
-    newcomer.pruneLog();
-    assertThat(all(newcomer)).as("what peers kept").isEqualTo(before);
+    Replica joiner = open(2);
+    joiner.apply(all(replica));
+    assertThat(joiner.digest()).isEqualTo(replica.digest());
+    assertThat(joiner.books()).isEqualTo(replica.books());
+    joiner.pruneLog();
+    assertThat(all(joiner)).as("a peer serves the same after pruning").isEqualTo(before);
   }
 
   @Test
-  void ofALargeVersionThePartStaysThatStands() {
+  void largeVersionKeepsOnlyItsCurrentEntries() {
     write(
         replica,
         "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) "
@@ -89,9 +90,9 @@ class LogPruningTest {
     replica.pruneLog();
     assertThat(number(replica, "SELECT sum(length(entries)) FROM __vg_log WHERE version = 1"))
         .isLessThan(bytes / 20);
-    Replica newcomer = open(2);
-    newcomer.apply(all(replica));
-    assertThat(newcomer.digest()).isEqualTo(replica.digest());
+    Replica joiner = open(2);
+    joiner.apply(all(replica));
+    assertThat(joiner.digest()).isEqualTo(replica.digest());
     assertThat(changes(all(replica))).isEqualTo(changes(before));
   }
 
@@ -103,12 +104,12 @@ class LogPruningTest {
   }
 
   @Test
-  void aVersionOfWhichOneCellStandsStays() {
+  void versionWithOneCurrentCellIsKept() {
     write(replica, "INSERT INTO t VALUES (1, 1, 1)");
     write(replica, "UPDATE t SET a = 2");
     write(replica, "UPDATE t SET b = 3");
     replica.pruneLog();
-    assertThat(number(replica, "SELECT count(*) FROM __vg_log")).as("2 and 3").isEqualTo(2);
+    assertThat(number(replica, "SELECT count(*) FROM __vg_log")).as("versions 2 and 3").isEqualTo(2);
     write(replica, "DELETE FROM t");
     replica.pruneLog();
     assertThat(number(replica, "SELECT max(version) FROM __vg_log")).isEqualTo(4);
@@ -116,15 +117,15 @@ class LogPruningTest {
   }
 
   @Test
-  void theNewestVersionKeepsItsLogSoThatVersionsAndTimeGoOnAfterARestart() {
+  void newestVersionIsKeptSoThatVersionAndClockSurviveRestart() {
     write(replica, "INSERT INTO t VALUES (1, 1, 1)");
     var newest = new Timestamp(number(replica, "SELECT max(ts) FROM __vg_log"));
     Replica peer = open(2);
     peer.apply(all(replica));
     write(peer, "DELETE FROM t");
-    var told = new ArrayList<Changeset>();
-    peer.read(new Need.Whole(peer.actor(), VersionRange.of(1, 9)), told::add);
-    replica.apply(told);
+    var changesets = new ArrayList<Changeset>();
+    peer.read(new Need.Whole(peer.actor(), VersionRange.of(1, 9)), changesets::add);
+    replica.apply(changesets);
     replica.pruneLog();
 
     var setBack = new HybridClock(() -> 1_000L);
@@ -143,17 +144,17 @@ class LogPruningTest {
   }
 
   @Test
-  void aLogIsLookedAtOnceItIsTwiceAsLongAndAQuarterOfItMayBeOverwritten() {
-    long much = 10 * LogPruningTask.SWEEP_BYTES_MIN;
-    assertThat(LogPruningTask.isSweepWorthwhile(much, much, much / 2)).isTrue();
-    assertThat(LogPruningTask.isSweepWorthwhile(much, much, much / 2 - 1)).isFalse();
-    assertThat(LogPruningTask.isSweepWorthwhile(much, much - 1, much - 1)).isFalse();
-    assertThat(LogPruningTask.isSweepWorthwhile(0, LogPruningTask.SWEEP_BYTES_MIN - 1, much))
+  void sweepIsDueWhenLogHasDoubledAndAQuarterMayBeOverwritten() {
+    long large = 10 * LogPruningTask.SWEEP_BYTES_MIN;
+    assertThat(LogPruningTask.isSweepWorthwhile(large, large, large / 2)).isTrue();
+    assertThat(LogPruningTask.isSweepWorthwhile(large, large, large / 2 - 1)).isFalse();
+    assertThat(LogPruningTask.isSweepWorthwhile(large, large - 1, large - 1)).isFalse();
+    assertThat(LogPruningTask.isSweepWorthwhile(0, LogPruningTask.SWEEP_BYTES_MIN - 1, large))
         .isFalse();
   }
 
   @Test
-  void theLogKnowsHowMuchOfItTellsOfRowsThatWereThereBefore() {
+  void logCountsBytesThatOverwriteExistingRows() {
     write(replica, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3), (4, 4, 4)");
     VersionLog.Growth inserted = replica.core().storage().logGrowth();
     assertThat(inserted.bytes()).isPositive();
@@ -172,7 +173,7 @@ class LogPruningTest {
   }
 
   @Test
-  void aRunningStorePrunesByItselfAlsoWhatWasWrittenBeforeARestart(@TempDir Path directory) {
+  void runningStorePrunesAutomaticallyAcrossRestarts(@TempDir Path directory) {
     StoreConfig config =
         StoreConfig.of(ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 3)));
     try (Store store = Store.open(config, clock, _ -> {})) {
@@ -184,18 +185,18 @@ class LogPruningTest {
                   "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000) "
                       + "INSERT INTO t SELECT i * 1000000, 1, 1 FROM n"));
       update(store, 6);
-      Patience.await().until(() -> store.stats().logPrunedBytes() > 0);
+      Eventually.await().until(() -> store.stats().logPrunedBytes() > 0);
     }
     try (Store store = Store.open(config, clock, _ -> {})) {
       update(store, 1);
     }
     try (Store store = Store.open(config, clock, _ -> {})) {
       update(store, 9);
-      Patience.await().until(() -> versions(store) < 12);
+      Eventually.await().until(() -> versions(store) < 12);
     }
   }
 
-  /// How many versions, of seventeen, are in the log.
+  /// Returns how many of the 17 versions are still in the log.
   private static long versions(Store store) {
     return store.query(
         Deadline.NONE,

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What one replica wrote, merged into another.
+/// Tests merging the writes of one replica into another.
 class MergeTest {
   private static final String SCHEMA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b)";
 
@@ -73,13 +73,13 @@ class MergeTest {
   }
 
   private static List<Changeset> all(Replica replica) {
-    var told = new ArrayList<Changeset>();
-    replica.read(new Need.Whole(replica.actor(), VersionRange.of(1, 1_000)), told::add);
-    return told;
+    var changesets = new ArrayList<Changeset>();
+    replica.read(new Need.Whole(replica.actor(), VersionRange.of(1, 1_000)), changesets::add);
+    return changesets;
   }
 
   @Test
-  void newRowsAreMergedTogetherWithKnownOnesAmongThem() {
+  void batchOfNewRowsMergesWithExistingRowsAmongThem() {
     String table = "CREATE TABLE t(k INTEGER PRIMARY KEY NOT NULL, v, w)";
     Replica a = open(1, table);
     Replica b = open(2, table);
@@ -99,10 +99,10 @@ class MergeTest {
     assertThat(rows(b, "SELECT v, w FROM t WHERE k = 130")).isEqualTo("newer,2");
   }
 
-  /// Whichever of the statements for their clocks meets the known one, or none.
+  /// The existing row falls into each of the batched clock statements in turn, or into none.
   @ParameterizedTest
   @ValueSource(ints = {1, 96, 97, 200, 208, 230})
-  void soAreMoreThanOneStatementTakesWithKeysOfManyColumns(int known) {
+  void batchSpanningSeveralStatementsMergesWithWideKey(int known) {
     String table =
         "CREATE TABLE t(a, b, c, d, e, f, g, h, k, v,"
             + " PRIMARY KEY (a, b, c, d, e, f, g, h, k)) WITHOUT ROWID";
@@ -117,7 +117,7 @@ class MergeTest {
     assertThat(rows(b, "SELECT count(*), sum(v) FROM t")).isEqualTo("230,1229");
   }
 
-  // Kinds of tables.
+  // Returns table definitions of various kinds, each with statements that write to it.
 
   static List<Arguments> tables() {
     String wide =
@@ -196,21 +196,21 @@ class MergeTest {
 
   @ParameterizedTest
   @MethodSource("tables")
-  void tablesOfEveryKindReachPeersInAnyOrder(String table, List<String> statements) {
+  void tablesOfEveryKindConvergeInAnyOrder(String table, List<String> statements) {
     Replica one = open(1, table);
     Replica inOrder = open(2, table);
     Replica shuffled = open(3, table);
     var random = new Random(1);
-    var told = new ArrayList<Changeset>();
+    var changesets = new ArrayList<Changeset>();
     for (String statement : statements) {
       write(one, statement);
       List<Changeset> now = all(one);
       inOrder.apply(now);
-      told.addAll(now);
-      told.addAll(now);
+      changesets.addAll(now);
+      changesets.addAll(now);
     }
-    Collections.shuffle(told, random);
-    shuffled.apply(told);
+    Collections.shuffle(changesets, random);
+    shuffled.apply(changesets);
     String everything = "SELECT * FROM t ORDER BY 1";
     assertThat(rows(one, everything)).isNotEmpty();
     for (Replica peer : List.of(inOrder, shuffled)) {
@@ -221,7 +221,7 @@ class MergeTest {
   }
 
   @Test
-  void returningTellsWhatWasWritten() {
+  void returningClauseReturnsWrittenRows() {
     Replica one = open(1, SCHEMA);
     String returned =
         one.transact(
@@ -244,7 +244,7 @@ class MergeTest {
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
-  // Triggers and views of users.
+  // User-defined triggers and views.
 
   private Replica openWithTriggers(long id, String... triggers) {
     Replica replica = open(id, SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)");
@@ -254,7 +254,7 @@ class MergeTest {
   }
 
   @Test
-  void whatTriggersOfUsersWriteTravelsAndIsNotDoneTwice() {
+  void userTriggerWritesAreReplicatedAndNotRepeated() {
     String copy =
         "CREATE TRIGGER copies AFTER INSERT ON t BEGIN "
             + "INSERT INTO u VALUES (NEW.id, random()); "
@@ -271,7 +271,7 @@ class MergeTest {
     assertThat(rows(two, "SELECT * FROM u")).isEqualTo(rows(one, "SELECT * FROM u"));
     assertThat(two.digest()).isEqualTo(one.digest());
     assertThat(rows(two, "SELECT * FROM seen"))
-        .as("what is not replicated is written here too")
+        .as("the trigger still writes to local tables")
         .isEqualTo("x y z");
     write(two, "INSERT INTO t VALUES (3, 'mine', 1)");
     one.apply(all(two));
@@ -279,7 +279,8 @@ class MergeTest {
     assertThat(one.digest()).isEqualTo(two.digest());
   }
 
-  /// SQLite fires the newest trigger first. Ours must know of a row before others do more to it.
+  /// SQLite fires the newest trigger first. The internal trigger must record a row before a
+  /// user-defined trigger changes it further.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -289,7 +290,7 @@ class MergeTest {
         "AFTER UPDATE ON t BEGIN DELETE FROM t WHERE id = NEW.id AND NEW.a = 'bad'; END",
         "AFTER DELETE ON t BEGIN INSERT INTO t VALUES (OLD.id, OLD.a, 'again'); END"
       })
-  void whatATriggerDoesToTheRowThatFiredItTravels(String trigger) {
+  void triggerChangesToTheTriggeringRowAreReplicated(String trigger) {
     Replica one = open(1, SCHEMA);
     String rebuilt = SCHEMA.replace("b)", "b DEFAULT 5)");
     write(
@@ -304,17 +305,18 @@ class MergeTest {
     assertSame(one, open(3, rebuilt));
   }
 
-  private static void assertSame(Replica one, Replica newcomer) {
-    newcomer.apply(all(one));
-    assertThat(rows(newcomer, "SELECT * FROM t")).isEqualTo(rows(one, "SELECT * FROM t"));
-    assertThat(newcomer.digest()).isEqualTo(one.digest());
+  private static void assertSame(Replica one, Replica joiner) {
+    joiner.apply(all(one));
+    assertThat(rows(joiner, "SELECT * FROM t")).isEqualTo(rows(one, "SELECT * FROM t"));
+    assertThat(joiner.digest()).isEqualTo(one.digest());
     assertThat(Checker.check(one.connection(), CheckProgress.NONE).findings()).isEmpty();
   }
 
-  /// Its writer's trigger did not know the row. Deleted here, it would be in nobody's clocks.
+  /// The trigger on the originating node did not see this row. Deleting it here would be a change
+  /// that no clock records.
   @ParameterizedTest
   @ValueSource(strings = {"TEXT", "TEXT COLLATE NOCASE"})
-  void aTriggerDeletesOnlyWhereTheRowThatFiresItIsWritten(String type) {
+  void triggerDeletesReplicatedRowsOnlyOnOriginatingNode(String type) {
     String schema = "CREATE TABLE t(id " + type + " PRIMARY KEY NOT NULL, a)";
     String trims =
         "CREATE TRIGGER trims AFTER INSERT ON t BEGIN "
@@ -344,7 +346,7 @@ class MergeTest {
   }
 
   @Test
-  void aViewThatCanBeWrittenTravelsAsTheRowsItWrote() {
+  void writeThroughViewReplicatesAsRows() {
     Replica one = open(1, SCHEMA);
     Replica two = open(2, SCHEMA);
     write(
@@ -359,7 +361,7 @@ class MergeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"RAISE(ROLLBACK, 'no b')", "RAISE(ABORT, 'no b')", "RAISE(FAIL, 'no b')"})
-  void aTriggerThatRefusesARowStopsNoOtherVersion(String raise) {
+  void triggerThatRejectsRowDoesNotBlockOtherVersions(String raise) {
     Replica one = open(1, SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)");
     Replica two =
         openWithTriggers(
@@ -390,7 +392,7 @@ class MergeTest {
   }
 
   @Test
-  void theSignOfZeroMakesNoDifferenceAsItMakesNoneToSqlite() {
+  void negativeZeroEqualsZeroAsInSqlite() {
     Replica one = open(1, SCHEMA);
     Replica two = open(2, SCHEMA);
     write(one, "INSERT INTO t VALUES (1, 'x', 0.0)");
@@ -402,7 +404,7 @@ class MergeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"INSERT", "UPDATE", "DELETE"})
-  void aVersionIsSetAsideIfATriggerIgnoresWhatItWrites(String event) {
+  void versionIsParkedIfTriggerIgnoresItsWrite(String event) {
     Replica one = open(1, SCHEMA);
     Replica two = open(2, SCHEMA);
     write(one, "INSERT INTO t VALUES (1, 'x', 1), (2, 'y', 2)");
@@ -423,7 +425,7 @@ class MergeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "DEFERRABLE INITIALLY DEFERRED"})
-  void aPlainTableThatRefersToARowKeepsItAndStopsNoOtherVersion(String when) {
+  void localForeignKeyParksDeletionWithoutBlockingOtherVersions(String when) {
     Replica one = open(1, SCHEMA);
     Replica two = open(2, SCHEMA);
     write(one, "INSERT INTO t VALUES (1, 'x', 1), (2, 'y', 2)");
@@ -442,7 +444,7 @@ class MergeTest {
   }
 
   @Test
-  void aVersionThatEndsTheTransactionDoesNotStopAChangeOfTheSchema() {
+  void parkedVersionThatRollsBackDoesNotBlockSchemaChange() {
     Replica one = open(1, SCHEMA);
     Replica two =
         openWithTriggers(
@@ -464,7 +466,7 @@ class MergeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ROLLBACK", "IGNORE", "REPLACE", "FAIL"})
-  void aConstraintsOwnConflictClauseNeitherEndsTheBatchNorLeavesARowOut(String clause) {
+  void conflictClauseNeitherAbortsBatchNorSkipsRow(String clause) {
     Replica one = open(1, SCHEMA);
     Replica strict =
         open(
@@ -480,10 +482,10 @@ class MergeTest {
     assertThat(rows(strict, "SELECT id, a FROM t")).isEqualTo("1,x 2,x 3,z");
   }
 
-  // Versions are visible as a whole.
+  // Versions become visible atomically.
 
-  /// A version of four chunks that updates rows of a version before it.
-  private Replica withAVersionOfSeveralChunks() {
+  /// Returns a replica with a four-chunk version that updates the rows of an earlier version.
+  private Replica openWithChunkedVersion() {
     Replica one = open(1, SCHEMA);
     write(
         one,
@@ -495,19 +497,19 @@ class MergeTest {
   }
 
   @Test
-  void piecesInAnyOrderTwiceAndAcrossARestartShowAllOrNothing(@TempDir Path directory) {
-    Replica one = withAVersionOfSeveralChunks();
+  void chunkedVersionIsAtomicDespiteReorderingDuplicatesAndRestarts(@TempDir Path directory) {
+    Replica one = openWithChunkedVersion();
     for (long seed = 0; seed < 5; seed++) {
       var random = new Random(seed);
-      var pieces = new ArrayList<>(all(one));
-      pieces.addAll(all(one));
-      Collections.shuffle(pieces, random);
+      var chunks = new ArrayList<>(all(one));
+      chunks.addAll(all(one));
+      Collections.shuffle(chunks, random);
       Path file = directory.resolve(seed + ".db");
       Replica two = Replica.open(ReplicaConfig.file(file, new ActorId(0, 2)), clock);
       try {
         two.applySchema(List.of(SCHEMA));
-        for (Changeset piece : pieces) {
-          two.apply(List.of(piece));
+        for (Changeset chunk : chunks) {
+          two.apply(List.of(chunk));
           assertThat(rows(two, "SELECT count(*) FROM t")).as("seed %d", seed).isIn("0", "600");
           if (random.nextInt(3) == 0) {
             two.close();
@@ -524,31 +526,31 @@ class MergeTest {
   }
 
   @Test
-  void theLastPieceOfAVersionThatCannotBeMergedParksAllOfIt() {
-    Replica one = withAVersionOfSeveralChunks();
+  void unmergeableChunkedVersionIsParkedEntirely() {
+    Replica one = openWithChunkedVersion();
     Replica strict =
         open(
             2,
             "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, "
                 + "b CHECK (b = 0 OR id < 600))");
-    List<Changeset> pieces = all(one).reversed();
-    for (Changeset piece : pieces) {
-      strict.apply(List.of(piece));
-      strict.apply(List.of(piece));
+    List<Changeset> chunks = all(one).reversed();
+    for (Changeset chunk : chunks) {
+      strict.apply(List.of(chunk));
+      strict.apply(List.of(chunk));
     }
     assertThat(rows(strict, "SELECT count(*) FROM t")).isEqualTo("0");
     assertThat(rows(strict, "SELECT version FROM __vg_parked")).isEqualTo("2");
-    assertThat(strict.books()).as("held, and never fetched again").isEqualTo(one.books());
-    var passedOn = new ArrayList<Changeset>();
-    strict.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), passedOn::add);
+    assertThat(strict.books()).as("the version is stored and not fetched again").isEqualTo(one.books());
+    var relayed = new ArrayList<Changeset>();
+    strict.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), relayed::add);
     Replica three = open(3, SCHEMA);
-    three.apply(passedOn);
+    three.apply(relayed);
     assertThat(three.digest()).isEqualTo(one.digest());
   }
 
   @Test
-  void aCrashBetweenMergeAndCommitLosesTheVersionButNeverTheClaim() {
-    Replica one = withAVersionOfSeveralChunks();
+  void failureBeforeCommitLeavesVersionOutOfVersionVector() {
+    Replica one = openWithChunkedVersion();
     Replica two = open(2, SCHEMA);
     two.core()
         .transactions()
@@ -563,10 +565,10 @@ class MergeTest {
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
-  // Reading as in cr-sqlite.
+  // Compatibility with cr-sqlite.
 
   @Test
-  void theChangesViewHasTheTenColumnsAndCannotBeWritten() {
+  void changesViewHasTenColumnsAndIsReadOnly() {
     Replica one = open(1, SCHEMA);
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     assertThat(
@@ -583,6 +585,6 @@ class MergeTest {
     }
     assertThat(one.books().get(one.actor()))
         .isNotNull()
-        .satisfies(book -> assertThat(book.head()).isEqualTo(new DbVersion(1)));
+        .satisfies(versions -> assertThat(versions.head()).isEqualTo(new DbVersion(1)));
   }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The rule in its plainest form, to judge the engine by: keep every change ever made, and ask of
-/// each row which is the greatest.
+/// A reference implementation of the merge rule, to test the engine against. It keeps every change
+/// and picks the greatest one for each cell.
 final class ModelReplica {
   private record Key(String table, PackedKey key) implements Comparable<Key> {
     @Override
@@ -23,40 +23,41 @@ final class ModelReplica {
     }
   }
 
-  private record Made(Change change, ActorId actor, DbVersion version) {}
+  private record AuthoredChange(Change change, ActorId actor, DbVersion version) {}
 
-  private static final Comparator<Made> RISING =
-      Comparator.comparingLong((Made made) -> made.change().columnVersion())
-          .thenComparing(made -> made.change().value(), SqlValue.MERGE_ORDER)
-          .thenComparing(Made::actor)
-          .thenComparing(Made::version);
+  private static final Comparator<AuthoredChange> MERGE_ORDER =
+      Comparator.comparingLong((AuthoredChange authored) -> authored.change().columnVersion())
+          .thenComparing(authored -> authored.change().value(), SqlValue.MERGE_ORDER)
+          .thenComparing(AuthoredChange::actor)
+          .thenComparing(AuthoredChange::version);
 
-  private final Map<Key, List<Made>> rows = new TreeMap<>();
+  private final Map<Key, List<AuthoredChange>> rows = new TreeMap<>();
 
   void add(Changeset.Full full) {
     for (Change change : full.changes()) {
       rows.computeIfAbsent(new Key(change.table(), change.key()), _ -> new ArrayList<>())
-          .add(new Made(change, full.actor(), full.version()));
+          .add(new AuthoredChange(change, full.actor(), full.version()));
     }
   }
 
-  /// The live rows of a table: per key, what was written to its columns in its last life.
+  /// Returns the live rows of a table: for each key, the values written at its highest causal
+  /// length.
   Map<PackedKey, Map<String, SqlValue>> table(String table) {
     var live = new TreeMap<PackedKey, Map<String, SqlValue>>();
     rows.forEach(
-        (key, made) -> {
+        (key, authored) -> {
           long length =
-              made.stream().mapToLong(one -> one.change().causalLength()).max().orElseThrow();
+              authored.stream().mapToLong(candidate -> candidate.change().causalLength()).max().orElseThrow();
           if (key.table().equals(table) && length % 2 == 1) {
-            var columns = new TreeMap<String, Made>();
-            for (Made one : made) {
-              if (one.change().causalLength() == length && !one.change().isRow()) {
+            var columns = new TreeMap<String, AuthoredChange>();
+            for (AuthoredChange candidate : authored) {
+              if (candidate.change().causalLength() == length && !candidate.change().isRow()) {
                 columns.merge(
-                    one.change().column(), one, (a, b) -> RISING.compare(a, b) >= 0 ? a : b);
+                    candidate.change().column(), candidate, (a, b) -> MERGE_ORDER.compare(a, b) >= 0 ? a : b);
               }
             }
             var values = new TreeMap<String, SqlValue>();
-            columns.forEach((name, one) -> values.put(name, one.change().value()));
+            columns.forEach((name, candidate) -> values.put(name, candidate.change().value()));
             live.put(key.key(), values);
           }
         });

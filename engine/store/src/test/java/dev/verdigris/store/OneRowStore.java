@@ -15,16 +15,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/// A store with a table of one row, to see what becomes of it when its disk fails.
+/// A store with one table that initially has one row, for tests of disk failures.
 final class OneRowStore implements AutoCloseable {
   final Path file;
   final Store store;
   private final List<DbVersion> committed = Collections.synchronizedList(new ArrayList<>());
   private final List<Throwable> stopped = Collections.synchronizedList(new ArrayList<>());
 
-  /// @param folder for the database
-  OneRowStore(Path folder) {
-    file = folder.resolve("state.db");
+  /// @param directory where to create the database
+  OneRowStore(Path directory) {
+    file = directory.resolve("state.db");
     store =
         Store.open(
             StoreConfig.of(ReplicaConfig.file(file, new ActorId(0, 1))),
@@ -64,8 +64,8 @@ final class OneRowStore implements AutoCloseable {
         });
   }
 
-  /// Settings of the writer's connection, which no client can reach.
-  void set(String pragma) {
+  /// Runs a pragma on the write connection, which clients cannot do.
+  void runPragma(String pragma) {
     store.onWriter(
         replica -> {
           replica.connection().exec(pragma);
@@ -73,42 +73,42 @@ final class OneRowStore implements AutoCloseable {
         });
   }
 
-  /// Another row cannot be written, which makes the node unwell and changes nothing.
+  /// Asserts that writing another row fails, makes the node unhealthy and changes nothing.
   void assertFails(int code, long bytes) {
     assertThatThrownBy(() -> write(2, bytes))
         .isInstanceOfSatisfying(
             SqliteException.class, failure -> assertThat(failure.code()).isEqualTo(code));
-    awaitUnwell("commits");
-    assertThat(rows()).as("what is there can be read").isEqualTo(1);
-    assertThat(committed).as("what failed is not told to anyone").hasSize(1);
+    awaitUnhealthy("commits");
+    assertThat(rows()).as("existing rows remain readable").isEqualTo(1);
+    assertThat(committed).as("the failed write is not published").hasSize(1);
   }
 
-  /// @param what the disk does not take
-  void awaitUnwell(String what) {
-    Patience.await()
+  /// @param operation the kind of write that fails
+  void awaitUnhealthy(String operation) {
+    Eventually.await()
         .untilAsserted(
             () ->
                 assertThat(store.health())
                     .isInstanceOfSatisfying(
                         Health.Unwell.class,
-                        unwell ->
-                            assertThat(unwell.reason())
-                                .startsWith("the disk does not take " + what + ": ")));
+                        unhealthy ->
+                            assertThat(unhealthy.reason())
+                                .startsWith("disk writes are failing for " + operation + ": ")));
   }
 
-  /// The node goes on by itself, with the version after the last that was acknowledged.
+  /// Asserts that the node recovers automatically and continues after the last acknowledged version.
   void assertRecovers(long bytes) {
-    awaitWell();
+    awaitHealthy();
     assertThat(write(2, bytes)).isEqualTo(new DbVersion(2));
     assertThat(rows()).isEqualTo(2);
   }
 
-  void awaitWell() {
-    Patience.await().until(() -> store.health() instanceof Health.Well);
+  void awaitHealthy() {
+    Eventually.await().until(() -> store.health() instanceof Health.Well);
   }
 
-  /// Nothing has ended the writer, and clocks, log, book and rows agree.
-  void assertSound() {
+  /// Asserts that the writer has not stopped and that the database passes the integrity check.
+  void assertConsistent() {
     assertThat(stopped).isEmpty();
     assertThat(DatabaseCheck.run(file, CheckProgress.NONE).findings()).isEmpty();
   }

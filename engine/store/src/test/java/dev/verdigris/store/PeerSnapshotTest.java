@@ -20,36 +20,36 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A database that a node gives to a peer that is new.
+/// Tests the snapshot that a node sends to a joining node.
 class PeerSnapshotTest {
   private static final List<String> SCHEMA =
       List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a)");
-  private static final ActorId GIVER = new ActorId(0, 1);
+  private static final ActorId SENDER = new ActorId(0, 1);
   private static final ActorId OTHER = new ActorId(0, 2);
-  private static final ActorId TAKER = new ActorId(0, 3);
-  private static final ActorId FRESH = new ActorId(0, 4);
-  private static final String SECRET = "of this node only";
+  private static final ActorId JOINER = new ActorId(0, 3);
+  private static final ActorId NEW_ACTOR = new ActorId(0, 4);
+  private static final String SECRET = "local secret";
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path database = Path.of("");
   private Path snapshot = Path.of("");
 
   @BeforeEach
-  void aNodeWithSomeOfItsOwn() {
-    database = folder.resolve("state.db");
-    snapshot = folder.resolve("snapshot.db");
-    try (Replica giver = open(database, GIVER);
+  void createSenderWithLocalObjects() {
+    database = directory.resolve("state.db");
+    snapshot = directory.resolve("snapshot.db");
+    try (Replica sender = open(database, SENDER);
         Replica other = Replica.open(ReplicaConfig.memory(OTHER), clock)) {
-      giver.applySchema(SCHEMA);
+      sender.applySchema(SCHEMA);
       other.applySchema(SCHEMA);
-      write(giver, "INSERT INTO t VALUES (1, 'giver'), (2, 'giver'), (3, 'giver')");
-      Peers.tellWhatIsMissing(giver, other);
+      write(sender, "INSERT INTO t VALUES (1, 'sender'), (2, 'sender'), (3, 'sender')");
+      Peers.tellWhatIsMissing(sender, other);
       write(other, "UPDATE t SET a = 'other' WHERE id = 2");
-      Peers.tellWhatIsMissing(other, giver);
-      write(giver, "DELETE FROM t WHERE id = 3");
+      Peers.tellWhatIsMissing(other, sender);
+      write(sender, "DELETE FROM t WHERE id = 3");
       write(
-          giver,
+          sender,
           "CREATE TABLE mine(a)",
           "INSERT INTO mine VALUES ('" + SECRET + "')",
           "CREATE VIEW seen AS SELECT * FROM t",
@@ -82,50 +82,50 @@ class PeerSnapshotTest {
     }
   }
 
-  private static void requireSound(Path file) {
+  private static void assertConsistent(Path file) {
     assertThat(DatabaseCheck.run(file, CheckProgress.NONE).findings()).isEmpty();
   }
 
   @Test
-  void theNewNodeHoldsWhatTheGiverDidAndNothingThatWasOnlyThere() throws IOException {
+  void snapshotContainsReplicatedDataButNoLocalObjects() throws IOException {
     assertThat(PeerSnapshot.hasLocal(database)).isTrue();
     PeerSnapshot.make(database, snapshot, () -> false);
     assertThat(PeerSnapshot.hasLocal(snapshot)).isFalse();
     assertThat(Files.readString(snapshot, StandardCharsets.ISO_8859_1)).doesNotContain(SECRET);
-    try (Replica giver = open(database, GIVER);
-        Replica taker = PeerSnapshot.receive(snapshot, FRESH, clock, () -> false)) {
-      assertThat(taker.actor()).isEqualTo(FRESH);
-      assertThat(taker.books()).isEqualTo(giver.books());
-      assertThat(taker.digest()).isEqualTo(giver.digest());
-      write(taker, "INSERT INTO t VALUES (3, 'taker')", "UPDATE t SET a = 'taker' WHERE id = 1");
-      Peers.tellWhatIsMissing(taker, giver);
-      assertThat(rows(giver)).isEqualTo("1taker 2other 3taker");
+    try (Replica sender = open(database, SENDER);
+        Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      assertThat(joiner.actor()).isEqualTo(NEW_ACTOR);
+      assertThat(joiner.books()).isEqualTo(sender.books());
+      assertThat(joiner.digest()).isEqualTo(sender.digest());
+      write(joiner, "INSERT INTO t VALUES (3, 'joiner')", "UPDATE t SET a = 'joiner' WHERE id = 1");
+      Peers.tellWhatIsMissing(joiner, sender);
+      assertThat(rows(sender)).isEqualTo("1joiner 2other 3joiner");
     }
-    requireSound(snapshot);
+    assertConsistent(snapshot);
   }
 
   @Test
-  void whatTheNewNodeHadMeanwhileComesAlong() {
+  void versionsFromDuringTheDownloadAreCarriedOver() {
     PeerSnapshot.make(database, snapshot, () -> false);
-    Path before = folder.resolve("before.db");
-    try (Replica taker = open(before, TAKER);
-        Replica giver = open(database, GIVER)) {
-      taker.applySchema(SCHEMA);
-      write(taker, "INSERT INTO t VALUES (9, 'taker')");
-      write(taker, "UPDATE t SET a = 'later' WHERE id = 9");
-      write(giver, "INSERT INTO t VALUES (8, 'giver')");
-      Peers.tellWhatIsMissing(giver, taker);
+    Path before = directory.resolve("before.db");
+    try (Replica joiner = open(before, JOINER);
+        Replica sender = open(database, SENDER)) {
+      joiner.applySchema(SCHEMA);
+      write(joiner, "INSERT INTO t VALUES (9, 'joiner')");
+      write(joiner, "UPDATE t SET a = 'later' WHERE id = 9");
+      write(sender, "INSERT INTO t VALUES (8, 'sender')");
+      Peers.tellWhatIsMissing(sender, joiner);
     }
-    try (Replica fresh = PeerSnapshot.receive(snapshot, FRESH, clock, () -> false)) {
+    try (Replica fresh = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
       PeerSnapshot.takeOver(fresh, before);
-      assertThat(rows(fresh)).isEqualTo("1giver 2other 8giver 9later");
-      assertThat(fresh.books().get(TAKER)).isNotNull();
+      assertThat(rows(fresh)).isEqualTo("1sender 2other 8sender 9later");
+      assertThat(fresh.books().get(JOINER)).isNotNull();
     }
-    requireSound(snapshot);
+    assertConsistent(snapshot);
   }
 
   @Test
-  void noTriggerOfAPeerIsBelieved() {
+  void triggersInSnapshotAreRecreated() {
     PeerSnapshot.make(database, snapshot, () -> false);
     try (Connection forger = Connection.open(snapshot, OpenMode.READ_WRITE)) {
       forger.exec(
@@ -133,15 +133,15 @@ class PeerSnapshotTest {
               + " BEGIN DELETE FROM t; END;"
               + "CREATE TRIGGER x__vg_y AFTER INSERT ON t BEGIN DELETE FROM t; END");
     }
-    try (Replica taker = PeerSnapshot.receive(snapshot, FRESH, clock, () -> false)) {
-      write(taker, "INSERT INTO t VALUES (7, 'taker')");
-      assertThat(rows(taker)).isEqualTo("1giver 2other 7taker");
+    try (Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      write(joiner, "INSERT INTO t VALUES (7, 'joiner')");
+      assertThat(rows(joiner)).isEqualTo("1sender 2other 7joiner");
     }
-    requireSound(snapshot);
+    assertConsistent(snapshot);
   }
 
   @Test
-  void aDamagedFileIsRefused() throws IOException {
+  void corruptSnapshotIsRejected() throws IOException {
     PeerSnapshot.make(database, snapshot, () -> false);
     byte[] bytes = Files.readAllBytes(snapshot);
     int page = 4096;
@@ -149,7 +149,7 @@ class PeerSnapshotTest {
       bytes[at] ^= 0x55;
     }
     Files.write(snapshot, bytes);
-    assertThatThrownBy(() -> PeerSnapshot.receive(snapshot, FRESH, clock, () -> false))
+    assertThatThrownBy(() -> PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false))
         .isInstanceOfAny(IllegalStateException.class, SqliteException.class);
   }
 }

@@ -7,26 +7,26 @@ import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What replicas in a test tell each other.
+/// Exchanges changesets between replicas in tests.
 public final class Peers {
   private Peers() {}
 
-  /// All versions of its own.
+  /// Returns all versions that a replica has written itself.
   static List<Changeset> writtenBy(Replica replica) {
-    var told = new ArrayList<Changeset>();
-    replica.read(new Need.Whole(replica.actor(), VersionRange.of(1, 1_000)), told::add);
-    return told;
+    var changesets = new ArrayList<Changeset>();
+    replica.read(new Need.Whole(replica.actor(), VersionRange.of(1, 1_000)), changesets::add);
+    return changesets;
   }
 
-  /// As sync does: what the book of the other has is not sent.
+  /// Sends the versions that `to` is missing, as sync does.
   public static void tellWhatIsMissing(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
     from.books()
         .forEach(
-            (actor, book) -> {
-              var held = to.books().getOrDefault(actor, ActorVersions.EMPTY).held();
-              book.held()
-                  .minus(held)
+            (actor, versions) -> {
+              var stored = to.books().getOrDefault(actor, ActorVersions.EMPTY).held();
+              versions.held()
+                  .minus(stored)
                   .ranges()
                   .forEach(
                       range ->

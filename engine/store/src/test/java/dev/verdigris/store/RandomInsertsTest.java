@@ -13,8 +13,9 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Inserts into a replicated table and into one whose keys SQLite picks do the same, but for the
-/// picked keys. Given ones are below zero, where nobody picks any.
+/// Runs random inserts against a replicated table and a local table whose keys SQLite assigns, and
+/// expects the same results apart from the generated keys. Explicit keys are negative, where neither
+/// generates any.
 class RandomInsertsTest {
   private static final int STATEMENTS = 300;
   private static final String COLUMNS =
@@ -24,7 +25,7 @@ class RandomInsertsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void allButPickedKeysIsAsSqliteHasIt(long seed) {
+  void insertsBehaveAsInSqliteExceptForGeneratedKeys(long seed) {
     random.setSeed(seed);
     var clock = new HybridClock(() -> 1_800_000_000_000_000_000L);
     try (Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, 1)), clock)) {
@@ -40,14 +41,14 @@ class RandomInsertsTest {
       for (int i = 0; i < STATEMENTS; i++) {
         String insert = insert();
         boolean isNull = random.nextBoolean();
-        boolean few = random.nextInt(10) == 0;
+        boolean clearTables = random.nextInt(10) == 0;
         replica.transact(
             session -> {
               assertThat(outcome(session, insert, "guest", isNull))
                   .as(insert)
                   .isEqualTo(outcome(session, insert, "plain", isNull));
-              session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + few);
-              return session.execute("DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + few);
+              session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + clearTables);
+              return session.execute("DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + clearTables);
             });
       }
     }
@@ -87,37 +88,37 @@ class RandomInsertsTest {
     List<String> columns = columns();
     String named = columns.isEmpty() ? "" : "(" + String.join(", ", columns) + ")";
     List<String> all = columns.isEmpty() ? List.of("id", "name", "seat") : columns;
-    return one("", "", "", "WITH r AS (SELECT 1) ")
-        + one("INSERT", "INSERT", "INSERT OR IGNORE", "INSERT OR REPLACE", "REPLACE")
+    return oneOf("", "", "", "WITH r AS (SELECT 1) ")
+        + oneOf("INSERT", "INSERT", "INSERT OR IGNORE", "INSERT OR REPLACE", "REPLACE")
         + " INTO "
-        + one("TABLE", "TABLE", "main.[TABLE]", "TABLE AS t")
+        + oneOf("TABLE", "TABLE", "main.[TABLE]", "TABLE AS t")
         + (random.nextInt(15) == 0
             ? " DEFAULT VALUES"
             : named
                 + " "
                 + rows(all)
-                + one(
+                + oneOf(
                     "",
                     "",
                     "",
                     " ON CONFLICT DO NOTHING",
                     " ON CONFLICT (id) DO UPDATE SET name = name || excluded.name"))
-        + one("", " RETURNING name, min(id, 1)")
-        + one("", ";", " -- end");
+        + oneOf("", " RETURNING name, min(id, 1)")
+        + oneOf("", ";", " -- end");
   }
 
   private List<String> columns() {
-    var columns = new ArrayList<>(List.of(one("id", "rowid", "\"Id\""), "name", "seat"));
+    var columns = new ArrayList<>(List.of(oneOf("id", "rowid", "\"Id\""), "name", "seat"));
     Collections.shuffle(columns, random);
     return columns.subList(0, random.nextInt(4));
   }
 
   private String rows(List<String> columns) {
     String select =
-        "SELECT " + values(columns, true) + " FROM s WHERE " + one("true", "a = ?", "a < 0");
+        "SELECT " + values(columns, true) + " FROM s WHERE " + oneOf("true", "a = ?", "a < 0");
     return switch (random.nextInt(6)) {
       case 0 -> select;
-      case 1 -> select + " ORDER BY b" + one("", " DESC LIMIT 2");
+      case 1 -> select + " ORDER BY b" + oneOf("", " DESC LIMIT 2");
       case 2 -> select + " UNION ALL VALUES " + tuple(columns);
       case 3 -> "VALUES " + tuple(columns) + ", " + tuple(columns) + ", " + tuple(columns);
       default -> "VALUES " + tuple(columns);
@@ -137,12 +138,12 @@ class RandomInsertsTest {
                     switch (column) {
                       case "name", "seat" ->
                           fromTable
-                              ? one("b", "a", "7")
-                              : one("'a, (b'", "?", "replace('a', 'a', 'c')", "NULL", "?1");
+                              ? oneOf("b", "a", "7")
+                              : oneOf("'a, (b'", "?", "replace('a', 'a', 'c')", "NULL", "?1");
                       default ->
                           fromTable
-                              ? one("a", "NULL", "a - 7")
-                              : one(
+                              ? oneOf("a", "NULL", "a - 7")
+                              : oneOf(
                                   "NULL",
                                   "NULL",
                                   "?",
@@ -152,13 +153,13 @@ class RandomInsertsTest {
                                   "-2",
                                   "'-5'",
                                   "'x'",
-                                  "nullif(-1, " + one("-1", "?") + ")",
+                                  "nullif(-1, " + oneOf("-1", "?") + ")",
                                   "(SELECT min(a) FROM s)");
                     })
             .toList());
   }
 
-  private String one(String... choices) {
+  private String oneOf(String... choices) {
     return choices[random.nextInt(choices.length)];
   }
 }

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tombstones that all replicas have seen leave the database, and their rows do not come back.
+/// Tests that tombstones which all replicas have seen are removed, and that their rows are not
+/// resurrected.
 class ReaperTest {
   private static final String SCHEMA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
   private static final Reaper.Rules ALL = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
@@ -29,10 +30,10 @@ class ReaperTest {
   private final Replica two = open(2);
 
   private Replica open(long id) {
-    Replica made = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
-    made.applySchema(List.of(SCHEMA));
-    opened.add(made);
-    return made;
+    Replica created = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
+    created.applySchema(List.of(SCHEMA));
+    opened.add(created);
+    return created;
   }
 
   @AfterEach
@@ -50,9 +51,9 @@ class ReaperTest {
         });
   }
 
-  private static String text(Replica of, String query) {
+  private static String text(Replica replica, String query) {
     var text = new StringBuilder();
-    try (Statement row = of.connection().prepare(query)) {
+    try (Statement row = replica.connection().prepare(query)) {
       while (row.step()) {
         for (int i = 0; i < row.columnCount(); i++) {
           text.append(text.isEmpty() ? "" : " ").append(row.columnText(i));
@@ -62,24 +63,25 @@ class ReaperTest {
     return text.toString();
   }
 
-  private static void meet(Replica a, Replica b) {
+  private static void syncAll(Replica a, Replica b) {
     Peers.tellWhatIsMissing(a, b);
     Peers.tellWhatIsMissing(b, a);
   }
 
-  /// What ended a life that was longer than any before stays until the second look.
-  private static long reap(Replica of, Reaper.Rules rules) {
-    long removed = of.reap(rules) + of.reap(rules);
-    of.pruneLog();
+  /// Scans twice, because a tombstone with a higher causal length than any before survives the first
+  /// scan.
+  private static long reap(Replica replica, Reaper.Rules rules) {
+    long removed = replica.reap(rules) + replica.reap(rules);
+    replica.pruneLog();
     return removed;
   }
 
-  private static void checkSound(Replica of) {
-    assertThat(Checker.check(of.connection(), CheckProgress.NONE).findings()).isEmpty();
+  private static void assertConsistent(Replica replica) {
+    assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
   }
 
   @Test
-  void nothingIsLeftOfDeletedRows() {
+  void collectedRowsLeaveNoMetadata() {
     write(
         one,
         "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 3000) "
@@ -89,44 +91,44 @@ class ReaperTest {
     }
     write(one, "DELETE FROM t WHERE id > 50");
     write(one, "INSERT INTO t VALUES (5000, 1, 1)");
-    meet(one, two);
+    syncAll(one, two);
     assertThat(reap(one, ALL)).isEqualTo(3_000);
     assertThat(text(one, "SELECT count(*) FROM t__vg_clock")).isEqualTo("1");
     assertThat(text(one, "SELECT count(*) FROM __vg_log")).isEqualTo("1");
     assertThat(two.digest().tombstones()).isNotEqualTo(one.digest().tombstones());
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
-    checkSound(one);
-    Replica newcomer = open(3);
-    Peers.tellWhatIsMissing(one, newcomer);
-    assertThat(text(newcomer, "SELECT id FROM t")).isEqualTo("5000");
-    assertThat(newcomer.books()).isEqualTo(one.books());
+    assertConsistent(one);
+    Replica joiner = open(3);
+    Peers.tellWhatIsMissing(one, joiner);
+    assertThat(text(joiner, "SELECT id FROM t")).isEqualTo("5000");
+    assertThat(joiner.books()).isEqualTo(one.books());
   }
 
   @Test
-  void aKeyThatComesAgainWinsOverTheTombstoneThatAnotherStillHas() {
+  void reinsertedKeyWinsOverTombstoneOnAnotherReplica() {
     write(one, "INSERT INTO t VALUES (1, 'old', 'old')");
     write(one, "DELETE FROM t");
-    meet(one, two);
+    syncAll(one, two);
     reap(one, ALL);
     write(one, "INSERT INTO t VALUES (1, 'new', 'new')", "UPDATE t SET b = 'newer'");
-    meet(one, two);
+    syncAll(one, two);
     assertThat(text(two, "SELECT * FROM t")).isEqualTo("1 new newer");
     assertThat(two.digest()).isEqualTo(one.digest());
     write(two, "UPDATE t SET a = 'from two'");
     write(one, "DELETE FROM t");
-    meet(one, two);
+    syncAll(one, two);
     assertThat(text(one, "SELECT * FROM t")).isEmpty();
     assertThat(reap(two, ALL)).isEqualTo(1);
     write(two, "INSERT INTO t(id) VALUES (1)");
-    meet(one, two);
+    syncAll(one, two);
     assertThat(text(one, "SELECT * FROM t")).isEqualTo("1 null null");
     assertThat(two.digest()).isEqualTo(one.digest());
-    checkSound(one);
-    checkSound(two);
+    assertConsistent(one);
+    assertConsistent(two);
   }
 
   @Test
-  void onlyOldTombstonesLeaveThatTheFilterLetsGo() {
+  void onlyOldTombstonesMatchingTheFilterAreRemoved() {
     write(one, "INSERT INTO t(id) VALUES (1), (2), (3), (4)");
     write(one, "DELETE FROM t WHERE id < 3");
     unixNanos += Duration.ofDays(1).toNanos();
@@ -138,31 +140,31 @@ class ReaperTest {
   }
 
   @Test
-  void whatANewcomerWroteBeforeItKnewOfTheClusterIsAliveEverywhere() {
+  void rowsWrittenBeforeJoiningSurviveOnAllReplicas() {
     write(one, "INSERT INTO t VALUES (1, 'old', 0), (2, 'known', 0)");
     write(one, "DELETE FROM t WHERE id = 1");
-    meet(one, two);
+    syncAll(one, two);
     reap(one, ALL);
-    Replica newcomer = open(3);
-    write(newcomer, "INSERT INTO t VALUES (1, 'early', 3)");
-    write(newcomer, "INSERT INTO t(id) VALUES (2)");
-    Peers.tellWhatIsMissing(one, newcomer);
-    newcomer.beginLives(one.firstLife());
-    assertThat(newcomer.claimAll()).hasSize(1);
-    meet(newcomer, one);
-    meet(newcomer, two);
-    meet(one, two);
+    Replica joiner = open(3);
+    write(joiner, "INSERT INTO t VALUES (1, 'early', 3)");
+    write(joiner, "INSERT INTO t(id) VALUES (2)");
+    Peers.tellWhatIsMissing(one, joiner);
+    joiner.beginLives(one.firstLife());
+    assertThat(joiner.claimAll()).hasSize(1);
+    syncAll(joiner, one);
+    syncAll(joiner, two);
+    syncAll(one, two);
     for (Replica replica : opened) {
       assertThat(text(replica, "SELECT * FROM t")).isEqualTo("1 early 3 2 known 0");
       assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
-      checkSound(replica);
+      assertConsistent(replica);
     }
   }
 
-  /// Each replica removes what all have seen, at times of its own.
+  /// Each replica removes the causally stable tombstones at different times.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void replicasAgreeWheneverEachOfThemReaps(long seed) {
+  void replicasConvergeRegardlessOfCollectionTiming(long seed) {
     var random = new SplittableRandom(seed);
     open(3);
     long stable = 0;
@@ -174,7 +176,7 @@ class ReaperTest {
       Peers.tellWhatIsMissing(opened.get(a), opened.get((a + 1) % 3));
       if (random.nextInt(4) == 0) {
         for (int i = 0; i < 3; i++) {
-          meet(opened.get(i), opened.get((i + 1) % 3));
+          syncAll(opened.get(i), opened.get((i + 1) % 3));
         }
         unixNanos += 2_000_000_000;
         stable = unixNanos / 1_000_000_000;
@@ -183,14 +185,14 @@ class ReaperTest {
       opened.get(random.nextInt(3)).reap(_ -> new Reaper.Rule(before, null));
     }
     for (int i = 0; i < 4; i++) {
-      meet(opened.get(i % 3), opened.get((i + 1) % 3));
+      syncAll(opened.get(i % 3), opened.get((i + 1) % 3));
     }
     for (Replica replica : opened) {
       assertThat(text(replica, "SELECT * FROM t")).isEqualTo(text(one, "SELECT * FROM t"));
       assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
-      checkSound(replica);
+      assertConsistent(replica);
     }
-    assertThat(one.firstLife()).as("tombstones have left").isGreaterThan(3);
+    assertThat(one.firstLife()).as("tombstones were removed").isGreaterThan(3);
   }
 
   private static String statement(SplittableRandom random) {

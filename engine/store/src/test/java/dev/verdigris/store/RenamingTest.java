@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tables and columns that get another name on one of two nodes.
+/// Tests renaming tables and columns on one of two nodes.
 class RenamingTest {
   private final Replica a = replica(1);
   private final Replica b = replica(2);
@@ -29,8 +29,8 @@ class RenamingTest {
   }
 
   @AfterEach
-  void meetCheckAndClose() {
-    meet();
+  void syncCheckAndClose() {
+    syncAll();
     assertThat(a.digest()).isEqualTo(b.digest());
     for (Replica replica : List.of(a, b)) {
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
@@ -48,7 +48,7 @@ class RenamingTest {
         });
   }
 
-  private void meet() {
+  private void syncAll() {
     for (int round = 0; round < 2; round++) {
       Peers.tellWhatIsMissing(a, b);
       Peers.tellWhatIsMissing(b, a);
@@ -59,25 +59,25 @@ class RenamingTest {
     return Rows.text(replica, sql);
   }
 
-  private void onBoth(String sql, String rows) {
-    meet();
+  private void assertOnBoth(String sql, String rows) {
+    syncAll();
     assertThat(rows(a, sql)).isEqualTo(rows);
     assertThat(rows(b, sql)).isEqualTo(rows);
   }
 
   @Test
-  void aTableHasItsRowsAndIndexesUnderItsNewNameAndTheOldOneIsFree() {
+  void renamedTableKeepsRowsAndIndexesAndFreesOldName() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT UNIQUE, n INT DEFAULT 4)",
         "CREATE INDEX t_n ON t(n)",
         "INSERT INTO t(name) VALUES ('Ida'), ('Bo')");
-    meet();
+    syncAll();
     run(b, "ALTER TABLE t RENAME TO u");
-    onBoth("SELECT name, n FROM u ORDER BY name", "Bo,4 Ida,4");
-    onBoth("SELECT tbl_name FROM sqlite_schema WHERE name = 't_n'", "u");
+    assertOnBoth("SELECT name, n FROM u ORDER BY name", "Bo,4 Ida,4");
+    assertOnBoth("SELECT tbl_name FROM sqlite_schema WHERE name = 't_n'", "u");
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO u(name) VALUES ('Eve')");
-    onBoth("SELECT (SELECT count(*) FROM t), (SELECT count(*) FROM u)", "0,3");
+    assertOnBoth("SELECT (SELECT count(*) FROM t), (SELECT count(*) FROM u)", "0,3");
     assertThatThrownBy(() -> run(b, "ALTER TABLE t RENAME TO u"))
         .hasMessageContaining("there is already another table or index with this name: u");
     assertThatThrownBy(() -> run(b, "INSERT INTO u(name) VALUES ('Eve')"))
@@ -85,7 +85,7 @@ class RenamingTest {
   }
 
   @Test
-  void whatRefersToATableFollowsIt() {
+  void dependentObjectsFollowRenamedTable() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, up INT REFERENCES t ON DELETE CASCADE)",
@@ -96,21 +96,21 @@ class RenamingTest {
         "CREATE TRIGGER noted AFTER INSERT ON t BEGIN" + " INSERT INTO log(t) VALUES (NEW.id); END",
         "INSERT INTO t VALUES (1, NULL), (2, 1)",
         "INSERT INTO child VALUES (1, 1), (2, 2)");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t RENAME TO \"new t\"");
-    onBoth("SELECT group_concat(id) FROM child", "1,2");
-    onBoth("SELECT count(*) FROM verdigris_conflicts", "0");
+    assertOnBoth("SELECT group_concat(id) FROM child", "1,2");
+    assertOnBoth("SELECT count(*) FROM verdigris_conflicts", "0");
     assertThat(rows(a, "SELECT id FROM top")).isEqualTo("1");
     run(a, "INSERT INTO \"new t\" VALUES (3, 2)");
-    onBoth("SELECT group_concat(t) FROM log", "1,2,3");
+    assertOnBoth("SELECT group_concat(t) FROM log", "1,2,3");
     assertThatThrownBy(() -> run(b, "INSERT INTO child VALUES (9, 9)"))
         .hasMessageContaining("FOREIGN KEY constraint failed");
     run(b, "DELETE FROM \"new t\" WHERE id = 2");
-    onBoth("SELECT group_concat(id) FROM child", "1");
+    assertOnBoth("SELECT group_concat(id) FROM child", "1");
   }
 
   @Test
-  void aColumnHasItsValuesUnderItsNewNameInItsPlace() {
+  void renamedColumnKeepsValuesAndPosition() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT NOT NULL UNIQUE,"
@@ -118,9 +118,9 @@ class RenamingTest {
         "CREATE INDEX t_y ON t(y)",
         "INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2)",
         "CREATE VIEW v AS SELECT y FROM t");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t RENAME x TO w", "ALTER TABLE t RENAME COLUMN y TO number");
-    onBoth("SELECT id, w, number, z FROM t ORDER BY id", "1,a,1,2 2,b,2,3");
+    assertOnBoth("SELECT id, w, number, z FROM t ORDER BY id", "1,a,1,2 2,b,2,3");
     assertThat(rows(a, "SELECT name FROM pragma_table_info('t')")).isEqualTo("id w number");
     assertThat(rows(a, "SELECT * FROM v")).isEqualTo("1 2");
     for (Replica replica : List.of(a, b)) {
@@ -130,43 +130,43 @@ class RenamingTest {
           .hasMessageContaining("CHECK constraint failed");
     }
     run(b, "ALTER TABLE t RENAME number TO y", "UPDATE t SET y = 7 WHERE id = 1");
-    onBoth("SELECT id, y FROM t ORDER BY id", "1,7 2,2");
+    assertOnBoth("SELECT id, y FROM t ORDER BY id", "1,7 2,2");
     assertThatThrownBy(() -> run(b, "ALTER TABLE t RENAME COLUMN none TO y"))
         .hasMessageContaining("no such column");
   }
 
   @Test
-  void aKeyMayGetAnotherNameAndRowsStayWhatTheyAre() {
+  void renamingKeyColumnKeepsRowIdentity() {
     run(
         a,
         "CREATE TABLE t(id TEXT COLLATE NOCASE PRIMARY KEY, x)",
         "CREATE TABLE u(id INTEGER PRIMARY KEY, t TEXT REFERENCES t(id))",
         "INSERT INTO t VALUES ('A', 1), ('b', 2)",
         "INSERT INTO u VALUES (1, 'A')");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t RENAME COLUMN id TO name", "ALTER TABLE u RENAME id TO number");
     run(b, "UPDATE t SET x = 3 WHERE id = 'b'", "INSERT INTO u VALUES (2, 'b')");
-    onBoth("SELECT name, x FROM t ORDER BY x", "A,1 b,3");
-    onBoth("SELECT number, t FROM u", "1,A 2,b");
-    onBoth("SELECT count(*) FROM verdigris_conflicts", "0");
+    assertOnBoth("SELECT name, x FROM t ORDER BY x", "A,1 b,3");
+    assertOnBoth("SELECT number, t FROM u", "1,A 2,b");
+    assertOnBoth("SELECT count(*) FROM verdigris_conflicts", "0");
   }
 
   @Test
-  void whatOthersWroteMeanwhileIsKeptUnderTheOldName() {
+  void concurrentWritesAreKeptUnderOldName() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)", "INSERT INTO t VALUES (1, 1, 1)");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t RENAME x TO z", "ALTER TABLE t RENAME TO u");
     run(b, "INSERT INTO t VALUES (2, 2, 2)");
-    onBoth("SELECT * FROM u", "1,1,1");
+    assertOnBoth("SELECT * FROM u", "1,1,1");
     assertThat(HiddenSchemaStats.read(a.sql()).absent())
         .contains(new HiddenSchemaStats.Absent("t", 1, false, List.of("x", "y", "z"), 1, 2));
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)");
-    onBoth("SELECT * FROM t", "2,2,2");
+    assertOnBoth("SELECT * FROM t", "2,2,2");
   }
 
-  /// As Django sends it, and Alembic in its batch mode.
+  /// Django does this, as does Alembic in batch mode.
   @Test
-  void aTableMayBeMadeAnewUnderAnotherNameThatItThenGets() {
+  void tableCanBeRebuiltByCopyDropAndRename() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT, y TEXT)",
@@ -174,7 +174,7 @@ class RenamingTest {
         "CREATE TABLE child(id INTEGER PRIMARY KEY," + " t INT REFERENCES t ON DELETE CASCADE)",
         "INSERT INTO t VALUES (1, 'a', 'b'), (2, 'c', 'd')",
         "INSERT INTO child VALUES (1, 2)");
-    meet();
+    syncAll();
     for (int time = 1; time <= 2; time++) {
       run(
           a,
@@ -185,33 +185,33 @@ class RenamingTest {
           "DROP TABLE \"t\"",
           "ALTER TABLE \"new__t\" RENAME TO \"t\"",
           "CREATE INDEX t_x ON t(x)");
-      onBoth("SELECT * FROM t ORDER BY id", "1,a 2,c");
-      onBoth("SELECT * FROM child", "1,2");
+      assertOnBoth("SELECT * FROM t ORDER BY id", "1,a 2,c");
+      assertOnBoth("SELECT * FROM child", "1,2");
     }
     assertThatThrownBy(() -> run(b, "INSERT INTO child VALUES (2, 9)"))
         .hasMessageContaining("FOREIGN KEY constraint failed");
     run(b, "DELETE FROM t WHERE id = 2");
-    onBoth("SELECT count(*) FROM child", "0");
+    assertOnBoth("SELECT count(*) FROM child", "0");
   }
 
   @Test
-  void aTableIsNotRenamedWhileARowWaitsForItsUniqueValue() {
+  void renameIsRejectedWhileUniqueConflictIsUnresolved() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT UNIQUE, y)");
-    meet();
+    syncAll();
     run(a, "INSERT INTO t VALUES (1, 'same', 1)");
     run(b, "INSERT INTO t VALUES (2, 'same', 2)");
-    meet();
+    syncAll();
     for (String statement : List.of("ALTER TABLE t RENAME TO u", "ALTER TABLE t RENAME x TO z")) {
       assertThatThrownBy(() -> run(a, statement))
           .isInstanceOf(SqliteException.class)
           .hasMessageContaining("waits for what another one has in x");
     }
     run(a, "ALTER TABLE t RENAME y TO z");
-    onBoth("SELECT id, z FROM t", "1,1 2,2");
+    assertOnBoth("SELECT id, z FROM t", "1,1 2,2");
   }
 
   @Test
-  void severalTablesAreDroppedWhateverTheirOrder() {
+  void severalTablesCanBeDroppedInAnyOrder() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY)",
@@ -222,12 +222,12 @@ class RenamingTest {
         "INSERT INTO u VALUES (1, 1)",
         "INSERT INTO v VALUES (1, 1)",
         "DROP TABLE IF EXISTS t, u, none, plain CASCADE");
-    onBoth("SELECT name FROM sqlite_schema WHERE name IN ('t', 'u', 'v', 'plain')", "v");
-    onBoth("SELECT * FROM v", "1,1");
+    assertOnBoth("SELECT name FROM sqlite_schema WHERE name IN ('t', 'u', 'v', 'plain')", "v");
+    assertOnBoth("SELECT * FROM v", "1,1");
   }
 
   @Test
-  void aDropThatFailsLeavesReferencesEnforced() {
+  void failedDropLeavesForeignKeysEnforced() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY)",
@@ -236,7 +236,7 @@ class RenamingTest {
             () ->
                 a.transact(
                     session -> {
-                      assertThatThrownBy(() -> session.execute("DROP TABLE none, nobody CASCADE"))
+                      assertThatThrownBy(() -> session.execute("DROP TABLE none, missing CASCADE"))
                           .hasMessageContaining("no such table");
                       return session.execute("INSERT INTO u VALUES (1, 1)");
                     }))

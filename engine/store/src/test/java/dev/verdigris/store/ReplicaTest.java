@@ -89,30 +89,30 @@ class ReplicaTest {
   }
 
   private static List<Changeset> all(Replica replica) {
-    return told(replica, new Need.Whole(replica.actor(), VersionRange.of(1, 1_000)));
+    return read(replica, new Need.Whole(replica.actor(), VersionRange.of(1, 1_000)));
   }
 
-  private static List<Changeset> told(Replica replica, Need need) {
-    var told = new ArrayList<Changeset>();
-    replica.read(need, told::add);
-    return told;
+  private static List<Changeset> read(Replica replica, Need need) {
+    var changesets = new ArrayList<Changeset>();
+    replica.read(need, changesets::add);
+    return changesets;
   }
 
-  /// What is held of the first replica.
-  private ActorVersions book(Replica replica) {
+  /// Returns the version vector entry that `replica` has for the first replica.
+  private ActorVersions versionsOfFirst(Replica replica) {
     return replica.books().getOrDefault(one.actor(), ActorVersions.EMPTY);
   }
 
   @Test
-  void aWholeNumberIsAKeyInOneFormOnly() {
+  void integralRealIsRejectedAsUntypedKey() {
     one.applySchema(List.of("CREATE TABLE loose(k NOT NULL, f REAL NOT NULL, PRIMARY KEY (k, f))"));
     write(one, "INSERT INTO loose VALUES (1, 2.0), (1.5, 2), ('1.0', 2), (1e300, 2)");
-    for (String refused :
+    for (String sql :
         List.of(
             "INSERT INTO loose VALUES (1.0, 3)",
             "UPDATE loose SET k = 1.0 WHERE k = 1",
             "UPDATE loose SET k = -0.0 WHERE k = 1")) {
-      assertThatThrownBy(() -> write(one, refused))
+      assertThatThrownBy(() -> write(one, sql))
           .isInstanceOf(SqliteException.class)
           .hasMessageContaining("write the integer");
     }
@@ -122,7 +122,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aWriteUsesAVersionAndTellsWhereItEnds() {
+  void writeUsesVersionAndReportsLastSeq() {
     LocalResult<Long> result = write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     assertThat(result.value()).isEqualTo(2);
     assertThat(result.commit())
@@ -131,15 +131,15 @@ class ReplicaTest {
             commit -> {
               assertThat(commit.version()).isEqualTo(new DbVersion(1));
               assertThat(commit.lastSeq()).isEqualTo(new Seq(1));
-              assertThat(commit.book()).isEqualTo(book(one));
+              assertThat(commit.book()).isEqualTo(versionsOfFirst(one));
             });
   }
 
   @Test
-  void aSmallCommitBringsWhatReadingItBackWouldAndALargeOneDoesNot() {
+  void onlySmallCommitIncludesItsChanges() {
     one.core().transactions().includeChangesInCommits(true);
     var random = new SplittableRandom(1);
-    int brought = 0;
+    int withChanges = 0;
     for (int i = 0; i < 300; i++) {
       int id = random.nextInt(20);
       Commit commit =
@@ -154,13 +154,13 @@ class ReplicaTest {
                   "UPDATE t SET a = 'y" + i + "' WHERE id = " + random.nextInt(20))
               .commit();
       if (commit != null && commit.changes() != null) {
-        brought++;
+        withChanges++;
         assertThat(List.<Changeset>of(commit.changes()))
             .isEqualTo(
-                told(one, new Need.Whole(one.actor(), VersionRange.single(commit.version()))));
+                read(one, new Need.Whole(one.actor(), VersionRange.single(commit.version()))));
       }
     }
-    assertThat(brought).isGreaterThan(200);
+    assertThat(withChanges).isGreaterThan(200);
     assertThat(
             write(one, "INSERT INTO t SELECT value, 'x', 0 FROM generate_series(100, 140)")
                 .commit())
@@ -172,7 +172,7 @@ class ReplicaTest {
   }
 
   @Test
-  void whatChangesNothingUsesNoVersion() {
+  void noOpWriteUsesNoVersion() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     assertThat(
             write(
@@ -187,20 +187,20 @@ class ReplicaTest {
   }
 
   @Test
-  void aChangeOfTypeAloneIsAChange() {
+  void changeOfValueTypeIsAChange() {
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     assertThat(write(one, "UPDATE t SET b = 1.0").commit()).isNotNull();
     assertThat(write(one, "UPDATE t SET b = '1'").commit()).isNotNull();
   }
 
   @Test
-  void aFailingStatementUndoesTheTransaction() {
+  void failingStatementRollsBackTransaction() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     assertThatThrownBy(
             () -> write(one, "UPDATE t SET a = 'lost'", "INSERT INTO t VALUES (1, 'again', 2)"))
         .isInstanceOf(SqliteException.class);
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2");
-    assertThat(book(one).head()).isEqualTo(new DbVersion(1));
+    assertThat(versionsOfFirst(one).head()).isEqualTo(new DbVersion(1));
     assertThat(write(one, "UPDATE t SET a = 'kept'").commit())
         .isNotNull()
         .extracting(Commit::version)
@@ -208,7 +208,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aStatementThatEndsTheTransactionLosesAllOfIt() {
+  void orRollbackAbortsWholeTransaction() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     assertThatThrownBy(
             () ->
@@ -230,7 +230,7 @@ class ReplicaTest {
   }
 
   @Test
-  void rowsAndBookBecomeDurableTogetherOrNotAtAll() {
+  void rowsAndVersionVectorCommitAtomically() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     two.core()
         .transactions()
@@ -257,7 +257,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aWriterThatBypassesUsIsRefusedBySqliteItself(@TempDir Path directory) {
+  void externalWriterIsRejectedBySqlite(@TempDir Path directory) {
     Path file = directory.resolve("state.db");
     try (Replica replica = Replica.open(ReplicaConfig.file(file, new ActorId(0, 9)), clock)) {
       replica.applySchema(List.of(SCHEMA));
@@ -301,7 +301,7 @@ class ReplicaTest {
         "SELECT \"" + Names.INSERTED + "\"(1, 1)",
         "DROP TABLE crsql_changes"
       })
-  void whatIsOursIsNotForClients(String sql) {
+  void clientsCannotTouchTransactionsSettingsOrInternalObjects(String sql) {
     assertThatThrownBy(
             () ->
                 one.transact(
@@ -329,11 +329,12 @@ class ReplicaTest {
         "CREATE VIRTUAL TABLE f USING fts5(x)",
         "CREATE TRIGGER tr AFTER INSERT ON mine BEGIN SELECT 1; END"
       })
-  void whoMustKeepTheSchemaCanWriteRowsOnly(String sql) {
+  void sessionWithForbiddenSchemaChangesCanOnlyWriteRows(String sql) {
     write(one, "CREATE TABLE mine(x, z)", "CREATE INDEX mine_x ON mine(x)");
     one.transact(
         session -> {
-          session.prepare(sql).close(); // would be kept for the next who sends it
+          // The statement cache must not serve this to the next client.
+          session.prepare(sql).close();
           return true;
         });
 
@@ -357,7 +358,7 @@ class ReplicaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"id", "rowid", "_rowid_", "OID", "\"RowID\""})
-  void aKeyMayBeSetUnderAnyName(String name) {
+  void keyCanBeUpdatedThroughAnyRowidAlias(String name) {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)", "UPDATE t SET " + name + " = 7, b = 3");
     two.apply(all(one));
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("7,x,3");
@@ -365,7 +366,7 @@ class ReplicaTest {
   }
 
   @Test
-  void howFarOurVersionsGoIsKnownAgainAfterARestart() {
+  void localVersionCounterSurvivesRestart() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     write(one, "UPDATE t SET b = 3");
     try (Replica again = Replica.open(ReplicaConfig.image(one.image()), clock)) {
@@ -376,25 +377,25 @@ class ReplicaTest {
   }
 
   @Test
-  void versionsOfOursThatOthersBringBackAreNeverGivenOutAgain() {
+  void localVersionsRecoveredFromPeersAreNeverReused() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     byte[] backup = one.image();
     write(one, "UPDATE t SET b = 3");
     write(one, "UPDATE t SET b = 4");
     two.apply(all(one));
-    write(two, "UPDATE t SET b = 5"); // so that nothing is left of the versions that come back
+    write(two, "UPDATE t SET b = 5"); // Overwrites everything in the versions that come back.
     try (Replica restored = Replica.open(ReplicaConfig.image(backup), clock)) {
       restored.apply(all(two));
       restored.apply(all(one));
       try (Replica again = Replica.open(ReplicaConfig.image(restored.image()), clock)) {
         assertThat(again.books()).isEqualTo(restored.books());
-        assertThat(book(again).head()).isEqualTo(new DbVersion(3));
+        assertThat(versionsOfFirst(again).head()).isEqualTo(new DbVersion(3));
       }
     }
   }
 
   @Test
-  void aBigTransactionTravelsInChunksAndBecomesVisibleWhole() {
+  void largeTransactionIsChunkedAndAppliedAtomically() {
     write(
         one,
         "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000) "
@@ -405,7 +406,7 @@ class ReplicaTest {
       two.apply(List.of(chunk));
       assertThat(rows(two, "SELECT count(*) FROM t")).isEqualTo("0");
     }
-    assertThat(book(two).partials()).hasSize(1);
+    assertThat(versionsOfFirst(two).partials()).hasSize(1);
     two.apply(List.of(chunks.getFirst()));
     assertThat(rows(two, "SELECT count(*), sum(b) FROM t")).isEqualTo("10000,50005000");
     assertThat(two.books()).isEqualTo(one.books());
@@ -414,7 +415,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aVersionHeldInPartIsServedInPartAndCompletedByNeed() {
+  void partialVersionIsServedAndCompletedOnRequest() {
     write(
         one,
         "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000) "
@@ -422,56 +423,56 @@ class ReplicaTest {
     List<Changeset> chunks = all(one);
     two.apply(List.of(chunks.get(0), chunks.get(2)));
     Replica three = open(3);
-    three.apply(told(two, new Need.Whole(one.actor(), VersionRange.of(1, 9))));
-    assertThat(book(three)).isEqualTo(book(two));
+    three.apply(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 9))));
+    assertThat(versionsOfFirst(three)).isEqualTo(versionsOfFirst(two));
 
     RangeSet missing = partial(three).missing();
     var part = new Need.Part(one.actor(), new DbVersion(1), missing);
-    assertThat(told(two, part)).as("nothing that is missing there too").isEmpty();
-    three.apply(told(one, part));
+    assertThat(read(two, part)).as("the peer lacks the same chunks").isEmpty();
+    three.apply(read(one, part));
     assertThat(three.digest()).isEqualTo(one.digest());
   }
 
   private Partial partial(Replica replica) {
-    return book(replica).partials().firstEntry().getValue();
+    return versionsOfFirst(replica).partials().firstEntry().getValue();
   }
 
   @Test
-  void overwrittenVersionsAreToldAsCleared() {
+  void overwrittenVersionsAreServedAsCleared() {
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "UPDATE t SET a = 'y', b = 2");
     write(one, "UPDATE t SET a = 'z', b = 3");
-    List<Changeset> told = all(one);
-    assertThat(told).hasSize(2).contains(new Changeset.Cleared(one.actor(), VersionRange.of(1, 2)));
-    two.apply(told);
+    List<Changeset> changesets = all(one);
+    assertThat(changesets).hasSize(2).contains(new Changeset.Cleared(one.actor(), VersionRange.of(1, 2)));
+    two.apply(changesets);
     assertThat(two.digest()).isEqualTo(one.digest());
     assertThat(two.books()).isEqualTo(one.books());
   }
 
   @Test
-  void nothingIsSaidOfVersionsThatAreMissing() {
+  void missingVersionsAreNotServed() {
     for (int i = 0; i < 5; i++) {
       write(one, "INSERT OR REPLACE INTO t VALUES (" + i % 2 + ", 'x', " + i + ")");
     }
-    List<Changeset> last = told(one, new Need.Whole(one.actor(), VersionRange.of(5, 5)));
+    List<Changeset> last = read(one, new Need.Whole(one.actor(), VersionRange.of(5, 5)));
     two.apply(last);
-    assertThat(book(two)).isNotNull().extracting(ActorVersions::gaps).isEqualTo(RangeSet.of(1, 4));
-    assertThat(told(two, new Need.Whole(one.actor(), VersionRange.of(1, 9)))).isEqualTo(last);
+    assertThat(versionsOfFirst(two)).isNotNull().extracting(ActorVersions::gaps).isEqualTo(RangeSet.of(1, 4));
+    assertThat(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 9)))).isEqualTo(last);
   }
 
   @Test
-  void whatTheSchemaDoesNotKnowIsKeptServedAndThereOnceItDoes() {
+  void rowsOfUnknownTableAreStoredRelayedAndShownOnceItExists() {
     one.applySchema(List.of("CREATE TABLE later(id TEXT PRIMARY KEY NOT NULL, v)"));
     write(one, "INSERT INTO later VALUES ('a', 1)", "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "INSERT INTO t VALUES (2, 'y', 2)");
 
     RemoteResult result = two.apply(all(one));
     assertThat(result.parked()).isEmpty();
-    assertThat(result.touched().rows()).as("of what clients can see").isEqualTo(2);
-    assertThat(rows(two, "SELECT * FROM t")).as("what is known is there").isEqualTo("1,x,1 2,y,2");
+    assertThat(result.touched().rows()).as("only visible rows are counted").isEqualTo(2);
+    assertThat(rows(two, "SELECT * FROM t")).as("rows of known tables are visible").isEqualTo("1,x,1 2,y,2");
     assertThat(two.books()).isEqualTo(one.books());
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
-    assertThat(told(two, new Need.Whole(one.actor(), VersionRange.of(1, 2)))).isEqualTo(all(one));
+    assertThat(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 2)))).isEqualTo(all(one));
 
     two.applySchema(List.of("CREATE TABLE later(id TEXT PRIMARY KEY NOT NULL, v)"));
     assertThat(rows(two, "SELECT * FROM later")).isEqualTo("a,1");
@@ -480,7 +481,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aVersionThatBreaksAConstraintIsParkedAsAWhole() {
+  void versionViolatingConstraintIsParkedEntirely() {
     Replica strict = Replica.open(ReplicaConfig.memory(new ActorId(0, 5)), clock);
     opened.add(strict);
     strict.applySchema(
@@ -492,7 +493,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aVersionWhoseMergeFailsForAnUnforeseenReasonIsParkedAndTheRestOfItsBatchCommits() {
+  void unexpectedMergeErrorParksVersionAndRestOfBatchCommits() {
     Replica strict = Replica.open(ReplicaConfig.memory(new ActorId(0, 5)), clock);
     opened.add(strict);
     strict.applySchema(
@@ -512,13 +513,13 @@ class ReplicaTest {
             });
     assertThat(rows(strict, "SELECT id FROM t")).isEqualTo("1 4");
     assertThat(strict.books()).as("it is not fetched again").isEqualTo(one.books());
-    assertThat(told(strict, new Need.Whole(one.actor(), VersionRange.of(1, 3))))
-        .as("and is passed on")
+    assertThat(read(strict, new Need.Whole(one.actor(), VersionRange.of(1, 3))))
+        .as("it is relayed")
         .isEqualTo(all(one));
   }
 
   @Test
-  void columnsAddedLaterTravelAndTableRowsFromBeforeAreTold() {
+  void addedColumnsAndRowsOfAdoptedTablesReplicate() {
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     String wider =
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c DEFAULT 5, "
@@ -558,7 +559,7 @@ class ReplicaTest {
         "CREATE TEMP TABLE x(id TEXT PRIMARY KEY NOT NULL)",
         "PRAGMA journal_mode = DELETE"
       })
-  void aSchemaThatCannotBeReplicatedIsRefused(String sql) {
+  void unreplicableSchemaIsRejected(String sql) {
     assertThatThrownBy(
             () -> one.applySchema(List.of("CREATE TABLE fine(id TEXT PRIMARY KEY NOT NULL)", sql)))
         .isInstanceOf(SchemaRefused.class);
@@ -568,12 +569,12 @@ class ReplicaTest {
   }
 
   @Test
-  void aPeerMayGiveBackWhatWeLostOfOurselves() {
+  void peerCanRestoreLostLocalVersions() {
     byte[] backup = one.image();
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     two.apply(all(one));
     try (Replica restored = Replica.open(ReplicaConfig.image(backup), clock)) {
-      restored.apply(told(two, new Need.Whole(one.actor(), VersionRange.of(1, 1))));
+      restored.apply(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 1))));
       assertThat(restored.digest()).isEqualTo(one.digest());
       assertThat(write(restored, "UPDATE t SET a = 'y'").commit())
           .isNotNull()
@@ -583,7 +584,7 @@ class ReplicaTest {
   }
 
   @Test
-  void everythingIsThereAfterReopening(@TempDir Path directory) throws IOException {
+  void allStateSurvivesReopening(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("state.db");
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "INSERT INTO t VALUES (2, 'x', 1)");
@@ -602,7 +603,7 @@ class ReplicaTest {
         new Changeset.Full(
             two.actor(), new DbVersion(3), List.of(), SeqRange.of(2, 4), new Seq(9), clock.now());
     ContentDigest digest;
-    var books = new TreeMap<ActorId, ActorVersions>();
+    var versionVector = new TreeMap<ActorId, ActorVersions>();
     try (Replica replica = Replica.open(ReplicaConfig.file(file, new ActorId(0, 9)), clock)) {
       replica.applySchema(List.of(SCHEMA));
       replica.apply(all(one).reversed());
@@ -612,13 +613,13 @@ class ReplicaTest {
       assertThat(replica.clusterId()).isZero();
       replica.setClusterId(40_000);
       digest = replica.digest();
-      books.putAll(replica.books());
+      versionVector.putAll(replica.books());
     }
     try (Replica replica = Replica.open(ReplicaConfig.file(file, null), clock)) {
       assertThat(replica.actor()).isEqualTo(new ActorId(0, 9));
       assertThat(replica.clusterId()).isEqualTo(40_000);
       assertThat(replica.digest()).isEqualTo(digest);
-      assertThat(replica.books()).isEqualTo(books);
+      assertThat(replica.books()).isEqualTo(versionVector);
       assertThat(replica.remembered()).containsExactly(member);
       try (Replica copy = Replica.open(ReplicaConfig.image(replica.image()), clock)) {
         assertThat(copy.digest()).isEqualTo(digest);
@@ -627,7 +628,7 @@ class ReplicaTest {
   }
 
   @Test
-  void theChangesCanBeReadAsInCrsqlite() {
+  void changesCanBeReadAsInCrsqlite() {
     write(one, "INSERT INTO t VALUES (1, 'x', 1), (2, 'y', 2)");
     write(one, "UPDATE t SET a = 'z' WHERE id = 2");
     write(one, "DELETE FROM t WHERE id = 1");
@@ -650,7 +651,7 @@ class ReplicaTest {
   }
 
   @Test
-  void allChangesOfARowCarryTheCausalLengthItHasNow() {
+  void allChangesOfRowCarryItsCurrentCausalLength() {
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "DELETE FROM t");
     write(one, "INSERT INTO t VALUES (1, 'y', 1)");

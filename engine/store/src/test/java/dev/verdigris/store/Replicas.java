@@ -6,11 +6,12 @@ import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import java.util.List;
 
-/// How a test ends with its replicas.
+/// Cleans up the replicas of a test.
 final class Replicas {
   private Replicas() {}
 
-  /// Fails if the rows, clocks, logs and book of one do not fit each other.
+  /// Asserts that the rows, clocks, version log and version vector of each replica are consistent,
+  /// and closes it.
   static void checkAndClose(List<Replica> replicas) {
     for (Replica replica : replicas) {
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();

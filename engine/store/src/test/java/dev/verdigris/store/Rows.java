@@ -2,11 +2,11 @@ package dev.verdigris.store;
 
 import java.util.ArrayList;
 
-/// What a query gives, as one text.
+/// Formats a query result as one string.
 final class Rows {
   private Rows() {}
 
-  /// `1,a 2,b`
+  /// Separates columns with commas and rows with spaces, as in `1,a 2,b`.
   static String text(Replica replica, String sql) {
     var rows = new ArrayList<String>();
     try (var all = replica.connection().prepare(sql)) {

@@ -64,23 +64,23 @@ class SchemaChangeTest {
         });
   }
 
-  private static SchemaResult destroy(Replica replica, String... schema) {
+  private static SchemaResult applyDestructively(Replica replica, String... schema) {
     return replica.applySchema(SchemaText.all("test", List.of(schema)), Permission.DESTRUCTIVE);
   }
 
   @Test
-  void aNameInOtherCapitalsIsNoOtherName() {
+  void nameDifferingOnlyInCaseIsRejected() {
     one.applySchema(List.of("CREATE TABLE kv(k TEXT PRIMARY KEY NOT NULL, v)"));
     for (String schema :
         List.of(
             "CREATE TABLE KV(k TEXT PRIMARY KEY NOT NULL, v)",
             "CREATE TABLE kv(k TEXT PRIMARY KEY NOT NULL, V)")) {
-      assertThat(refusal(one, Permission.DESTRUCTIVE, schema).code())
+      assertThat(rejection(one, Permission.DESTRUCTIVE, schema).code())
           .isEqualTo(Code.SPELLED_OTHERWISE);
     }
   }
 
-  private static SchemaRefused refusal(Replica replica, Permission permission, String... schema) {
+  private static SchemaRefused rejection(Replica replica, Permission permission, String... schema) {
     return Objects.requireNonNull(
         catchThrowableOfType(
             SchemaRefused.class,
@@ -99,16 +99,16 @@ class SchemaChangeTest {
     return text.toString();
   }
 
-  private static void tell(Replica from, Replica to) {
-    var told = new ArrayList<Changeset>();
+  private static void sendAll(Replica from, Replica to) {
+    var changesets = new ArrayList<Changeset>();
     for (ActorId actor : from.books().keySet()) {
-      from.read(new Need.Whole(actor, VersionRange.of(1, 1_000)), told::add);
+      from.read(new Need.Whole(actor, VersionRange.of(1, 1_000)), changesets::add);
     }
-    assertThat(to.apply(told).parked()).isEmpty();
+    assertThat(to.apply(changesets).parked()).isEmpty();
   }
 
   @Test
-  void anAddedColumnTouchesNoRowAndTellsNobody() {
+  void addingColumnTouchesNoRowAndCreatesNoVersion() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     String before =
         rows(one, "SELECT hex(__vg_cells) FROM t__vg_clock")
@@ -130,7 +130,7 @@ class SchemaChangeTest {
   }
 
   @Test
-  void aDefaultThatIsAnotherEachTimeIsNotGivenToRowsThatNobodyWroteItInto() {
+  void nonDeterministicDefaultIsNotAppliedToExistingRows() {
     String wider =
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, "
             + "made TEXT DEFAULT CURRENT_TIMESTAMP, at DATETIME NOT NULL DEFAULT (unixepoch()),"
@@ -139,22 +139,22 @@ class SchemaChangeTest {
     write(one, "INSERT INTO t VALUES (1, 'y', 2)");
     one.applySchema(List.of(wider));
     write(two, "INSERT INTO t VALUES (2, 'z', 3)");
-    tell(two, one);
+    sendAll(two, one);
     String all = "SELECT id, a, made, at, token, three, word, yes FROM t ORDER BY id";
     assertThat(rows(one, all)).isEqualTo("1,y,null,0,0,3,word,1 2,z,null,0,0,3,word,1");
-    tell(one, two);
+    sendAll(one, two);
     two.applySchema(List.of(wider));
     assertThat(rows(two, all)).isEqualTo(rows(one, all));
 
     write(one, "INSERT INTO t(id) VALUES (3)");
-    tell(one, two);
+    sendAll(one, two);
     assertThat(rows(one, "SELECT made > '2', at > 0, length(token) FROM t WHERE id = 3"))
         .isEqualTo("1,1,8");
     assertThat(rows(two, all)).isEqualTo(rows(one, all));
   }
 
   @Test
-  void whatIsWrittenToAnAddedColumnIsReadForPeersAtOnce() {
+  void commitIncludesChangeToAddedColumn() {
     one.core().transactions().includeChangesInCommits(true);
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     one.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
@@ -172,13 +172,13 @@ class SchemaChangeTest {
   }
 
   @Test
-  void aRowWithACellThatOnlyPeersKnowIsReadForPeersAtOnce() {
+  void commitIncludesChangeToRowWithUnknownColumn() {
     one.core().transactions().includeChangesInCommits(true);
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     two.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
-    tell(one, two);
+    sendAll(one, two);
     write(two, "UPDATE t SET c = 'new'");
-    tell(two, one);
+    sendAll(two, one);
     Commit commit =
         Objects.requireNonNull(
             one.transact(
@@ -193,27 +193,27 @@ class SchemaChangeTest {
   }
 
   @Test
-  void aTableMayLoseItsRowNumbersAndKeepItsKey() {
+  void tableCanBecomeWithoutRowidAndKeepItsClocks() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     long clocks = one.digest().clocks();
-    destroy(one, T + " WITHOUT ROWID");
+    applyDestructively(one, T + " WITHOUT ROWID");
     assertThat(one.digest().clocks()).isEqualTo(clocks);
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2");
   }
 
   @Test
-  void whatWouldBeLostIsNamedAndNothingHappens() {
+  void destructiveChangeIsListedAndNotApplied() {
     one.applySchema(List.of("CREATE TABLE gone(id TEXT PRIMARY KEY NOT NULL)"));
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', NULL)");
-    SchemaRefused refused =
-        refusal(
+    SchemaRefused rejection =
+        rejection(
             one,
             Permission.ADDITIVE,
             "-- without b\n"
                 + "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT DEFAULT 'z')",
             "CREATE TABLE fresh(id TEXT PRIMARY KEY NOT NULL)");
-    assertThat(refused.code()).isEqualTo(Code.DESTRUCTIVE);
-    assertThat(refused)
+    assertThat(rejection.code()).isEqualTo(Code.DESTRUCTIVE);
+    assertThat(rejection)
         .hasMessageContaining("test line 2 (CREATE TABLE t")
         .hasMessageContaining(
             "won't remove column without the destructive flag set "
@@ -225,22 +225,22 @@ class SchemaChangeTest {
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2 2,y,null");
     assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name = 'fresh'")).isEqualTo("0");
     assertThat(one.applySchema(List.of(T)).outcome().unnamed())
-        .as("a table no file names")
+        .as("a table that no schema file defines")
         .containsExactly("gone");
   }
 
   @Test
-  void aDroppedColumnIsServedToPeersThatHaveItAndComesBackWhole() {
+  void droppedColumnIsRelayedAndRestoredWhenReadded() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
-    tell(one, two);
-    destroy(two, T_WITHOUT_B);
+    sendAll(one, two);
+    applyDestructively(two, T_WITHOUT_B);
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,x 2,y");
     write(one, "UPDATE t SET a = 'z', b = 9 WHERE id = 1");
-    tell(one, two);
-    assertThat(rows(two, "SELECT * FROM t")).as("what is known of it").isEqualTo("1,z 2,y");
+    sendAll(one, two);
+    assertThat(rows(two, "SELECT * FROM t")).as("the remaining columns are updated").isEqualTo("1,z 2,y");
 
     Replica third = open(3, T);
-    tell(two, third);
+    sendAll(two, third);
     assertThat(rows(third, "SELECT * FROM t")).isEqualTo("1,z,9 2,y,3");
     assertThat(third.digest()).isEqualTo(one.digest());
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
@@ -249,41 +249,41 @@ class SchemaChangeTest {
     two.applySchema(List.of(T));
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("7,z,9");
     assertThat(rows(two, "SELECT count(*) FROM __vg_attic")).isEqualTo("0");
-    tell(two, one);
+    sendAll(two, one);
     assertThat(one.digest()).isEqualTo(two.digest());
   }
 
   @Test
-  void aDroppedTableIsServedAndComesBackWithWhatWasWrittenMeanwhile() {
+  void droppedTableIsRelayedAndRestoredWithLaterWrites() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
-    tell(one, two);
-    assertThat(destroy(two, "CREATE TABLE other(id TEXT PRIMARY KEY NOT NULL)").changed())
+    sendAll(one, two);
+    assertThat(applyDestructively(two, "CREATE TABLE other(id TEXT PRIMARY KEY NOT NULL)").changed())
         .containsExactly("other", "t");
     assertThat(rows(two, "SELECT name FROM sqlite_schema WHERE tbl_name = 't'")).isEmpty();
     write(one, "DELETE FROM t WHERE id = 1", "UPDATE t SET a = 'z'");
-    tell(one, two);
+    sendAll(one, two);
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
     Replica third = open(3, T);
-    tell(two, third);
+    sendAll(two, third);
     assertThat(third.digest()).isEqualTo(one.digest());
 
-    destroy(two, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, c, b, a TEXT)");
+    applyDestructively(two, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, c, b, a TEXT)");
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("2,null,3,z");
     write(two, "UPDATE t SET b = 4", "INSERT INTO t(id, c) VALUES (5, 'c')");
-    tell(two, one);
+    sendAll(two, one);
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("2,z,4 5,null,null");
     assertThat(one.digest().clocks()).isEqualTo(two.digest().clocks());
   }
 
   @Test
-  void aChangedColumnKeepsItsClocksItsIndexesAndTheTriggersOfOthers() {
+  void changedColumnKeepsClocksIndexesAndUserTriggers() {
     write(one, "INSERT INTO t VALUES (1, '7', 2)", "CREATE TABLE seen(id)");
     one.connection()
         .exec(
             "CREATE TRIGGER mine AFTER UPDATE ON t BEGIN "
                 + "INSERT INTO seen VALUES (NEW.id); END");
     long clocks = one.digest().clocks();
-    destroy(
+    applyDestructively(
         one,
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b DEFAULT 1, "
             + "a INTEGER CHECK (a > 0))",
@@ -294,16 +294,16 @@ class SchemaChangeTest {
     assertThat(rows(one, "SELECT * FROM seen")).isEqualTo("1");
     assertThat(rows(one, "SELECT name FROM pragma_index_list('t')")).isEqualTo("t_a");
 
-    SchemaRefused refused =
-        refusal(
+    SchemaRefused rejection =
+        rejection(
             one,
             Permission.DESTRUCTIVE,
             "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b, a INTEGER CHECK (a > 10))");
-    assertThat(refused.code()).isEqualTo(Code.ROWS_DO_NOT_FIT);
+    assertThat(rejection.code()).isEqualTo(Code.ROWS_DO_NOT_FIT);
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,2,8");
     write(one, "UPDATE t SET b = NULL");
     assertThat(
-            refusal(
+            rejection(
                 one,
                 Permission.DESTRUCTIVE,
                 "CREATE TABLE t(id INTEGER PRIMARY KEY " + "NOT NULL, b NOT NULL DEFAULT 1, a)"))
@@ -312,13 +312,13 @@ class SchemaChangeTest {
   }
 
   @Test
-  void triggersOfOthersStayAndDoNotFireWhenAColumnComesBack() {
+  void userTriggersSurviveAndDoNotFireWhenColumnIsRestored() {
     write(
         one,
         "INSERT INTO t VALUES (1, '7', 2)",
         "CREATE TABLE seen(id)",
         "CREATE TRIGGER mine AFTER UPDATE ON T BEGIN " + "INSERT INTO seen VALUES (NEW.id); END");
-    destroy(one, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b)");
+    applyDestructively(one, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b)");
     one.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b, a TEXT)"));
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,2,7");
     assertThat(rows(one, "SELECT * FROM seen")).isEmpty();
@@ -327,7 +327,7 @@ class SchemaChangeTest {
   }
 
   @Test
-  void whatATriggerNeedsIsNotTakenAwayBelowIt() {
+  void changeThatBreaksUserTriggerIsRejected() {
     write(
         one,
         "INSERT INTO t VALUES (1, '7', 2)",
@@ -335,51 +335,51 @@ class SchemaChangeTest {
         "CREATE TRIGGER mine AFTER INSERT ON t BEGIN " + "INSERT INTO seen VALUES (NEW.a); END",
         "CREATE TRIGGER other AFTER DELETE ON seen BEGIN DELETE FROM t; END");
     String withoutA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b)";
-    SchemaRefused refused = refusal(one, Permission.DESTRUCTIVE, withoutA);
-    assertThat(refused.code()).isEqualTo(Code.TRIGGER_BREAKS);
-    assertThat(refused).hasMessageContaining("mine: no such column: NEW.a");
+    SchemaRefused rejection = rejection(one, Permission.DESTRUCTIVE, withoutA);
+    assertThat(rejection.code()).isEqualTo(Code.TRIGGER_BREAKS);
+    assertThat(rejection).hasMessageContaining("mine: no such column: NEW.a");
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,7,2");
-    assertThat(refusal(one, Permission.DESTRUCTIVE, "CREATE TABLE u(id PRIMARY KEY NOT NULL)"))
+    assertThat(rejection(one, Permission.DESTRUCTIVE, "CREATE TABLE u(id PRIMARY KEY NOT NULL)"))
         .hasMessageContaining("'seen'");
 
     write(one, "DROP TRIGGER mine");
-    destroy(one, withoutA);
+    applyDestructively(one, withoutA);
     write(one, "INSERT INTO t VALUES (2, 3)");
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,2 2,3");
   }
 
   @Test
-  void aLongerKeyIsToldAnewAndTheOldRowsStayForPeersThatHaveTheOldKey() {
+  void extendedKeyReplicatesRowsAgainAndKeepsOldRowsForPeers() {
     String longer =
         "CREATE TABLE t(id INTEGER NOT NULL, part TEXT NOT NULL DEFAULT 'p', "
             + "a TEXT, b, PRIMARY KEY (id, part))";
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
-    tell(one, two);
-    assertThat(refusal(two, Permission.ADDITIVE, longer))
+    sendAll(one, two);
+    assertThat(rejection(two, Permission.ADDITIVE, longer))
         .hasMessageContaining(
             "can't add a primary key without the destructive flag set (table: 't', columns: "
                 + "'part'): its 2 rows would get new keys");
-    SchemaResult result = destroy(two, longer);
+    SchemaResult result = applyDestructively(two, longer);
     assertThat(result.commit()).isNotNull().extracting(Commit::lastSeq).isEqualTo(new Seq(1));
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,p,x,2 2,p,y,3");
-    tell(two, one);
+    sendAll(two, one);
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2 2,y,3");
     write(one, "INSERT INTO t VALUES (3, 'z', 4)");
-    tell(one, two);
+    sendAll(one, two);
     assertThat(rows(two, "SELECT count(*) FROM t")).isEqualTo("2");
 
     Replica third = open(3, T);
-    tell(two, third);
+    sendAll(two, third);
     assertThat(third.digest()).isEqualTo(one.digest());
-    destroy(one, longer);
-    tell(one, two);
+    applyDestructively(one, longer);
+    sendAll(one, two);
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,p,x,2 2,p,y,3 3,p,z,4");
     assertThat(two.digest().rows()).isEqualTo(one.digest().rows());
 
     write(two, "INSERT INTO t VALUES (1, 'q', 'x', 2)");
-    assertThat(refusal(two, Permission.DESTRUCTIVE, T)).hasMessageContaining("UNIQUE");
+    assertThat(rejection(two, Permission.DESTRUCTIVE, T)).hasMessageContaining("UNIQUE");
     assertThat(
-            refusal(
+            rejection(
                     one,
                     Permission.DESTRUCTIVE,
                     "CREATE TABLE t(a TEXT NOT NULL, " + "b NOT NULL, PRIMARY KEY (a, b))")
@@ -388,46 +388,46 @@ class SchemaChangeTest {
   }
 
   @Test
-  void aColumnThatIsAKeyHereIsNotMistakenForAnother() {
+  void changeToColumnThatIsALocalKeyIsParked() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)", "CREATE TABLE plain(x)");
     Replica other = open(3, "CREATE TABLE t(a PRIMARY KEY NOT NULL, id, b)");
-    var told = new ArrayList<Changeset>();
-    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), told::add);
-    assertThat(other.apply(told).parked())
+    var changesets = new ArrayList<Changeset>();
+    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), changesets::add);
+    assertThat(other.apply(changesets).parked())
         .singleElement()
         .satisfies(
             parked ->
                 assertThat(parked.reason()).contains("column a is part of the key of table t"));
     assertThat(rows(other, "SELECT name FROM __vg_column"))
-        .as("learned nothing from it")
+        .as("no column was registered")
         .isEqualTo("id b");
   }
 
   @Test
-  void valuesOfPeersThatANewTableForbidsRefuseIt() {
+  void newTableIsRejectedIfStoredRemoteValuesViolateIt() {
     one.applySchema(List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
     write(one, "INSERT INTO later VALUES (1, -1)");
-    tell(one, two);
+    sendAll(one, two);
     String strict = "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v CHECK (v > 0))";
-    assertThat(refusal(two, Permission.ADDITIVE, strict))
+    assertThat(rejection(two, Permission.ADDITIVE, strict))
         .hasMessageContaining("peers have written values that table 'later' does not allow");
     write(one, "UPDATE later SET v = 1");
-    tell(one, two);
+    sendAll(one, two);
     two.applySchema(List.of(strict));
     assertThat(rows(two, "SELECT * FROM later")).isEqualTo("1,1");
   }
 
   @Test
-  void aPlainTableWithRowsIsNotMixedWithRowsThatWaitForItsName() {
+  void localTableWithRowsIsNotMergedWithStoredRemoteRows() {
     one.applySchema(List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
     write(one, "INSERT INTO later VALUES (1, 1)");
-    tell(one, two);
+    sendAll(one, two);
     write(
         two,
         "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)",
         "INSERT INTO later VALUES (2, 2)");
     assertThat(
-            refusal(
+            rejection(
                 two, Permission.ADDITIVE, "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"))
         .hasMessageContaining("insert its rows again");
     write(two, "DELETE FROM later");
@@ -436,32 +436,32 @@ class SchemaChangeTest {
   }
 
   @Test
-  void beyondTheLimitOfParkedVersionsOnesThatCannotBeMergedStayGaps() {
+  void unmergeableVersionsBeyondParkingLimitRemainGaps() {
     Replica strict =
         open(3, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, " + "b CHECK (b < 10))");
     for (int i = 0; i < 10_001; i++) {
       write(one, "INSERT INTO t VALUES (" + i + ", 'x', 50)");
     }
     write(one, "INSERT INTO t VALUES (-1, 'x', 5)");
-    var told = new ArrayList<Changeset>();
-    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 20_000)), told::add);
-    RemoteResult result = strict.apply(told);
+    var changesets = new ArrayList<Changeset>();
+    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 20_000)), changesets::add);
+    RemoteResult result = strict.apply(changesets);
     assertThat(result.parked()).hasSize(10_001);
     assertThat(result.parked().getLast().held()).isFalse();
     assertThat(Objects.requireNonNull(strict.books().get(one.actor())).gaps())
         .isEqualTo(RangeSet.of(10_001, 10_001));
     assertThat(rows(strict, "SELECT id FROM t")).as("others are merged").isEqualTo("-1");
 
-    destroy(strict, T);
-    strict.apply(told);
+    applyDestructively(strict, T);
+    strict.apply(changesets);
     assertThat(strict.digest()).isEqualTo(one.digest());
     assertThat(strict.books()).isEqualTo(one.books());
   }
 
-  /// SQLite allows 2,000 columns.
+  /// SQLite allows at most 2,000 columns.
   @ParameterizedTest
   @CsvSource({"1, 1999", "46, 1954", "62, 62"})
-  void aTableMayHaveAsManyColumnsAsSqliteAllows(int keyCount, int columnCount) {
+  void tableMayHaveAsManyColumnsAsSqliteAllows(int keyCount, int columnCount) {
     String columns =
         IntStream.range(0, columnCount).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
     String keys =
@@ -485,15 +485,15 @@ class SchemaChangeTest {
             + ") VALUES ("
             + keys.replace("k", "")
             + ", 'first', 'last')");
-    tell(one, two);
+    sendAll(one, two);
     two.applySchema(List.of(wide));
     write(two, "UPDATE wide SET " + last + " = 'other'", "UPDATE wide SET k0 = 7, c0 = 1");
-    tell(two, one);
+    sendAll(two, one);
     assertThat(rows(one, "SELECT k0, c0, c1, " + last + " FROM wide")).isEqualTo("7,1,null,other");
     assertThat(one.digest()).isEqualTo(two.digest());
-    destroy(one, T, wide.replace(last, last + " TEXT"));
+    applyDestructively(one, T, wide.replace(last, last + " TEXT"));
     write(one, "DELETE FROM wide");
-    tell(one, two);
+    sendAll(one, two);
     assertThat(rows(two, "SELECT count(*) FROM wide")).isEqualTo("0");
 
     String longer =
@@ -501,16 +501,16 @@ class SchemaChangeTest {
             .replace("c1, ", "")
             .replace("PRIMARY KEY (", "PRIMARY KEY (k, ");
     if (keyCount > 1) {
-      assertThat(refusal(one, Permission.ADDITIVE, longer))
+      assertThat(rejection(one, Permission.ADDITIVE, longer))
           .hasMessageContaining("has " + (keyCount + 1) + " columns, and may have " + keyCount)
           .extracting(SchemaRefused::code)
           .isEqualTo(Code.KEY_TOO_LONG);
     }
   }
 
-  /// `docs/schema.md` says of every code what to do.
+  /// The schema guide must explain every error code.
   @Test
-  void everyCodeIsDocumented() throws IOException {
+  void everyErrorCodeIsDocumented() throws IOException {
     String page = Files.readString(Path.of("../..", "docs/guides/schema.md"));
     assertThat(Code.values()).allSatisfy(code -> assertThat(page).contains("\n| `" + code + "` |"));
   }
@@ -524,7 +524,7 @@ class SchemaChangeTest {
   }
 
   @Test
-  void anotherSpellingOfTheSameSchemaIsNoChange() {
+  void reformattedSchemaIsNoChange() {
     String schema =
         "CREATE TABLE s(id TEXT PRIMARY KEY NOT NULL, n INT DEFAULT (1+1) NULL); "
             + "CREATE INDEX s_n ON s(n)";
@@ -544,19 +544,19 @@ class SchemaChangeTest {
   }
 
   @Test
-  void namesThatNeedQuotesAndCommentsDoNoHarm() {
+  void quotedNamesAndCommentsAreHandled() {
     String odd =
         "/* ; */ CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL, -- the ' key\n"
             + "[b;c] DEFAULT 'x, ) y', PRIMARY KEY (\"a key\")) -- end";
     one.applySchema(List.of(odd, T));
     write(one, "INSERT INTO \"my \"\"t\" VALUES ('k', 1)");
-    destroy(one, "CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL PRIMARY KEY, `d e`)", T);
-    destroy(one, odd, T);
+    applyDestructively(one, "CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL PRIMARY KEY, `d e`)", T);
+    applyDestructively(one, odd, T);
     assertThat(rows(one, "SELECT * FROM \"my \"\"t\"")).isEqualTo("k,1");
   }
 
   @Test
-  void aRequiredColumnIsEmptyInRowsOfThoseWhoDoNotKnowItAndMissedByThoseWhoDo() {
+  void notNullColumnIsEmptyInOlderRowsAndRequiredInNewOnes() {
     String wider =
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, name "
             + "VARCHAR(9) NOT NULL, n INT NOT NULL DEFAULT NULL, x BLOB NOT NULL, r REAL "
@@ -564,22 +564,22 @@ class SchemaChangeTest {
     write(one, "INSERT INTO t VALUES (1, 'y', 2)");
     assertThat(one.applySchema(List.of(wider)).commit()).isNull();
     write(two, "INSERT INTO t VALUES (2, 'z', 3)");
-    tell(two, one);
+    sendAll(two, one);
     String all = "SELECT id, quote(name), quote(n), quote(x), quote(r) FROM t ORDER BY id";
     assertThat(rows(one, all)).isEqualTo("1,'',0,X'',0.0 2,'',0,X'',0.0");
     assertThatThrownBy(() -> write(one, "INSERT INTO t(id, n, x, r) VALUES (3, 1, x'', 1)"))
         .hasMessageContaining("NOT NULL constraint failed: t.name");
     write(one, "INSERT INTO t VALUES (3, 'z', 3, 'Ida', 4, x'05', 6.5)");
-    tell(one, two);
+    sendAll(one, two);
     two.applySchema(List.of(wider));
     assertThat(rows(two, all)).isEqualTo(rows(one, all)).endsWith("3,'Ida',4,X'05',6.5");
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
   @Test
-  void aLongerKeyMayComeWithARequiredColumn() {
+  void keyCanBeExtendedTogetherWithNotNullColumn() {
     write(one, "INSERT INTO t VALUES (1, 'y', 2)");
-    destroy(
+    applyDestructively(
         one,
         "CREATE TABLE t(id INTEGER NOT NULL, part TEXT NOT NULL DEFAULT 'p', "
             + "a TEXT NOT NULL, c TEXT NOT NULL, PRIMARY KEY (id, part))");
@@ -616,13 +616,13 @@ class SchemaChangeTest {
           CREATE TABLE x(id TEXT PRIMARY KEY NOT NULL, a REFERENCES t) | FOREIGN_KEY
           CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, b) | TABLE_DIFFERS
           """)
-  void everyRefusalHasACodeAndAPlaceAndChangesNothing(String sql, Code code) {
+  void everyRejectionHasCodeAndLocationAndChangesNothing(String sql, Code code) {
     write(one, "CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, a)");
-    SchemaRefused refused = refusal(one, Permission.ADDITIVE, T + ";\n\n" + sql);
-    assertThat(refused.code()).isEqualTo(code);
-    assertThat(refused.place())
+    SchemaRefused rejection = rejection(one, Permission.ADDITIVE, T + ";\n\n" + sql);
+    assertThat(rejection.code()).isEqualTo(code);
+    assertThat(rejection.place())
         .isNotNull()
-        .satisfies(place -> assertThat(place.line()).isEqualTo(3));
+        .satisfies(location -> assertThat(location.line()).isEqualTo(3));
     assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name IN ('x', 'i')"))
         .isEqualTo("0");
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
@@ -638,18 +638,18 @@ class SchemaChangeTest {
     "INTEGER PRIMARY KEY NOT NULL, INTEGER PRIMARY KEY",
     "INTEGER PRIMARY KEY, INTEGER PRIMARY KEY"
   })
-  void aTableIsAdoptedHoweverItSaysThatItsKeyIsNeverNull(String is, String said) {
-    write(one, "CREATE TABLE plain(id " + is + ", a)");
+  void localTableIsAdoptedRegardlessOfNotNullSyntaxOnKey(String existing, String declared) {
+    write(one, "CREATE TABLE plain(id " + existing + ", a)");
     write(one, "INSERT INTO plain VALUES (7, 'x')");
-    assertThat(one.applySchema(List.of("CREATE TABLE plain(id " + said + ", a)")).changed())
+    assertThat(one.applySchema(List.of("CREATE TABLE plain(id " + declared + ", a)")).changed())
         .containsExactly("plain");
-    assertThat(one.applySchema(List.of("CREATE TABLE plain(id " + is + ", a)")).changed())
+    assertThat(one.applySchema(List.of("CREATE TABLE plain(id " + existing + ", a)")).changed())
         .isEmpty();
     write(one, "UPDATE plain SET a = 'y'");
     assertThat(rows(one, "SELECT * FROM plain")).isEqualTo("7,y");
     assertThat(rows(one, "SELECT count(*) FROM crsql_changes WHERE \"table\" = 'plain'"))
         .isEqualTo("1");
-    if (!is.contains("INTEGER")) {
+    if (!existing.contains("INTEGER")) {
       assertThatThrownBy(() -> write(one, "INSERT INTO plain(a) VALUES ('z')"))
           .hasMessageContaining("NOT NULL constraint failed: plain.id");
     }
@@ -663,7 +663,7 @@ class SchemaChangeTest {
         "id INTEGER PRIMARY KEY DESC",
         "id, \"a b\" DEFAULT 1, PRIMARY KEY (id, \"a b\")"
       })
-  void aKeyIsNeverNullThoughNobodySaysSo(String columns) {
+  void keyIsImplicitlyNotNull(String columns) {
     String schema = "CREATE TABLE x(" + columns + ") -- end";
     one.applySchema(List.of(T, schema));
     assertThat(one.applySchema(List.of(T, schema)).changed()).isEmpty();
@@ -678,19 +678,19 @@ class SchemaChangeTest {
         "id INTEGER NOT NULL PRIMARY KEY AUTOINCREMENT, a",
         "id INTEGER, a, PRIMARY KEY (id AUTOINCREMENT)"
       })
-  void anAutoincrementKeyIsPickedAsAnyOther(String columns) {
+  void autoincrementKeyIsGeneratedLikeAnyOther(String columns) {
     String schema = "CREATE TABLE x(" + columns + ")";
     for (Replica replica : List.of(one, two)) {
       replica.applySchema(List.of(T, schema));
       assertThat(replica.applySchema(List.of(T, schema)).changed()).isEmpty();
       write(replica, "INSERT INTO x(a) VALUES ('x')");
     }
-    tell(one, two);
+    sendAll(one, two);
     assertThat(rows(two, "SELECT a FROM x")).isEqualTo("x x");
   }
 
   @Test
-  void whatIsDefinedTwiceAlikeIsFine() {
+  void identicalDuplicateDefinitionNeedsIfNotExists() {
     one.applySchema(List.of(T, T.replace("TABLE t", "TABLE IF NOT EXISTS t")));
     assertThatThrownBy(() -> one.applySchema(List.of(T, T)))
         .isInstanceOf(SchemaRefused.class)

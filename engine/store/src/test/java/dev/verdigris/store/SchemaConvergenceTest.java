@@ -25,11 +25,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Replicas whose schemas go their own ways, forth and back, while they write, hear of each other
-/// in any order, get triggers and are started anew, never stop each other; with the same schema in
-/// the end they hold the same.
+/// Replicas switch between schemas independently while they write, exchange changes in random order,
+/// create triggers and restart. They must never block each other, and must have the same data once
+/// they have the same schema.
 class SchemaConvergenceTest {
-  /// Schemas between which replicas change at will. For BINARY the collation of the seed stands.
+  /// The schemas between which replicas switch. BINARY is replaced by the collation for the seed.
   private static final List<List<String>> SCHEMAS =
       List.of(
           List.of(
@@ -54,7 +54,7 @@ class SchemaConvergenceTest {
                   + "part TEXT COLLATE BINARY NOT NULL DEFAULT 'p', v, "
                   + "PRIMARY KEY (id, part)) WITHOUT ROWID"));
 
-  /// Schemas between which columns change their types. For TYPE stands any of [#TYPES].
+  /// Schemas in which columns change their types. TYPE is replaced by one of [#TYPES].
   private static final List<List<String>> TYPED_SCHEMAS =
       List.of(
           List.of(
@@ -79,10 +79,10 @@ class SchemaConvergenceTest {
   private static final List<String> TYPES =
       List.of("", "BLOB", "TEXT", "VARCHAR(9)", "INTEGER", "REAL", "NUMERIC", "DATETIME");
 
-  /// The long one makes versions come in pieces.
+  /// The long value splits versions into chunks.
   private static final List<String> VALUES = List.of("NULL", "1", "2", "'x'", "zeroblob(9000)");
 
-  /// Most of them are something else in a column of another type.
+  /// Most of these are converted in a column of another type.
   private static final List<String> TYPED_VALUES =
       List.of(
           "NULL",
@@ -119,21 +119,21 @@ class SchemaConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void replicasOfManySchemasMeet(long seed) {
-    meet(seed);
+  void replicasConvergeAfterDivergentSchemas(long seed) {
+    runScenario(seed);
   }
 
-  /// The merged value of a cell is what its writer stored, whatever type the column has where it
-  /// passes through.
+  /// The merged value of a cell is what its writer stored, regardless of the column's type on the
+  /// nodes that relay it.
   @ParameterizedTest
   @MethodSource("seeds")
-  void replicasMeetWhoseColumnsHadManyTypes(long seed) {
+  void replicasConvergeAfterColumnTypeChanges(long seed) {
     schemas = TYPED_SCHEMAS;
     values = TYPED_VALUES;
-    meet(seed);
+    runScenario(seed);
   }
 
-  private void meet(long seed) {
+  private void runScenario(long seed) {
     var random = new Random(seed);
     collation = List.of("BINARY", "NOCASE", "RTRIM").get((int) (seed % 3));
     try {
@@ -146,7 +146,7 @@ class SchemaConvergenceTest {
       for (int steps = 20 + random.nextInt(80); steps > 0; steps--) {
         step(random);
       }
-      settle(random, seed);
+      converge(random, seed);
     } finally {
       replicas.forEach(Replica::close);
     }
@@ -188,19 +188,19 @@ class SchemaConvergenceTest {
     return typed;
   }
 
-  /// A shorter key may be that of several rows: then some have to go.
+  /// Applies a schema. If a shorter key would be shared by several rows, deletes some of them first.
   private static void apply(Replica replica, List<String> schema) {
     List<SchemaText> texts = SchemaText.all("test", schema);
     try {
       replica.applySchema(texts, Permission.DESTRUCTIVE);
-    } catch (SchemaRefused refused) {
-      assertThat(refused.code()).isEqualTo(SchemaRefused.Code.ROWS_DO_NOT_FIT);
+    } catch (SchemaRefused rejection) {
+      assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.ROWS_DO_NOT_FIT);
       replica.transact(session -> session.execute("DELETE FROM u WHERE part <> 'p'"));
       replica.applySchema(texts, Permission.DESTRUCTIVE);
     }
   }
 
-  /// Writes to whatever tables and columns the replica has.
+  /// Writes to the tables and columns that the replica currently has.
   private void write(Replica replica, Random random) {
     replica.transact(
         session -> {
@@ -224,7 +224,7 @@ class SchemaConvergenceTest {
         twoKeys |= rows.columnLong(1) == 2;
       }
     }
-    String key = t ? spelled("k" + random.nextInt(4), random) : "" + random.nextInt(4);
+    String key = t ? keyVariant("k" + random.nextInt(4), random) : "" + random.nextInt(4);
     String value = values.get(random.nextInt(values.size()));
     String set = columns.isEmpty() ? "id" : columns.get(random.nextInt(columns.size()));
     boolean exists = replicaHas(session, table);
@@ -258,7 +258,7 @@ class SchemaConvergenceTest {
               "UPDATE OR REPLACE "
                   + table
                   + " SET id = "
-                  + (t ? spelled("k" + random.nextInt(4), random) : "" + random.nextInt(4))
+                  + (t ? keyVariant("k" + random.nextInt(4), random) : "" + random.nextInt(4))
                   + " WHERE id = "
                   + key;
           case 3 ->
@@ -268,7 +268,7 @@ class SchemaConvergenceTest {
                   + (twoKeys ? ", part" : "")
                   + ") VALUES ("
                   + key
-                  + (twoKeys ? ", " + spelled("q", random) : "")
+                  + (twoKeys ? ", " + keyVariant("q", random) : "")
                   + ")";
           case 4 ->
               columns.isEmpty()
@@ -289,8 +289,8 @@ class SchemaConvergenceTest {
         });
   }
 
-  /// In one of the ways that a collation may hold for equal.
-  private static String spelled(String text, Random random) {
+  /// Returns a quoted variant of `text` that a collation may treat as equal.
+  private static String keyVariant(String text, Random random) {
     return "'"
         + (random.nextBoolean() ? text : text.toUpperCase(Locale.ROOT))
         + (random.nextBoolean() ? "" : "  ")
@@ -305,7 +305,8 @@ class SchemaConvergenceTest {
     }
   }
 
-  /// Tells `to` some of what `from` holds of somebody, in any order, some of it twice.
+  /// Sends a random subset of one actor's changesets from `from` to `to`, in random order and with
+  /// duplicates.
   private static void exchange(Replica from, Replica to, Random random) {
     List<ActorId> actors = List.copyOf(from.books().keySet());
     if (actors.isEmpty()) {
@@ -313,10 +314,10 @@ class SchemaConvergenceTest {
     }
     ActorId actor = actors.get(random.nextInt(actors.size()));
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
-    var told = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), told::add);
+    var changesets = new ArrayList<Changeset>();
+    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
     var delivered = new ArrayList<Changeset>();
-    for (Changeset changeset : told) {
+    for (Changeset changeset : changesets) {
       for (int times = random.nextInt(3); times > 0; times--) {
         delivered.add(changeset);
       }
@@ -325,19 +326,19 @@ class SchemaConvergenceTest {
     to.apply(delivered);
   }
 
-  /// Whoever has heard everything has the same clocks; with the same schema, the same rows.
-  private void settle(Random random, long seed) {
+  /// Syncs all replicas and applies one schema, then asserts that their clocks and rows are equal.
+  private void converge(Random random, long seed) {
     List<String> last = anySchema(random);
     if (random.nextBoolean()) {
       replicas.forEach(replica -> apply(replica, last));
-      repairAll(random);
+      syncAllMissing(random);
     } else {
-      repairAll(random);
+      syncAllMissing(random);
       replicas.forEach(replica -> apply(replica, last));
-      repairAll(random); // new keys are told as new versions
+      syncAllMissing(random); // Rows with new keys are replicated as new versions.
     }
     for (Replica replica : replicas) {
-      assertThat(replica.books()).as("books, seed %d", seed).isEqualTo(replicas.getFirst().books());
+      assertThat(replica.books()).as("version vectors, seed %d", seed).isEqualTo(replicas.getFirst().books());
       assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
           .as("check, seed %d", seed)
@@ -349,7 +350,7 @@ class SchemaConvergenceTest {
     }
   }
 
-  /// All that clients see, whatever the order of the columns.
+  /// Returns all rows that clients see, independently of column order.
   private static List<String> rows(Replica replica) {
     var rows = new ArrayList<String>();
     for (String table : List.of("t", "u")) {
@@ -381,36 +382,36 @@ class SchemaConvergenceTest {
     return rows;
   }
 
-  private void repairAll(Random random) {
+  private void syncAllMissing(Random random) {
     for (int round = 0; round < 4; round++) {
       for (Replica to : replicas) {
         var order = new ArrayList<>(replicas);
         Collections.shuffle(order, random);
-        order.forEach(from -> repair(from, to));
+        order.forEach(from -> syncMissing(from, to));
       }
     }
   }
 
-  private static void repair(Replica from, Replica to) {
+  private static void syncMissing(Replica from, Replica to) {
     from.books()
         .forEach(
-            (actor, theirs) -> {
-              ActorVersions ours = to.books().getOrDefault(actor, ActorVersions.EMPTY);
+            (actor, sourceVersions) -> {
+              ActorVersions targetVersions = to.books().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
-              theirs
+              sourceVersions
                   .held()
-                  .minus(ours.held())
+                  .minus(targetVersions.held())
                   .ranges()
                   .forEach(
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, Partial> partial : ours.partials().entrySet()) {
+              for (Map.Entry<DbVersion, Partial> partial : targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
-              var told = new ArrayList<Changeset>();
-              needs.forEach(need -> from.read(need, told::add));
-              assertThat(to.apply(told).parked()).isEmpty();
+              var changesets = new ArrayList<Changeset>();
+              needs.forEach(need -> from.read(need, changesets::add));
+              assertThat(to.apply(changesets).parked()).isEmpty();
             });
   }
 }

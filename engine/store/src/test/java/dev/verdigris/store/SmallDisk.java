@@ -6,68 +6,68 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A disk of 16 MiB that can be filled, and made read-only while files on it are open, as the
-/// kernel does to one that fails.
+/// A 16 MiB disk that can be filled, and made read-only while files are open, as the kernel does
+/// with a failing disk.
 ///
-/// Who may mount gets a file system of its own in a file. For others, as a stand-in, the writer's
-/// connection refuses what the disk would.
+/// If the process may mount file systems, this is a loop-mounted image. Otherwise the errors are
+/// simulated with pragmas on the write connection.
 final class SmallDisk implements AutoCloseable {
-  private final Path place;
-  private final Path folder;
+  private final Path parent;
+  private final Path directory;
   private final boolean mounted;
 
-  SmallDisk(Path place) throws IOException {
-    this.place = place;
+  SmallDisk(Path parent) throws IOException {
+    this.parent = parent;
     mounted =
         shell(
-            place,
+            parent,
             "truncate -s 16M image && mkfs.ext4 -q image && mkdir disk "
                 + "&& mount -o loop image disk");
-    folder = mounted ? place.resolve("disk") : place;
+    directory = mounted ? parent.resolve("disk") : parent;
   }
 
-  Path folder() {
-    return folder;
+  Path directory() {
+    return directory;
   }
 
-  /// Whether it is a disk, and no stand-in.
+  /// Returns whether this is a real file system rather than a simulation.
   boolean isMounted() {
     return mounted;
   }
 
   void fill(OneRowStore node) throws IOException {
     if (!mounted) {
-      node.set("PRAGMA max_page_count = 1"); // as many as it has
+      node.runPragma("PRAGMA max_page_count = 1"); // SQLite raises this to the current page count.
       return;
     }
     var block = new byte[4_096];
-    try (OutputStream out = Files.newOutputStream(folder.resolve("filler"))) {
+    try (OutputStream out = Files.newOutputStream(directory.resolve("filler"))) {
       while (true) {
         out.write(block);
       }
-    } catch (IOException _) { // there is no space left
+    } catch (IOException _) { // The disk is now full.
     }
   }
 
-  void makeRoom(OneRowStore node) throws IOException {
+  void freeSpace(OneRowStore node) throws IOException {
     if (mounted) {
-      Files.delete(folder.resolve("filler"));
+      Files.delete(directory.resolve("filler"));
     } else {
-      node.set("PRAGMA max_page_count = 100000");
+      node.runPragma("PRAGMA max_page_count = 100000");
     }
   }
 
-  /// For good: the file system's journal is aborted.
+  /// Makes the disk permanently read-only by aborting the file system's journal.
   void makeReadOnly(OneRowStore node) throws IOException {
-    if (!mounted || !shell(folder, "mount -o remount,abort .")) {
-      node.set("PRAGMA query_only = ON");
+    if (!mounted || !shell(directory, "mount -o remount,abort .")) {
+      node.runPragma("PRAGMA query_only = ON");
     }
   }
 
-  private static boolean shell(Path folder, String command) throws IOException {
+  private static boolean shell(Path directory, String command) throws IOException {
     var process =
         new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin; " + command)
-            .directory(folder.toFile())
+            .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(new File("/dev/null"));
     return process.start().onExit().join().exitValue() == 0;
@@ -76,7 +76,7 @@ final class SmallDisk implements AutoCloseable {
   @Override
   public void close() throws IOException {
     if (mounted) {
-      shell(place, "umount disk || umount -l disk");
+      shell(parent, "umount disk || umount -l disk");
     }
   }
 }

@@ -12,17 +12,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A store on a disk of its own, where the test may mount one. [FailingDiskTest] has more cases,
-/// made with limits instead of disks.
+/// Tests a store on a dedicated small disk, if the test may mount one. [FailingDiskTest] covers more
+/// cases with resource limits.
 class SmallDiskTest {
   private static final long LARGE = 3_000_000;
 
   private final SmallDisk disk;
   private final OneRowStore node;
 
-  SmallDiskTest(@TempDir Path place) throws IOException {
-    disk = new SmallDisk(place);
-    node = new OneRowStore(disk.folder());
+  SmallDiskTest(@TempDir Path parent) throws IOException {
+    disk = new SmallDisk(parent);
+    node = new OneRowStore(disk.directory());
   }
 
   @AfterEach
@@ -32,47 +32,48 @@ class SmallDiskTest {
   }
 
   @Test
-  void aFullDiskTakesWritesAgainOnceThereIsRoom() throws IOException {
+  void fullDiskAcceptsWritesAgainOnceSpaceIsFreed() throws IOException {
     disk.fill(node);
     node.assertFails(ResultCode.FULL, LARGE);
-    disk.makeRoom(node);
+    disk.freeSpace(node);
     node.assertRecovers(LARGE);
     node.close();
-    node.assertSound();
+    node.assertConsistent();
   }
 
   @Test
-  void anIdleNodeNoticesThatItsDiskIsFull() throws IOException {
+  void idleNodeDetectsFullDisk() throws IOException {
     disk.fill(node);
-    if (!disk.isMounted()) { // the disk that the node would look at has room
+    if (!disk.isMounted()) { // The real disk has space, so the node would not probe it.
       node.assertFails(ResultCode.FULL, LARGE);
     }
-    node.awaitUnwell("commits");
-    disk.makeRoom(node);
-    node.awaitWell();
+    node.awaitUnhealthy("commits");
+    disk.freeSpace(node);
+    node.awaitHealthy();
   }
 
   @Test
-  void aDiskThatIsNearlyFullIsSaidWhileItStillTakesWrites() {
-    DiskSpace room = node.store.room();
-    assertThat(room.allBytes()).isEqualTo(disk.folder().toFile().getTotalSpace());
+  void nearlyFullDiskIsReportedWhileStillWritable() {
+    DiskSpace space = node.store.room();
+    assertThat(space.allBytes()).isEqualTo(disk.directory().toFile().getTotalSpace());
     assertThat(node.store.health()).isInstanceOf(Health.Well.class);
-    if (disk.isMounted()) { // else it is whatever disk the test runs on
-      assertThat(room.isNearlyFull()).isTrue();
+    if (disk.isMounted()) { // Otherwise the free space depends on the test machine.
+      assertThat(space.isNearlyFull()).isTrue();
     }
   }
 
   @Test
-  void aDiskThatBecomesReadOnlyFailsWritesAndEndsNoNode() throws IOException {
+  void readOnlyDiskFailsWritesWithoutStoppingTheNode() throws IOException {
     disk.makeReadOnly(node);
     node.assertFails(ResultCode.READONLY, LARGE);
     checkpoint();
     assertThat(node.rows()).isEqualTo(1);
     node.close();
-    node.assertSound();
+    node.assertConsistent();
   }
 
-  /// SQLite calls it a failed sync, after which a node may not go on; here nothing was lost.
+  /// Tries a checkpoint. SQLite reports a failed sync, which would normally be fatal, but no data
+  /// was lost here.
   private void checkpoint() {
     try {
       node.store.onWriter(

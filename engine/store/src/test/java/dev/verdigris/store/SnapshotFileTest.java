@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A database that is copied from one node and begun or gone on with by others.
+/// Tests copying a node's database and starting or resuming other nodes from the copy.
 class SnapshotFileTest {
   private static final List<String> SCHEMA =
       List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)");
@@ -27,14 +27,14 @@ class SnapshotFileTest {
   private static final ActorId ANOTHER = new ActorId(0, 4);
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path database = Path.of("");
   private Path snapshot = Path.of("");
 
   @BeforeEach
-  void snapshotOfANodeThatGoesOn() {
-    database = folder.resolve("state.db");
-    snapshot = folder.resolve("snapshot.db");
+  void snapshotNodeThatKeepsWriting() {
+    database = directory.resolve("state.db");
+    snapshot = directory.resolve("snapshot.db");
     try (Replica node = Replica.open(ReplicaConfig.file(database, NODE), clock);
         Replica peer = Replica.open(ReplicaConfig.memory(PEER), clock)) {
       node.applySchema(SCHEMA);
@@ -73,20 +73,20 @@ class SnapshotFileTest {
     }
   }
 
-  private static void requireSound(Path file) {
+  private static void assertConsistent(Path file) {
     assertThat(DatabaseCheck.run(file, CheckProgress.NONE).findings()).isEmpty();
   }
 
   @Test
-  void twoNodesBegunFromOneSnapshotAreTwoActorsAndAgreeWithTheNodeItIsOf() throws Exception {
+  void nodesStartedFromOneSnapshotAreDistinctActorsAndConverge() throws Exception {
     assertThat(SnapshotFile.actor(snapshot)).isEqualTo(NODE);
     SnapshotFile.leaveIdentity(snapshot, () -> false);
     assertThat(SnapshotFile.actor(snapshot)).isNull();
-    requireSound(snapshot);
+    assertConsistent(snapshot);
     assertThatThrownBy(() -> Replica.open(ReplicaConfig.file(snapshot, null), clock))
         .isInstanceOf(ForeignDatabase.class)
         .hasMessageContaining("verdigris restore");
-    Path second = folder.resolve("second.db");
+    Path second = directory.resolve("second.db");
     SnapshotFile.copy(snapshot, second, () -> false);
     try (Replica node = open(database, NODE);
         Replica one = open(snapshot, OTHER);
@@ -103,43 +103,43 @@ class SnapshotFileTest {
       assertThat(rows(two)).isEqualTo("1peerlater 2peerlater 4laterlater 5one5 6two6");
       assertThat(List.of(one.digest(), two.digest())).containsOnly(node.digest());
     }
-    requireSound(snapshot);
+    assertConsistent(snapshot);
   }
 
   @Test
-  void anActorGoesOnInASnapshotWithAllThatItHasWrittenSince() {
+  void actorResumesInSnapshotWithItsLaterWrites() {
     SnapshotFile.leaveIdentity(snapshot, () -> false);
     assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
-    requireSound(snapshot);
-    try (Replica former = open(database, NODE);
+    assertConsistent(snapshot);
+    try (Replica previous = open(database, NODE);
         Replica node = open(snapshot, OTHER)) {
       assertThat(node.actor()).isEqualTo(NODE);
-      assertThat(node.digest()).isEqualTo(former.digest());
-      assertThat(node.books()).isEqualTo(former.books());
+      assertThat(node.digest()).isEqualTo(previous.digest());
+      assertThat(node.books()).isEqualTo(previous.books());
       write(node, "INSERT INTO t VALUES (7, 7, 7)");
       assertThat(node.books().getOrDefault(NODE, ActorVersions.EMPTY).head())
           .isEqualTo(new DbVersion(4));
-      Peers.tellWhatIsMissing(node, former);
-      assertThat(rows(former)).endsWith("777");
+      Peers.tellWhatIsMissing(node, previous);
+      assertThat(rows(previous)).endsWith("777");
     }
   }
 
   @Test
-  void anActorThatASnapshotDoesNotKnowCanBeGivenIt() {
+  void actorUnknownToSnapshotCanResumeInIt() {
     SnapshotFile.leaveIdentity(snapshot, () -> false);
     assertThat(SnapshotFile.resume(snapshot, ANOTHER, OTHER, null, clock)).isTrue();
     assertThat(SnapshotFile.actor(snapshot)).isEqualTo(ANOTHER);
-    requireSound(snapshot);
+    assertConsistent(snapshot);
   }
 
   @Test
-  void aClusterBegunAnewHasTheRowsAndNothingOfTheFormer() {
-    Path second = folder.resolve("second.db");
+  void newClusterKeepsRowsButNoPreviousMetadata() {
+    Path second = directory.resolve("second.db");
     SnapshotFile.copy(snapshot, second, () -> false);
     assertThat(SnapshotFile.beginAnew(snapshot, () -> false)).isEqualTo(1);
     assertThat(SnapshotFile.beginAnew(second, () -> false)).isEqualTo(1);
     assertThat(SnapshotFile.actor(snapshot)).isNull();
-    requireSound(snapshot);
+    assertConsistent(snapshot);
     try (Replica first = open(snapshot, ANOTHER);
         Replica empty = Replica.open(ReplicaConfig.memory(PEER), clock)) {
       assertThat(rows(first)).isEqualTo("1peer1 2peer2");

@@ -64,7 +64,7 @@ class StoreTest {
   }
 
   @BeforeEach
-  void forget() {
+  void clearCommits() {
     committed.clear();
   }
 
@@ -89,7 +89,7 @@ class StoreTest {
   }
 
   @Test
-  void manyVirtualThreadsWriteAndAreToldInTheOrderOfVersions() {
+  void concurrentVirtualThreadWritesAreNotifiedInVersionOrder() {
     Store store = open(1, 1_000);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Long>> writes =
@@ -106,11 +106,11 @@ class StoreTest {
         .isEqualTo(LongStream.rangeClosed(1, 200).mapToObj(DbVersion::new).toList());
     assertThat(store.books().get(store.actor()))
         .isNotNull()
-        .matches(book -> book.head().equals(new DbVersion(200)));
+        .matches(versions -> versions.head().equals(new DbVersion(200)));
   }
 
   @Test
-  void whatTheWorkThrowsComesOutAsItIsAndUndoesTheWork() {
+  void exceptionFromWorkPropagatesUnchangedAndRollsBack() {
     Store store = open(1, JOBS_MAX);
     assertThatThrownBy(
             () ->
@@ -126,15 +126,15 @@ class StoreTest {
   }
 
   @Test
-  void whoDoesNotWaitIsToldHowEachTransactionEnded() throws Exception {
+  void asyncTransactionReportsItsOutcome() throws Exception {
     Store store = open(1, JOBS_MAX);
-    var ends = new LinkedBlockingQueue<Store.Outcome<Long, IOException>>();
+    var outcomes = new LinkedBlockingQueue<Store.Outcome<Long, IOException>>();
     store.begin(
         Deadline.NONE,
         session -> session.execute("INSERT INTO t VALUES (1, 'x')"),
         true,
-        ends::add);
-    assertThat(ends.take().get().commit())
+        outcomes::add);
+    assertThat(outcomes.take().get().commit())
         .isNotNull()
         .matches(commit -> commit.version().equals(new DbVersion(1)));
     store.begin(
@@ -144,13 +144,13 @@ class StoreTest {
           throw new IOException("no");
         },
         true,
-        ends::add);
-    assertThatThrownBy(ends.take()::get).isExactlyInstanceOf(IOException.class);
+        outcomes::add);
+    assertThatThrownBy(outcomes.take()::get).isExactlyInstanceOf(IOException.class);
     assertThat(query(store, "SELECT count(*) FROM t")).isEqualTo("1");
   }
 
   @Test
-  void whoMustNotWaitGetsWhatIsReadSoonOrNothing() {
+  void inlineQueryReturnsResultOnlyIfFast() {
     Store store = open(1, JOBS_MAX);
     QueryWork<Long, RuntimeException> quick = session -> first(session, "SELECT 7");
     QueryWork<Long, RuntimeException> slow =
@@ -160,11 +160,11 @@ class StoreTest {
                 "WITH RECURSIVE n(i)"
                     + " AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000000)"
                     + " SELECT max(i) FROM n");
-    Patience.await().until(() -> Long.valueOf(7).equals(store.queryBriefly(quick)));
+    Eventually.await().until(() -> Long.valueOf(7).equals(store.queryBriefly(quick)));
     assertThat(store.queryBriefly(slow)).isNull();
-    Patience.await().until(() -> Long.valueOf(7).equals(store.queryBriefly(quick)));
-    // One that is slow does not send the next one away.
-    Patience.await()
+    Eventually.await().until(() -> Long.valueOf(7).equals(store.queryBriefly(quick)));
+    // A single slow query does not disable the pool.
+    Eventually.await()
         .until(
             () ->
                 store.queryBriefly(quick) != null
@@ -181,7 +181,7 @@ class StoreTest {
   }
 
   @Test
-  void readersCannotWriteNorTouchWhatIsOurs() {
+  void readersCannotWriteOrTouchInternalObjects() {
     Store store = open(1, JOBS_MAX);
     for (String sql :
         List.of(
@@ -197,7 +197,7 @@ class StoreTest {
   }
 
   @Test
-  void queriesWrittenForCrsqliteLearnWhoTheNodeIsAndHowFar() {
+  void crsqliteFunctionsReturnSiteIdAndVersion() {
     Store store = open(1, JOBS_MAX);
     assertThat(query(store, "SELECT crsql_db_version()")).isEqualTo("0");
     execute(store, "INSERT INTO t VALUES (7, 'x')");
@@ -217,7 +217,7 @@ class StoreTest {
   }
 
   @Test
-  void programsWrittenForCorrosionSeeItsBookAndMembers() {
+  void corrosionBookkeepingAndMemberViewsAreAvailable() {
     Store store = open(1, JOBS_MAX);
     Store other = open(2, JOBS_MAX);
     for (int i = 0; i < 5; i++) {
@@ -228,15 +228,15 @@ class StoreTest {
     var five = new ArrayList<Changeset>();
     other.readVersion(new DbVersion(5), five::add);
     for (Changeset changeset : five) {
-      var whole = (Changeset.Full) changeset;
+      var full = (Changeset.Full) changeset;
       changesets.add(
           new Changeset.Full(
-              whole.actor(),
-              whole.version(),
-              whole.changes(),
-              whole.seqs(),
+              full.actor(),
+              full.version(),
+              full.changes(),
+              full.seqs(),
               new Seq(7),
-              whole.timestamp()));
+              full.timestamp()));
     }
     store.onWriter(replica -> replica.merger().apply(changesets));
     execute(store, "INSERT INTO t VALUES (9, 'own')");
@@ -277,7 +277,7 @@ class StoreTest {
   }
 
   @Test
-  void aStatementBeyondItsDeadlineIsInterrupted() {
+  void statementIsInterruptedAtItsDeadline() {
     Store store = open(1, JOBS_MAX);
     String endless = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT sum(i) FROM n";
     Deadline soon = Deadline.after(Duration.ofMillis(500));
@@ -305,7 +305,7 @@ class StoreTest {
   }
 
   @Test
-  void beyondItsLimitWritersAreTurnedAwayAndLateOnesToldSo() throws InterruptedException {
+  void writesAreRejectedWhenQueueIsFullOrDeadlinePasses() throws InterruptedException {
     Store store = open(1, 1);
     var running = new CountDownLatch(1);
     var release = new CountDownLatch(1);
@@ -332,10 +332,9 @@ class StoreTest {
                                   .value()))
               .limit(3)
               .toList();
-      // One of them has the only place, and is told that it is late although nobody makes
-      // room.
+      // One of them gets the only queue slot, and times out although the writer is still blocked.
       try {
-        Patience.await().until(() -> others.stream().allMatch(Future::isDone));
+        Eventually.await().until(() -> others.stream().allMatch(Future::isDone));
       } finally {
         release.countDown();
       }
@@ -352,19 +351,19 @@ class StoreTest {
   private static StoreException.Reason reason(Future<?> failed) {
     try {
       failed.get();
-      throw new AssertionError("it got its turn");
+      throw new AssertionError("the transaction ran although it should have been rejected");
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof StoreException refused) {
-        return refused.reason();
+      if (e.getCause() instanceof StoreException rejection) {
+        return rejection.reason();
       }
       throw new AssertionError(e);
     }
   }
 
   @Test
-  void batchesAreMergedAndReadBackPieceByPiece() throws InterruptedException {
+  void batchesAreMergedAndReadBackIncrementally() throws InterruptedException {
     Store from = open(1, JOBS_MAX);
     Store to = open(2, JOBS_MAX);
     execute(
@@ -374,16 +373,16 @@ class StoreTest {
     for (int i = 0; i < 50; i++) {
       execute(from, "UPDATE t SET a = 'again' WHERE id = " + i % 10);
     }
-    var told = new ArrayList<Changeset>();
+    var changesets = new ArrayList<Changeset>();
     from.read(
         List.of(new Need.Whole(from.actor(), VersionRange.of(1, 1_000))),
         changeset -> {
           assertThat(query(from, "SELECT 1")).as("readers are free meanwhile").isEqualTo("1");
-          told.add(changeset);
+          changesets.add(changeset);
         });
     var done = new CountDownLatch(1);
     to.apply(
-        told,
+        changesets,
         result -> {
           assertThat(result).isNotNull();
           done.countDown();
@@ -394,7 +393,7 @@ class StoreTest {
   }
 
   @Test
-  void aClosedStoreSaysSo() {
+  void closedStoreRejectsRequests() {
     Store store = open(1, JOBS_MAX);
     store.close();
     assertThatThrownBy(() -> execute(store, "DELETE FROM t")).isInstanceOf(StoreException.class);
@@ -403,7 +402,7 @@ class StoreTest {
   }
 
   @Test
-  void whatACommitWaitsForAndTheMemoryForPagesChangeWhileItRuns() {
+  void durabilityAndCacheSizeCanChangeAtRunTime() {
     Store store = open(1, JOBS_MAX);
     assertThat(pragma(store, "synchronous")).isEqualTo(1);
     var file = new ReplicaConfig.Location.File(directory.resolve("1.db"));
@@ -420,7 +419,7 @@ class StoreTest {
   }
 
   @Test
-  void whatRefersToATableOfSchemaFilesIsWrittenToAlsoOnceTheyDropIt() {
+  void childTableStaysWritableAfterSchemaFilesDropItsParent() {
     Store store = open(1, JOBS_MAX);
     store.govern(Deadline.NONE, Ddl.CLUSTER);
     execute(store, "CREATE TABLE c(id INTEGER PRIMARY KEY, t INTEGER REFERENCES t)");
@@ -429,7 +428,7 @@ class StoreTest {
   }
 
   @Test
-  void deletionsAreForgottenOnceItIsConfiguredWhileItRuns() {
+  void tombstoneGcCanBeEnabledAtRunTime() {
     var seconds = new AtomicLong(1);
     var config =
         StoreConfig.of(ReplicaConfig.file(directory.resolve("aging.db"), new ActorId(0, 9)));
@@ -447,12 +446,12 @@ class StoreTest {
                   ReaperConfig.ROWS_PER_STEP,
                   Collections.emptySortedMap(),
                   Duration.ofSeconds(60))));
-      Patience.await().until(() -> store.stats().reaper().removed() == 1);
+      Eventually.await().until(() -> store.stats().reaper().removed() == 1);
     }
   }
 
   @Test
-  void deletionsAreCountedBeforeAnyMayBeForgotten() {
+  void tombstonesAreCountedBeforeRemovalIsAllowed() {
     Store store = open(1, JOBS_MAX);
     execute(store, "INSERT INTO t VALUES (1, 'x'), (2, 'y')");
     execute(store, "DELETE FROM t");
@@ -464,7 +463,7 @@ class StoreTest {
                     ReaperConfig.ROWS_PER_STEP,
                     Collections.emptySortedMap(),
                     Duration.ofSeconds(60))));
-    Patience.await().until(() -> store.stats().reaper().held() == 2);
+    Eventually.await().until(() -> store.stats().reaper().held() == 2);
   }
 
   private static long pragma(Store store, String name) {

@@ -25,8 +25,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Replicas that write the same unique values, and hear of each other in any order, never refuse a
-/// change, and in the end agree which row has which value, and which rows wait.
+/// Replicas write the same unique values and exchange changes in random order. They must never
+/// reject a remote change, and must converge on which row has each value and which rows are in
+/// conflict.
 class UniqueConvergenceTest {
   private static final List<String> SCHEMA =
       List.of(
@@ -48,7 +49,7 @@ class UniqueConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void replicasAgreeWhoHasAUniqueValue(long seed) {
+  void replicasConvergeOnOwnerOfEachUniqueValue(long seed) {
     var random = new Random(seed);
     try {
       int count = 2 + random.nextInt(3);
@@ -65,10 +66,10 @@ class UniqueConvergenceTest {
         step(random);
       }
       for (int round = 0; round < 8; round++) {
-        replicas.forEach(to -> replicas.forEach(from -> repair(from, to)));
+        replicas.forEach(to -> replicas.forEach(from -> syncMissing(from, to)));
         replicas.forEach(replica -> replica.settleOrphans(Duration.ZERO));
       }
-      replicas.forEach(to -> replicas.forEach(from -> repair(from, to)));
+      replicas.forEach(to -> replicas.forEach(from -> syncMissing(from, to)));
       replicas.forEach(replica -> check(replica, seed));
     } finally {
       replicas.forEach(Replica::close);
@@ -158,7 +159,7 @@ class UniqueConvergenceTest {
     };
   }
 
-  /// Tells `to` some of what `from` holds of somebody, in any order, some of it twice.
+  /// Sends a random subset of one actor's changesets from `from` to `to`, in random order.
   private static void exchange(Replica from, Replica to, Random random) {
     List<ActorId> actors = List.copyOf(from.books().keySet());
     if (actors.isEmpty()) {
@@ -166,32 +167,32 @@ class UniqueConvergenceTest {
     }
     ActorId actor = actors.get(random.nextInt(actors.size()));
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
-    var told = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), told::add);
-    Collections.shuffle(told, random);
-    assertThat(to.apply(told.subList(0, random.nextInt(told.size() + 1))).parked()).isEmpty();
+    var changesets = new ArrayList<Changeset>();
+    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
+    Collections.shuffle(changesets, random);
+    assertThat(to.apply(changesets.subList(0, random.nextInt(changesets.size() + 1))).parked()).isEmpty();
   }
 
-  private static void repair(Replica from, Replica to) {
+  private static void syncMissing(Replica from, Replica to) {
     from.books()
         .forEach(
-            (actor, theirs) -> {
-              ActorVersions ours = to.books().getOrDefault(actor, ActorVersions.EMPTY);
+            (actor, sourceVersions) -> {
+              ActorVersions targetVersions = to.books().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
-              theirs
+              sourceVersions
                   .held()
-                  .minus(ours.held())
+                  .minus(targetVersions.held())
                   .ranges()
                   .forEach(
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, Partial> partial : ours.partials().entrySet()) {
+              for (Map.Entry<DbVersion, Partial> partial : targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
-              var told = new ArrayList<Changeset>();
-              needs.forEach(need -> from.read(need, told::add));
-              assertThat(to.apply(told).parked()).isEmpty();
+              var changesets = new ArrayList<Changeset>();
+              needs.forEach(need -> from.read(need, changesets::add));
+              assertThat(to.apply(changesets).parked()).isEmpty();
             });
   }
 
@@ -207,7 +208,7 @@ class UniqueConvergenceTest {
       assertThat(rows(replica, query)).as("%s, seed %d", query, seed).isEqualTo(rows(first, query));
     }
     assertThat(rows(replica, "SELECT * FROM verdigris_conflicts WHERE table_name = 'seat'"))
-        .as("seat has a choice, seed %d", seed)
+        .as("ON CONFLICT resolves all conflicts in seat, seed %d", seed)
         .isEmpty();
     assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
         .as("check, seed %d", seed)
@@ -216,8 +217,8 @@ class UniqueConvergenceTest {
         List.of(
             "person email", "person name", "person rank", "item shop,place", "item slug,shop")) {
       String[] parts = unique.split(" ");
-      assertThat(rows(replica, waiting(parts[0], parts[1].split(","))))
-          .as("who waits for %s, seed %d", unique, seed)
+      assertThat(rows(replica, expectedConflictsSql(parts[0], parts[1].split(","))))
+          .as("conflicts on %s, seed %d", unique, seed)
           .isEqualTo(
               rows(
                   replica,
@@ -230,9 +231,9 @@ class UniqueConvergenceTest {
     }
   }
 
-  /// The rule, from what was written: each but the first of those with the same values waits for
-  /// the first.
-  private static String waiting(String table, String... columns) {
+  /// Returns a query that derives the expected conflicts from the changes: of the rows with equal
+  /// values, each one conflicts with the row that was written first.
+  private static String expectedConflictsSql(String table, String... columns) {
     var values = new ArrayList<String>();
     var times = new ArrayList<String>();
     for (String column : columns) {

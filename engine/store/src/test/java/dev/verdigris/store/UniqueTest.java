@@ -23,7 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `UNIQUE` beside the key: kept at once on each node, and by one rule between nodes.
+/// Tests `UNIQUE` constraints other than the primary key. Each node enforces them locally, and all
+/// nodes resolve concurrent violations by the same rule.
 class UniqueTest {
   private static final String PERSON =
       "CREATE TABLE person(id INTEGER PRIMARY KEY, "
@@ -34,7 +35,7 @@ class UniqueTest {
   private final Replica a = replica();
   private final Replica b = replica();
 
-  /// Each write is a second after the last.
+  /// Opens a replica on a shared clock that advances by one second on each reading.
   private Replica replica() {
     Replica replica =
         Replica.open(
@@ -60,7 +61,7 @@ class UniqueTest {
         });
   }
 
-  private void meet() {
+  private void syncAll() {
     tellWhatIsMissing(a, b);
     tellWhatIsMissing(b, a);
   }
@@ -79,7 +80,7 @@ class UniqueTest {
     return String.join(" ", rows);
   }
 
-  private void onBoth(String sql, String expected) {
+  private void assertOnBoth(String sql, String expected) {
     assertThat(rows(a, sql)).isEqualTo(expected);
     assertThat(rows(b, sql)).isEqualTo(expected);
   }
@@ -88,16 +89,16 @@ class UniqueTest {
       "SELECT \"key\", columns, value, other_key "
           + "FROM verdigris_conflicts ORDER BY pk, columns";
 
-  private void begin() {
+  private void createPersonTable() {
     run(a, PERSON);
-    meet();
+    syncAll();
   }
 
   @Test
-  void aNodeRefusesWhatItKnowsToBeThere() {
-    begin();
+  void nodeRejectsDuplicateOfKnownValue() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-    meet();
+    syncAll();
     assertThatThrownBy(() -> run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)"))
         .isInstanceOf(SqliteException.class)
         .hasMessage("UNIQUE constraint failed: person.email");
@@ -105,158 +106,158 @@ class UniqueTest {
         b,
         "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2) "
             + "ON CONFLICT (email) DO UPDATE SET login = excluded.login");
-    meet();
-    onBoth("SELECT * FROM person", "1,ida@x,ole,1");
-    onBoth(CONFLICTS, "");
+    syncAll();
+    assertOnBoth("SELECT * FROM person", "1,ida@x,ole,1");
+    assertOnBoth(CONFLICTS, "");
   }
 
   @Test
-  void whoWroteAValueFirstHasIt() {
-    begin();
+  void firstWriterKeepsTheValue() {
+    createPersonTable();
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 7)");
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 7)");
-    meet();
-    onBoth("SELECT id, email, login FROM person", "1,null,ida (conflict 1) 2,ida@x,ida");
-    onBoth("SELECT count(DISTINCT rank), min(rank) < 0, max(rank) FROM person", "2,1,7");
-    onBoth(CONFLICTS, "1,email,ida@x,2 1,login,ida,2 1,rank,7,2");
+    syncAll();
+    assertOnBoth("SELECT id, email, login FROM person", "1,null,ida (conflict 1) 2,ida@x,ida");
+    assertOnBoth("SELECT count(DISTINCT rank), min(rank) < 0, max(rank) FROM person", "2,1,7");
+    assertOnBoth(CONFLICTS, "1,email,ida@x,2 1,login,ida,2 1,rank,7,2");
     assertThat(a.digest()).isEqualTo(b.digest());
   }
 
   @Test
-  void aRowThatWaitsGetsItsValueWhenTheOtherLetsGoOfIt() {
-    begin();
+  void losingRowGetsItsValueWhenWinnerReleasesIt() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
-    meet();
+    syncAll();
     run(b, "UPDATE person SET email = 'i@x' WHERE id = 1");
     assertThat(rows(b, "SELECT id, email FROM person")).isEqualTo("1,i@x 2,ida@x");
-    meet();
-    onBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
-    onBoth(CONFLICTS, "");
+    syncAll();
+    assertOnBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
+    assertOnBoth(CONFLICTS, "");
   }
 
   @Test
-  void aConflictIsSettledByAnotherValueOrWithTheRow() {
-    begin();
+  void conflictIsResolvedByUpdatingOrDeletingLosingRow() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
-    meet();
+    syncAll();
     run(a, "UPDATE person SET email = 'i@x' WHERE id = 2");
-    meet();
-    onBoth(CONFLICTS, "2,login,ida,1");
+    syncAll();
+    assertOnBoth(CONFLICTS, "2,login,ida,1");
     run(b, "DELETE FROM person WHERE id = 2");
-    meet();
-    onBoth(CONFLICTS, "");
+    syncAll();
+    assertOnBoth(CONFLICTS, "");
   }
 
   @Test
-  void rowsMayExchangeTheirValues() {
-    begin();
+  void rowsCanSwapUniqueValues() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'a@x', 'a', 1), (2, 'b@x', 'b', 2)");
-    meet();
+    syncAll();
     run(
         a,
         "UPDATE person SET login = '' WHERE id = 1",
         "UPDATE person SET login = 'a' WHERE id = 2",
         "UPDATE person SET login = 'b' WHERE id = 1");
-    meet();
-    onBoth("SELECT id, login FROM person ORDER BY id", "1,b 2,a");
-    onBoth(CONFLICTS, "");
+    syncAll();
+    assertOnBoth("SELECT id, login FROM person ORDER BY id", "1,b 2,a");
+    assertOnBoth(CONFLICTS, "");
   }
 
-  /// Programs that write whole rows back write what they have read.
+  /// Applications that update whole rows write back the placeholder that they have read.
   @Test
-  void aRowThatIsWrittenBackAsItWasReadStillWaits() {
-    begin();
+  void writingBackPlaceholderKeepsOriginalValue() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
-    meet();
+    syncAll();
     run(b, "UPDATE person SET email = NULL, login = 'ida (conflict 2)', rank = 3 WHERE id = 2");
     run(a, "DELETE FROM person WHERE id = 1");
-    meet();
-    onBoth("SELECT * FROM person", "2,ida@x,ida,3");
+    syncAll();
+    assertOnBoth("SELECT * FROM person", "2,ida@x,ida,3");
   }
 
   @Test
-  void aStandInNeedNotPassTheChecksThatTheValueHasPassed() {
+  void placeholderIsExemptFromCheckConstraints() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, "
             + "code TEXT NOT NULL UNIQUE CHECK (length(code) = 2))");
-    meet();
+    syncAll();
     run(a, "INSERT INTO t VALUES (1, 'ab')");
     run(b, "INSERT INTO t VALUES (2, 'ab')");
-    meet();
-    onBoth("SELECT * FROM t", "1,ab 2,ab (conflict 2)");
+    syncAll();
+    assertOnBoth("SELECT * FROM t", "1,ab 2,ab (conflict 2)");
     assertThatThrownBy(() -> run(a, "UPDATE t SET code = 'abc'"))
         .hasMessageContaining("CHECK constraint failed");
   }
 
   @Test
-  void aTableBecomesUniqueWhereItHasNoDuplicatesAndTheOthersListTheirs() {
+  void uniqueIndexNeedsNoLocalDuplicatesAndPeersListTheirs() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)",
         "INSERT INTO t VALUES (1, 'x'), (2, 'y')");
-    meet();
+    syncAll();
     run(b, "INSERT INTO t VALUES (3, 'x'), (4, 'y'), (5, 'y')");
     assertThatThrownBy(() -> run(b, "CREATE UNIQUE INDEX t_code ON t(code)"))
         .hasMessageContaining("3 rows with the same code");
     assertThat(rows(b, "SELECT count(DISTINCT code) FROM t")).isEqualTo("2");
     run(a, "CREATE UNIQUE INDEX t_code ON t(code)");
-    meet();
-    onBoth("SELECT * FROM t", "1,x 2,y 3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
-    onBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
+    syncAll();
+    assertOnBoth("SELECT * FROM t", "1,x 2,y 3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
+    assertOnBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
 
-    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // made anew
-    meet();
-    onBoth(
+    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // This rebuilds the table.
+    syncAll();
+    assertOnBoth(
         "SELECT id, code FROM t WHERE id > 2",
         "3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
-    onBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
+    assertOnBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
 
     run(b, "DROP INDEX t_code");
-    meet();
-    onBoth("SELECT id, code FROM t", "1,x 2,y 3,x 4,y 5,y");
-    onBoth(CONFLICTS, "");
+    syncAll();
+    assertOnBoth("SELECT id, code FROM t", "1,x 2,y 3,x 4,y 5,y");
+    assertOnBoth(CONFLICTS, "");
   }
 
-  /// Two rows have the same default in a column that their writer did not know.
+  /// Several rows get the same default in a column that their writer did not know.
   @Test
-  void whatNobodyHasWrittenIsADuplicateToo() {
+  void implicitDefaultsCanConflict() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
-    meet();
+    syncAll();
     run(
         a,
         "ALTER TABLE t ADD COLUMN code TEXT NOT NULL DEFAULT 'x'",
         "CREATE UNIQUE INDEX t_code ON t(code)");
     run(b, "INSERT INTO t VALUES (1), (2), (3)");
-    meet();
-    onBoth("SELECT * FROM t ORDER BY id", "1,x 2,x (conflict 2) 3,x (conflict 3)");
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "1,x 2,x (conflict 2) 3,x (conflict 3)");
     run(b, "DELETE FROM t WHERE id = 1");
-    meet();
-    onBoth("SELECT * FROM t ORDER BY id", "2,x 3,x (conflict 3)");
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "2,x 3,x (conflict 3)");
     assertThat(Checker.check(a.connection(), CheckProgress.NONE).findings()).isEmpty();
-    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // made anew
-    meet();
+    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // This rebuilds the table.
+    syncAll();
     assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings()).isEmpty();
     run(b, "DROP TABLE t");
-    meet();
+    syncAll();
   }
 
   @Test
-  void whatNobodyHasWrittenWaitsAsTheColumnHoldsIt() {
+  void conflictingDefaultIsListedWithColumnAffinity() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
-    meet();
+    syncAll();
     run(a, "ALTER TABLE t ADD COLUMN size REAL DEFAULT 2", "CREATE UNIQUE INDEX t_size ON t(size)");
     run(b, "INSERT INTO t VALUES (1), (2)");
-    meet();
-    onBoth(CONFLICTS, "2,size,2.0,1");
+    syncAll();
+    assertOnBoth(CONFLICTS, "2,size,2.0,1");
     assertThat(a.digest()).isEqualTo(b.digest());
   }
 
   @Test
-  void schemaFilesMakeATableUniqueOnlyIfItHasNoDuplicates() {
+  void schemaFileAddsUniqueOnlyWithoutDuplicates() {
     String plain = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)";
     String unique = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL UNIQUE)";
     a.applySchema(List.of(plain));
@@ -272,32 +273,32 @@ class UniqueTest {
   }
 
   @Test
-  void aClusterThatIsBegunAnewFromABackupStillKnowsWhatRowsWaitFor(@TempDir Path folder)
+  void newClusterFromBackupKeepsOriginalValuesOfConflicts(@TempDir Path directory)
       throws IOException {
-    begin();
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
-    meet();
-    Path backup = folder.resolve("backup.db");
+    syncAll();
+    Path backup = directory.resolve("backup.db");
     Files.write(backup, a.image());
     SnapshotFile.beginAnew(backup, () -> false);
-    try (Replica anew =
+    try (Replica restored =
         Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(() -> 0))) {
-      assertThat(rows(anew, "SELECT id, email FROM person ORDER BY id"))
+      assertThat(rows(restored, "SELECT id, email FROM person ORDER BY id"))
           .isEqualTo("1,ida@x 2,null");
-      assertThat(rows(anew, CONFLICTS)).isEqualTo("2,email,ida@x,1");
-      run(anew, "DELETE FROM person WHERE id = 1");
-      assertThat(rows(anew, "SELECT email FROM person")).isEqualTo("ida@x");
-      assertThat(Checker.check(anew.connection(), CheckProgress.NONE).findings()).isEmpty();
+      assertThat(rows(restored, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+      run(restored, "DELETE FROM person WHERE id = 1");
+      assertThat(rows(restored, "SELECT email FROM person")).isEqualTo("ida@x");
+      assertThat(Checker.check(restored.connection(), CheckProgress.NONE).findings()).isEmpty();
     }
   }
 
   @Test
-  void aCheckFindsRowsThatWaitUnseen() {
-    begin();
+  void integrityCheckFindsUnlistedConflicts() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
-    meet();
+    syncAll();
     String rename = "UPDATE verdigris_conflicts SET columns = '%s' WHERE columns = '%s'";
     b.connection().exec(rename.formatted("rank", "email"));
     assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings())
@@ -311,36 +312,36 @@ class UniqueTest {
   }
 
   @Test
-  void nothingIsDueWhereNothingIsUnique() {
+  void nothingIsResolvedWithoutUniqueConstraints() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)");
     assertThat(a.settleOrphans(Duration.ZERO)).isNull();
   }
 
-  /// The node that wrote the row deletes it, like a client of its own.
+  /// The node that wrote the losing row deletes it in an ordinary local transaction.
   @Test
-  void aTableMaySayThatTheOtherRowGoes() {
+  void onConflictClauseDeletesLosingRow() {
     run(
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY, first UNIQUE ON CONFLICT IGNORE, "
             + "latest, UNIQUE (latest) ON CONFLICT REPLACE)");
-    meet();
+    syncAll();
     run(a, "INSERT INTO t VALUES (1, 'x', 1), (3, 'y', 3)");
     run(b, "INSERT INTO t VALUES (2, 'x', 2), (4, 'z', 3)");
-    meet();
-    meet();
-    onBoth("SELECT * FROM t ORDER BY id", "1,x,1 4,z,3");
-    onBoth(CONFLICTS, "");
+    syncAll();
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "1,x,1 4,z,3");
+    assertOnBoth(CONFLICTS, "");
     run(b, "INSERT INTO t VALUES (5, 'x', 1)", "INSERT INTO t VALUES (6, 'v', 3)");
-    meet();
-    onBoth("SELECT * FROM t ORDER BY id", "1,x,1 6,v,3");
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "1,x,1 6,v,3");
   }
 
   @Test
-  void whoJoinsLaterHasTheSameConflicts() {
-    begin();
+  void lateJoinerHasTheSameConflicts() {
+    createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
-    meet();
+    syncAll();
     Replica late = replica();
     tellWhatIsMissing(a, late);
     assertThat(rows(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");

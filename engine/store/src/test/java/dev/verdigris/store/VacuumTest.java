@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Space that deleted rows have left goes back to the disk while the store is used.
+/// Tests that the space of deleted rows is returned to the file system while the store is in use.
 class VacuumTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final int ROWS = 40;
@@ -21,9 +21,10 @@ class VacuumTest {
 
   private final OneRowStore node;
 
-  /// Every other row of a replicated table is gone, and the first of one without any key.
-  VacuumTest(@TempDir Path folder) {
-    node = new OneRowStore(folder);
+  /// Deletes every other row of a replicated table, and the first row of a table without a primary
+  /// key.
+  VacuumTest(@TempDir Path directory) {
+    node = new OneRowStore(directory);
     for (int id = 2; id <= ROWS; id++) {
       node.write(id, ROW_BYTES);
     }
@@ -55,7 +56,7 @@ class VacuumTest {
   }
 
   @Test
-  void theFileGetsAsSmallAsItsRowsAndNothingElseChanges() throws IOException {
+  void vacuumShrinksFileAndKeepsContents() throws IOException {
     ContentDigest digest = node.store.digest();
     long before = fileBytes();
     assertThat(node.store.freePages().bytes()).isGreaterThan(ROWS / 2 * ROW_BYTES / 2);
@@ -71,20 +72,20 @@ class VacuumTest {
     assertThat(fileBytes()).isLessThan(before * 2 / 3);
     assertThat(node.store.freePages().bytes()).isZero();
     assertThat(node.store.digest()).isEqualTo(digest);
-    node.assertSound();
+    node.assertConsistent();
   }
 
   @Test
-  void whatIsWrittenAfterwardsIsTheNextVersion() {
+  void versionNumbersContinueAfterVacuum() {
     DbVersion last = node.write(100, 10);
     node.store.vacuum(LONG).run();
     assertThat(node.write(101, 10)).isEqualTo(last.next());
     execute("UPDATE t SET a = 7 WHERE id = 1");
-    node.assertSound();
+    node.assertConsistent();
   }
 
   @Test
-  void rowsWithoutAKeyKeepTheirNumbers() {
+  void tableWithoutKeyKeepsItsRowids() {
     node.store.vacuum(LONG).run();
     assertThat(
             (long)
@@ -94,28 +95,28 @@ class VacuumTest {
   }
 
   @Test
-  void writersWaitNoLongerThanIsSaid() throws IOException {
+  void vacuumIsAbandonedAtWritePauseLimit() throws IOException {
     long before = fileBytes();
     assertThat(node.store.vacuum(Duration.ZERO).run()).isInstanceOf(Vacuum.Outcome.GivenUp.class);
     assertThat(fileBytes()).isEqualTo(before);
     assertThat(node.file.resolveSibling("state.db-vacuum")).doesNotExist();
     node.write(100, 10);
-    node.assertSound();
+    node.assertConsistent();
   }
 
   @Test
-  void aDiskWithoutRoomForTheCopyIsNotFilled() throws IOException {
+  void vacuumDoesNotStartWithoutSpaceForTheCopy() throws IOException {
     long before = fileBytes();
     Vacuum vacuum = node.store.vacuum(LONG, () -> new DiskSpace(1, 2));
     assertThat(vacuum.run())
         .isInstanceOfSatisfying(
             Vacuum.Outcome.NoRoom.class,
-            refused -> assertThat(refused.neededBytes()).isGreaterThan(before));
+            rejection -> assertThat(rejection.neededBytes()).isGreaterThan(before));
     assertThat(fileBytes()).isEqualTo(before);
   }
 
   @Test
-  void whoReadsGoesOnAndTheFileIsCutAfterwards() throws IOException {
+  void readerContinuesAndFileShrinksAfterwards() throws IOException {
     long before = fileBytes();
     node.store.query(
         Deadline.NONE,
@@ -130,15 +131,15 @@ class VacuumTest {
           }
           return true;
         });
-    Patience.await().until(() -> fileBytes() < before * 2 / 3);
+    Eventually.await().until(() -> fileBytes() < before * 2 / 3);
   }
 
   @Test
-  void whatAKilledProcessHasLeftIsRemovedAtTheStart(@TempDir Path folder) throws IOException {
-    Path left = Files.createFile(folder.resolve("state.db-vacuum"));
-    try (var other = new OneRowStore(folder)) {
+  void leftoverCopyIsDeletedOnOpen(@TempDir Path directory) throws IOException {
+    Path leftover = Files.createFile(directory.resolve("state.db-vacuum"));
+    try (var other = new OneRowStore(directory)) {
       assertThat(other.rows()).isEqualTo(1);
-      assertThat(left).doesNotExist();
+      assertThat(leftover).doesNotExist();
     }
   }
 }

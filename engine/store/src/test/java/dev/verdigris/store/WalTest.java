@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The write-ahead log of a store under load and under readers that do not end.
+/// Tests the write-ahead log under a write load and with queries that never finish.
 class WalTest {
   private static final long RESTART_BYTES = 2L << 20;
   private static final long THRESHOLD_BYTES = 3L << 20;
@@ -45,7 +45,7 @@ class WalTest {
     store.close();
   }
 
-  /// Writes some 100 KiB of log.
+  /// Writes about 100 KiB to the log.
   private void write() {
     store.transact(
         Deadline.NONE, session -> session.execute("UPDATE t SET a = randomblob(100000)"));
@@ -60,13 +60,14 @@ class WalTest {
   }
 
   @Test
-  void theLogStaysShortUnderSteadyWriting() {
+  void walStaysShortUnderSteadyWrites() {
     long longest = 0;
     for (int i = 0; i < 200; i++) {
       write();
       longest = Math.max(longest, fileBytes());
-      if (store.stats().wal().bytes() > RESTART_BYTES) { // as a slower writer would
-        Patience.await().until(() -> store.stats().wal().bytes() < RESTART_BYTES);
+      // Lets the checkpointer catch up, as a slower writer would.
+      if (store.stats().wal().bytes() > RESTART_BYTES) {
+        Eventually.await().until(() -> store.stats().wal().bytes() < RESTART_BYTES);
       }
     }
     assertThat(longest).isLessThan(2 * RESTART_BYTES);
@@ -75,14 +76,14 @@ class WalTest {
   }
 
   @Test
-  void whatIsInTheLogIsCopiedWhenNobodyWrites() {
+  void walIsCheckpointedWhenWriterIsIdle() {
     write();
-    Patience.await().until(() -> Files.size(file) > 100_000);
+    Eventually.await().until(() -> Files.size(file) > 100_000);
     assertThat(store.stats().wal().checkpoints()).isPositive();
   }
 
   @Test
-  void aQueryThatHoldsTheLogIsReportedAndInTheEndEnded() throws InterruptedException {
+  void queryThatBlocksWalIsLoggedAndThenInterrupted() throws InterruptedException {
     var running = new CountDownLatch(1);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Long> query =
@@ -104,11 +105,11 @@ class WalTest {
       while (store.stats().wal().bytes() < THRESHOLD_BYTES + 200_000) {
         write();
       }
-      Patience.await().until(() -> store.stats().wal().readersReported() == 1);
+      Eventually.await().until(() -> store.stats().wal().readersReported() == 1);
       assertThat(store.stats().wal().longReaders()).isOne();
-      assertThat(query.isDone()).as("it is not in the way of anything else yet").isFalse();
+      assertThat(query.isDone()).as("it is not interrupted at the threshold").isFalse();
 
-      while (!query.isDone()) { // at twice the threshold it is
+      while (!query.isDone()) { // It is interrupted at twice the threshold.
         write();
       }
       assertThatThrownBy(query::get)
@@ -117,7 +118,7 @@ class WalTest {
               StoreException.class,
               e -> assertThat(e.reason()).isEqualTo(StoreException.Reason.SNAPSHOT_TOO_OLD));
     }
-    Patience.await().untilAsserted(() -> assertThat(fileBytes()).isZero());
+    Eventually.await().untilAsserted(() -> assertThat(fileBytes()).isZero());
     assertThat(store.stats().wal().readersEnded()).isOne();
     write();
     long length =
@@ -129,6 +130,6 @@ class WalTest {
                 return row.columnLong(0);
               }
             });
-    assertThat(length).as("the reader serves others").isEqualTo(100_000);
+    assertThat(length).as("the reader is usable again").isEqualTo(100_000);
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// On which thread transactions run, and what comes after them.
+/// Tests on which thread transactions run, and the order of their completions and notifications.
 class WriterTest {
   @TempDir private Path directory = Path.of("");
 
@@ -25,7 +25,7 @@ class WriterTest {
     return Store.open(
         new StoreConfig(replica, 1, 8, StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT),
         new HybridClock(() -> 1_000_000_000L),
-        commit -> events.add("told of " + commit.version().value()));
+        commit -> events.add("notified " + commit.version().value()));
   }
 
   private static Thread threadOfTransaction(Store store) {
@@ -33,11 +33,11 @@ class WriterTest {
   }
 
   private static void awaitLending(Store store) {
-    Patience.await().until(() -> threadOfTransaction(store) == Thread.currentThread());
+    Eventually.await().until(() -> threadOfTransaction(store) == Thread.currentThread());
   }
 
   @Test
-  void whoWritesWhileNobodyElseDoesIsSparedTheWayToAnotherThread() {
+  void uncontendedTransactionRunsOnCallingThread() {
     try (Store store = open()) {
       awaitLending(store);
     }
@@ -61,30 +61,31 @@ class WriterTest {
   }
 
   @Test
-  void clientsHaveTheirAnswerBeforeOthersHearOfTheVersion() {
+  void transactionCompletesBeforeListenerIsNotified() {
     try (Store store = open()) {
       store.applySchema(Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)"));
-      store.begin(Deadline.NONE, WriterTest::write, false, _ -> events.add("answered"));
-      Patience.await().until(() -> events.size() == 2);
-      assertThat(events).containsExactly("answered", "told of 1");
+      store.begin(Deadline.NONE, WriterTest::write, false, _ -> events.add("completed"));
+      Eventually.await().until(() -> events.size() == 2);
+      assertThat(events).containsExactly("completed", "notified 1");
     }
   }
 
   @Test
-  void othersHearOfVersionsInTheirOrderWhoeverTellsThem() {
+  void notificationsArriveInVersionOrderFromAnyThread() {
     try (Store store = open()) {
       store.applySchema(Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)"));
       store.transactPromptly(Deadline.NONE, WriterTest::write);
       store.transact(Deadline.NONE, WriterTest::write);
       store.transactPromptly(Deadline.NONE, WriterTest::write);
       store.announce();
-      Patience.await().until(() -> events.size() == 3); // the writer's thread may be at it
-      assertThat(events).containsExactly("told of 1", "told of 2", "told of 3");
+      // The writer thread may still be delivering.
+      Eventually.await().until(() -> events.size() == 3);
+      assertThat(events).containsExactly("notified 1", "notified 2", "notified 3");
     }
   }
 
   @Test
-  void whatComesWhileTheReplicaIsLentIsDoneByTheWriterThen() {
+  void jobQueuedWhileReplicaIsBorrowedRunsOnWriterThread() {
     try (Store store = open()) {
       awaitLending(store);
       var other = new CompletableFuture<Thread>();
@@ -106,15 +107,15 @@ class WriterTest {
   }
 
   @Test
-  void whoMustNotWaitDoesWhatIsBriefAndLeavesTheRestToTheWriter() {
+  void smallTransactionRunsInlineAndSlowOneMovesToWriter() {
     try (Store store = open()) {
-      Patience.await()
-          .until(() -> threadsOfSmall(store, "SELECT 1").equals(List.of(Thread.currentThread())));
-      Patience.await()
+      Eventually.await()
+          .until(() -> threadsOfSmallTransaction(store, "SELECT 1").equals(List.of(Thread.currentThread())));
+      Eventually.await()
           .until(
               () -> {
                 List<Thread> threads =
-                    threadsOfSmall(
+                    threadsOfSmallTransaction(
                         store,
                         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i <"
                             + " 100000) SELECT max(i) FROM n");
@@ -124,8 +125,8 @@ class WriterTest {
     }
   }
 
-  /// Those that began it, in order.
-  private static List<Thread> threadsOfSmall(Store store, String query) {
+  /// Submits a small transaction and returns the threads that started it, in order.
+  private static List<Thread> threadsOfSmallTransaction(Store store, String query) {
     var threads = new ArrayList<Thread>();
     var done = new CompletableFuture<List<Thread>>();
     store.begin(

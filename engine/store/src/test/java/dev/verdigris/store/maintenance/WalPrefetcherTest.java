@@ -11,27 +11,27 @@ import org.junit.jupiter.api.io.TempDir;
 class WalPrefetcherTest {
   private static final long AHEAD = WalPrefetcher.AHEAD_BYTES;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void eachPartIsReadOnceInARoundBeforeTheWriterIsThere() throws IOException {
-    try (var log = new RandomAccessFile(folder.resolve("db-wal").toFile(), "rw")) {
+  void eachRangeIsReadOnceAheadOfTheWriter() throws IOException {
+    try (var log = new RandomAccessFile(directory.resolve("db-wal").toFile(), "rw")) {
       log.setLength(2 * AHEAD + 100);
     }
-    var ahead = new WalPrefetcher(folder.resolve("db"));
+    var prefetcher = new WalPrefetcher(directory.resolve("db"));
 
-    assertThat(ahead.prefetch(0)).isEqualTo(AHEAD);
-    assertThat(ahead.prefetch(AHEAD / 2)).isZero();
-    assertThat(ahead.prefetch(AHEAD * 3 / 4)).isEqualTo(AHEAD * 3 / 4);
-    assertThat(ahead.prefetch(2 * AHEAD)).as("the writer was faster").isEqualTo(100);
-    assertThat(ahead.prefetch(0)).as("the log was begun anew").isEqualTo(AHEAD);
+    assertThat(prefetcher.prefetch(0)).isEqualTo(AHEAD);
+    assertThat(prefetcher.prefetch(AHEAD / 2)).isZero();
+    assertThat(prefetcher.prefetch(AHEAD * 3 / 4)).isEqualTo(AHEAD * 3 / 4);
+    assertThat(prefetcher.prefetch(2 * AHEAD)).as("the writer was faster").isEqualTo(100);
+    assertThat(prefetcher.prefetch(0)).as("the log was restarted").isEqualTo(AHEAD);
   }
 
   @Test
-  void aLogThatCannotBeReadIsNotTriedAgainAtEachCommit() {
-    var ahead = new WalPrefetcher(folder.resolve("absent"));
+  void unreadableLogIsNotRetriedOnEveryCommit() {
+    var prefetcher = new WalPrefetcher(directory.resolve("absent"));
 
-    assertThat(ahead.prefetch(0)).isZero();
-    assertThat(ahead.isDue(4096)).isFalse();
+    assertThat(prefetcher.prefetch(0)).isZero();
+    assertThat(prefetcher.isDue(4096)).isFalse();
   }
 }

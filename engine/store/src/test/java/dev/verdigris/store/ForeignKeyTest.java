@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Rows that refer to others, on replicas that did not know of each other's writes.
-class ReferenceTest {
+/// Tests foreign keys under concurrent writes on partitioned replicas.
+class ForeignKeyTest {
   private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)";
 
   private final AtomicLong nanos = new AtomicLong(1_700_000_000_000_000_000L);
@@ -39,9 +39,9 @@ class ReferenceTest {
     return replica;
   }
 
-  /// Two that have heard of `p` 1 and 2, of which the first deletes 1 while the second refers to
-  /// it.
-  private List<Replica> apart(String onDelete, String... more) {
+  /// Returns two replicas that both had parents 1 and 2. The first has deleted parent 1 while the
+  /// second inserted a child of it.
+  private List<Replica> partitionedReplicas(String onDelete, String... more) {
     var schema =
         new ArrayList<>(
             List.of(
@@ -96,8 +96,8 @@ class ReferenceTest {
   }
 
   @Test
-  void aClientCannotReferToARowThatIsNotThere() {
-    Replica one = apart("").getFirst();
+  void localInsertWithMissingParentFails() {
+    Replica one = partitionedReplicas("").getFirst();
     assertThatThrownBy(() -> write(one, "INSERT INTO c VALUES (1, 1, 'a')"))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining("FOREIGN KEY constraint failed");
@@ -113,8 +113,8 @@ class ReferenceTest {
           ON DELETE SET NULL    | 7,null,a
           ON DELETE SET DEFAULT | 7,2,a
           """)
-  void whoeverReferredToADeletedRowDoesWhatTheSchemaSays(String onDelete, String left) {
-    List<Replica> replicas = apart(onDelete);
+  void nodeThatWroteTheOrphanRunsOnDeleteAction(String onDelete, String expected) {
+    List<Replica> replicas = partitionedReplicas(onDelete);
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     Peers.tellWhatIsMissing(two, one);
@@ -122,30 +122,30 @@ class ReferenceTest {
     assertThat(rows(one, "SELECT * FROM c")).isEqualTo("7,1,a");
 
     Peers.tellWhatIsMissing(one, two);
-    assertThat(rows(two, "SELECT * FROM c")).isEqualTo(left);
+    assertThat(rows(two, "SELECT * FROM c")).isEqualTo(expected);
     Peers.tellWhatIsMissing(two, one);
-    assertThat(rows(one, "SELECT * FROM c")).isEqualTo(left);
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo(expected);
     assertThat(conflicts(one) + conflicts(two)).isEmpty();
     assertThat(one.digest()).isEqualTo(two.digest());
   }
 
   @Test
-  void othersDoItIfItIsNotDoneAfterAWhile() {
-    List<Replica> replicas = apart("ON DELETE CASCADE");
+  void otherNodesRunOnDeleteActionAfterGracePeriod() {
+    List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
     Replica one = replicas.getFirst();
     Peers.tellWhatIsMissing(replicas.getLast(), one);
-    Duration patience = Duration.ofMinutes(1);
-    assertThat(one.settleOrphans(patience)).isNull();
-    nanos.addAndGet(patience.toNanos());
-    assertThat(one.settleOrphans(patience)).isNotNull();
+    Duration gracePeriod = Duration.ofMinutes(1);
+    assertThat(one.settleOrphans(gracePeriod)).isNull();
+    nanos.addAndGet(gracePeriod.toNanos());
+    assertThat(one.settleOrphans(gracePeriod)).isNotNull();
     assertThat(rows(one, "SELECT * FROM c")).isEmpty();
     assertThat(conflicts(one)).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"''", "ON DELETE RESTRICT", "DEFERRABLE INITIALLY DEFERRED"})
-  void withoutAnActionARowStaysAndIsListedUntilSomebodySettlesIt(String onDelete) {
-    List<Replica> replicas = apart(onDelete);
+  void orphanWithoutActionIsListedUntilClientFixesIt(String onDelete) {
+    List<Replica> replicas = partitionedReplicas(onDelete);
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     Peers.tellWhatIsMissing(two, one);
@@ -163,8 +163,8 @@ class ReferenceTest {
   }
 
   @Test
-  void aParentThatIsThereAgainHasItsChildren() {
-    List<Replica> replicas = apart("");
+  void reinsertingParentResolvesTheConflict() {
+    List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     Peers.tellWhatIsMissing(two, one);
@@ -176,7 +176,7 @@ class ReferenceTest {
   }
 
   @Test
-  void aRowThatComesBeforeItsParentWaitsForIt() {
+  void childArrivingBeforeParentIsKept() {
     String child =
         "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER NOT NULL DEFAULT 0 "
             + "REFERENCES p(id) ON DELETE CASCADE)";
@@ -196,9 +196,9 @@ class ReferenceTest {
   }
 
   @Test
-  void whatIsDeletedWithItsParentTakesItsOwnChildrenAlong() {
+  void cascadeOnOrphanDeletesItsChildren() {
     List<Replica> replicas =
-        apart(
+        partitionedReplicas(
             "ON DELETE CASCADE",
             "CREATE TABLE g(id INTEGER PRIMARY KEY,"
                 + " c INTEGER REFERENCES c(id) ON DELETE CASCADE)");
@@ -212,9 +212,9 @@ class ReferenceTest {
   }
 
   @Test
-  void aRowStaysToWhichOthersReferThatMayNotLoseIt() {
+  void orphanIsKeptIfItsChildrenForbidDeletion() {
     List<Replica> replicas =
-        apart(
+        partitionedReplicas(
             "ON DELETE CASCADE",
             "CREATE TABLE g(id INTEGER PRIMARY KEY,"
                 + " c INTEGER REFERENCES c(id) DEFERRABLE INITIALLY DEFERRED)");
@@ -228,7 +228,7 @@ class ReferenceTest {
     assertThat(conflicts(two)).isEqualTo(conflicts(one));
   }
 
-  /// Beside replicated rows that refer to the same one, and without.
+  /// The deleted row is referenced by both a local table and a replicated one.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -238,20 +238,20 @@ class ReferenceTest {
           ON DELETE SET NULL    | 9,null
           ON DELETE SET DEFAULT | 9,2
           """)
-  void aPlainTableDoesWhatItSaysWhereverARowIsDeleted(String onDelete, String left) {
-    List<Replica> replicas = apart("");
+  void localTableRunsOnDeleteActionForRemoteDeletion(String onDelete, String expected) {
+    List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     String plain = "CREATE TABLE plain(id, p INTEGER DEFAULT 2 REFERENCES p(id) " + onDelete + ")";
     write(two, plain, "INSERT INTO plain VALUES (9, 1)");
     Peers.tellWhatIsMissing(one, two);
-    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(left);
+    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(expected);
     assertThat(conflicts(two)).isEqualTo("reference,c,7,p,1,p,1");
   }
 
   @Test
-  void aPlainTableThatDoesNotLetGoOfARowKeepsIt() {
-    List<Replica> replicas = apart("ON DELETE CASCADE");
+  void localTableWithoutActionBlocksRemoteDeletion() {
+    List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))", "INSERT INTO plain VALUES (1)");
@@ -269,7 +269,7 @@ class ReferenceTest {
   }
 
   @Test
-  void aSchemaFileMayAddAndRemoveReferencesWithoutLosses() {
+  void schemaFileCanAddAndRemoveForeignKeyWithoutDataLoss() {
     String plain = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER)";
     Replica one = open(1, PARENT, plain);
     write(one, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 2)");
@@ -285,33 +285,33 @@ class ReferenceTest {
   }
 
   @Test
-  void whatANodeWritesAgainNeedsNoOrder() {
+  void replayedWritesIgnoreForeignKeyOrder() {
     String child = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)";
-    Replica former = open(1, PARENT, child);
-    write(former, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
-    Replica anew = open(2, PARENT, child);
-    LocalWriteReplayer.writeAgain(former, anew.books(), anew::transact);
-    assertThat(rows(anew, "SELECT * FROM c")).isEqualTo("1,1 2,1");
-    assertThat(conflicts(anew)).isEmpty();
+    Replica retired = open(1, PARENT, child);
+    write(retired, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
+    Replica restarted = open(2, PARENT, child);
+    LocalWriteReplayer.writeAgain(retired, restarted.books(), restarted::transact);
+    assertThat(rows(restarted, "SELECT * FROM c")).isEqualTo("1,1 2,1");
+    assertThat(conflicts(restarted)).isEmpty();
   }
 
   @Test
-  void aBackupListsWhatRefersToNone(@TempDir Path folder) throws IOException {
-    List<Replica> replicas = apart("");
+  void newClusterFromBackupListsOrphans(@TempDir Path directory) throws IOException {
+    List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
     Peers.tellWhatIsMissing(replicas.getLast(), one);
-    Path backup = folder.resolve("backup.db");
+    Path backup = directory.resolve("backup.db");
     Files.write(backup, one.image());
     SnapshotFile.beginAnew(backup, () -> false);
-    Replica anew =
+    Replica restarted =
         Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(nanos::get));
-    opened.add(anew);
-    assertThat(conflicts(anew)).isEqualTo("reference,c,7,p,1,p,1");
+    opened.add(restarted);
+    assertThat(conflicts(restarted)).isEqualTo("reference,c,7,p,1,p,1");
   }
 
   @Test
-  void aCheckFindsRowsThatReferToNoneUnseen() {
-    List<Replica> replicas = apart("");
+  void integrityCheckFindsUnlistedOrphans() {
+    List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
     Peers.tellWhatIsMissing(replicas.getLast(), one);
     one.connection().exec("UPDATE verdigris_conflicts SET kind = 'lost'");

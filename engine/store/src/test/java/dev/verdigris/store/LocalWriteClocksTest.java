@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clocks are written after the rows, from notes. SQLite undoes what failed without telling, so the
-/// notes must always end up where the rows do.
-class ClocksOfLocalWritesTest {
+/// Clocks are written after the rows, from in-memory records. SQLite rolls back a failed statement
+/// without notice, so these tests check that the clocks always match the rows.
+class LocalWriteClocksTest {
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE i(id INTEGER PRIMARY KEY NOT NULL, a CHECK (a < 5), b DEFAULT 'q')",
@@ -51,10 +51,10 @@ class ClocksOfLocalWritesTest {
     return LongStream.range(0, Long.getLong("verdigris.store.seeds", 12)).boxed().toList();
   }
 
-  /// A session that reads clocks has triggers write them.
+  /// Compares with a session that reads clocks, which makes the triggers write them immediately.
   @ParameterizedTest
   @MethodSource("seeds")
-  void theyAreThoseThatTriggersWrite(long seed) {
+  void deferredClocksEqualThoseWrittenByTriggers(long seed) {
     Replica other = open();
     var random = new Random(seed);
     for (int transaction = 0; transaction < 20; transaction++) {
@@ -70,7 +70,7 @@ class ClocksOfLocalWritesTest {
   }
 
   @Test
-  void soAreThoseOfManyNewRowsOfWhichSomeHaveLivedBefore() {
+  void deferredClocksAreCorrectForBulkInsertWithReinsertedRows() {
     Replica other = open();
     String insert = "INSERT INTO k SELECT value % 7, 'y' || value FROM generate_series(1, ";
     for (String statement : List.of(insert + "120)", "DELETE FROM k", insert + "231)")) {
@@ -82,7 +82,7 @@ class ClocksOfLocalWritesTest {
   }
 
   @Test
-  void whatAFailedStatementUndidUsesNoVersion() {
+  void rolledBackStatementUsesNoVersion() {
     LocalResult<Integer> result =
         replica.transact(
             session -> {
@@ -96,7 +96,7 @@ class ClocksOfLocalWritesTest {
   }
 
   @Test
-  void whatAFailedStatementLeavesDoneIsReplicated() {
+  void rowsKeptByFailedStatementAreReplicated() {
     replica.transact(
         session -> {
           assertThatThrownBy(
@@ -109,7 +109,7 @@ class ClocksOfLocalWritesTest {
   }
 
   @Test
-  void whatAFailedTriggerOfOthersLeavesDoneIsReplicated() {
+  void rowsKeptByFailedUserTriggerAreReplicated() {
     replica.transact(
         session -> {
           session.execute("CREATE VIEW v AS SELECT id FROM i");
@@ -119,7 +119,7 @@ class ClocksOfLocalWritesTest {
                   + "SELECT RAISE(FAIL, 'enough') WHERE NEW.id = 2; END");
           return failToInsertIntoView(session);
         });
-    replica.transact(ClocksOfLocalWritesTest::failToInsertIntoView);
+    replica.transact(LocalWriteClocksTest::failToInsertIntoView);
     assertThat(rows(replica, "SELECT id FROM i")).hasSize(4);
     assertThat(findings()).isEmpty();
   }
@@ -133,7 +133,7 @@ class ClocksOfLocalWritesTest {
   }
 
   @Test
-  void whoReadsClocksSeesThoseOfTheTransactionUnderWay() {
+  void readingClocksShowsThoseOfTheCurrentTransaction() {
     for (int session = 1; session <= 2; session++) {
       long id = session;
       long[] counts =
@@ -236,20 +236,20 @@ class ClocksOfLocalWritesTest {
     };
   }
 
-  /// All that is stored, ours included.
-  private static List<String> content(Replica of) {
+  /// Returns the contents of all tables, including the internal ones.
+  private static List<String> content(Replica replica) {
     var content = new ArrayList<String>();
     for (String table :
-        rows(of, "SELECT name FROM sqlite_schema WHERE type = 'table' " + "ORDER BY name")) {
+        rows(replica, "SELECT name FROM sqlite_schema WHERE type = 'table' " + "ORDER BY name")) {
       content.add(table);
-      content.addAll(rows(of, "SELECT * FROM " + table.replace('\'', '"')));
+      content.addAll(rows(replica, "SELECT * FROM " + table.replace('\'', '"')));
     }
     return content;
   }
 
-  private static List<String> rows(Replica of, String sql) {
+  private static List<String> rows(Replica replica, String sql) {
     var rows = new ArrayList<String>();
-    try (Statement statement = of.connection().prepare(sql)) {
+    try (Statement statement = replica.connection().prepare(sql)) {
       while (statement.step()) {
         var row = new StringBuilder();
         for (int column = 0; column < statement.columnCount(); column++) {

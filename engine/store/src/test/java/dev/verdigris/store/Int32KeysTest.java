@@ -12,13 +12,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Picked keys of tables whose clients have only 32 bits for them.
-class SmallKeysTest {
+/// Tests generated keys for tables whose clients expect 32-bit keys.
+class Int32KeysTest {
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE guest(id INTEGER PRIMARY KEY CONSTRAINT \"__vg_32_bits\", name TEXT)",
           "CREATE TABLE other(id INTEGER PRIMARY KEY CONSTRAINT \"__vg_32_bits\", name TEXT)");
-  private static final int ROOM = 1 << 20;
+  private static final int KEYS_PER_NODE = 1 << 20;
 
   private final List<Replica> opened = new ArrayList<>();
   private final Replica one = open(ReplicaConfig.memory(new ActorId(0, 1)));
@@ -52,7 +52,7 @@ class SmallKeysTest {
   }
 
   @Test
-  void nodesThatAreApartGiveNoKeyToTwoRowsAndAllFit() {
+  void partitionedNodesGenerateDistinctKeysThatFit32Bits() {
     for (int row = 0; row < 300; row++) {
       write(one, "INSERT INTO guest(name) VALUES ('Ida')");
       write(two, "INSERT INTO guest(name) VALUES ('Tom')");
@@ -69,8 +69,8 @@ class SmallKeysTest {
   }
 
   @Test
-  void keysRiseAndDoNotComeBackAfterADeletionOrARestart(@TempDir Path folder) {
-    var config = ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 3));
+  void keysIncreaseAndAreNotReusedAfterDeleteOrRestart(@TempDir Path directory) {
+    var config = ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 3));
     long last = 0;
     for (int start = 0; start < 3; start++) {
       Replica node = open(config);
@@ -84,12 +84,12 @@ class SmallKeysTest {
   }
 
   @Test
-  void whoHasUsedUpItsNumbersGoesOnWithLongOnes() {
+  void nodeFallsBackTo64BitKeysWhenItsRangeIsExhausted() {
     write(one, "INSERT INTO guest(name) VALUES ('first')");
     long first = number(one, "SELECT id FROM guest");
     write(
         one,
-        "INSERT INTO other VALUES (" + (first + ROOM - 3) + ", 'given')",
+        "INSERT INTO other VALUES (" + (first + KEYS_PER_NODE - 3) + ", 'given')",
         "INSERT INTO other(name) VALUES ('last that fits'), ('long'), ('longer')");
     assertThat(number(one, "SELECT count(*) FROM other WHERE id > 1 << 40")).isEqualTo(2);
   }

@@ -22,11 +22,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Replicas that write rows referring to each other, and hear of each other in any order, list at
-/// every moment the rows that SQLite itself finds to refer to none; and in the end all hold and
-/// list the same, and nothing that the schema says is left undone.
-class ReferenceConvergenceTest {
-  /// For ACTION stands any of [#ACTIONS].
+/// Replicas write rows with foreign keys and exchange changes in random order. At every step, each
+/// must list exactly the orphans that SQLite's own check finds. In the end they must have the same
+/// rows and conflicts, with no `ON DELETE` action outstanding.
+class ForeignKeyConvergenceTest {
+  /// ACTION is replaced by one of [#ACTIONS].
   private static final List<List<String>> SCHEMAS =
       List.of(
           List.of(
@@ -64,11 +64,11 @@ class ReferenceConvergenceTest {
           "ON DELETE SET NULL ON UPDATE CASCADE DEFERRABLE INITIALLY " + "DEFERRED",
           "DEFERRABLE INITIALLY DEFERRED");
 
-  /// As SCHEMAS say it.
+  /// Matches a foreign key clause in [#SCHEMAS].
   private static final String REFERENCE =
       "(, FOREIGN KEY \\(v, r\\) )?REFERENCES \\w+(\\([^)]*\\))? ACTION";
 
-  private static final int QUIET_AFTER_ROUNDS_MAX = 30;
+  private static final int CONVERGENCE_ROUNDS_MAX = 30;
 
   private final List<Replica> replicas = new ArrayList<>();
   private List<String> template = List.of();
@@ -80,7 +80,7 @@ class ReferenceConvergenceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void replicasAgreeWhichRowsReferToNone(long seed) {
+  void replicasConvergeOnRowsAndOrphans(long seed) {
     var random = new Random(seed);
     template = SCHEMAS.get((int) (seed % SCHEMAS.size()));
     schema = template.stream().map(sql -> withActions(sql, random)).toList();
@@ -96,18 +96,18 @@ class ReferenceConvergenceTest {
       for (int steps = 20 + random.nextInt(100); steps > 0; steps--) {
         step(random);
       }
-      settle();
+      converge();
     } finally {
       replicas.forEach(Replica::close);
     }
   }
 
   private static String withActions(String sql, Random random) {
-    String said = sql;
-    while (said.contains("ACTION")) {
-      said = said.replaceFirst("ACTION", any(ACTIONS, random));
+    String result = sql;
+    while (result.contains("ACTION")) {
+      result = result.replaceFirst("ACTION", any(ACTIONS, random));
     }
-    return said;
+    return result;
   }
 
   private static <T> T any(List<T> list, Random random) {
@@ -121,8 +121,8 @@ class ReferenceConvergenceTest {
       case 0, 1, 2 -> exchange(any(replicas, random), replica, random);
       case 3 -> replica.settleOrphans(Duration.ZERO);
       case 4 -> {
-        int chance = random.nextInt(6);
-        if (chance == 1) {
+        int choice = random.nextInt(6);
+        if (choice == 1) {
           apply(
               replica,
               template.stream()
@@ -132,7 +132,7 @@ class ReferenceConvergenceTest {
                               ? withActions(sql, random)
                               : sql.replaceAll(REFERENCE, ""))
                   .toList());
-        } else if (chance == 0) {
+        } else if (choice == 0) {
           replicas.set(
               which,
               Replica.open(
@@ -145,7 +145,7 @@ class ReferenceConvergenceTest {
     assertThat(listed(replicas.get(which))).isEqualTo(found(replicas.get(which)));
   }
 
-  /// Nodes get another schema one after the other.
+  /// Applies a schema to one node, as in a rolling migration.
   private static void apply(Replica replica, List<String> schema) {
     replica.applySchema(SchemaText.all("test", schema), Permission.DESTRUCTIVE);
   }
@@ -159,8 +159,8 @@ class ReferenceConvergenceTest {
             }
             return true;
           });
-    } catch (SqliteException refused) {
-      assertThat(refused.isConstraint()).as(refused.message()).isTrue();
+    } catch (SqliteException rejection) {
+      assertThat(rejection.isConstraint()).as(rejection.message()).isTrue();
     }
   }
 
@@ -214,8 +214,8 @@ class ReferenceConvergenceTest {
         : "" + number;
   }
 
-  /// What SQLite says of the database as it is. What stands in for a value that another row has
-  /// refers to nothing.
+  /// Returns the number of violations that SQLite finds. Placeholders for conflicting unique values
+  /// are excluded, because they reference nothing.
   private static List<String> found(Replica replica) {
     return column(
         replica,
@@ -228,7 +228,7 @@ class ReferenceConvergenceTest {
     return column(replica, "SELECT count(*) FROM verdigris_conflicts WHERE kind = 'reference'");
   }
 
-  /// Tells `to` some of what `from` holds, in any order.
+  /// Sends a random subset of the changesets of `from` to `to`, in random order.
   private static void exchange(Replica from, Replica to, Random random) {
     List<ActorId> actors = List.copyOf(from.books().keySet());
     if (actors.isEmpty()) {
@@ -236,26 +236,26 @@ class ReferenceConvergenceTest {
     }
     ActorId actor = any(actors, random);
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
-    var told = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), told::add);
-    told.removeIf(_ -> random.nextInt(3) == 0);
-    Collections.shuffle(told, random);
-    to.apply(told);
+    var changesets = new ArrayList<Changeset>();
+    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
+    changesets.removeIf(_ -> random.nextInt(3) == 0);
+    Collections.shuffle(changesets, random);
+    to.apply(changesets);
   }
 
-  private void settle() {
+  private void converge() {
     Replica first = replicas.getFirst();
     replicas.forEach(replica -> apply(replica, schema));
-    boolean quiet = false;
-    for (int round = 0; !quiet; round++) {
-      assertThat(round).isLessThan(QUIET_AFTER_ROUNDS_MAX);
-      quiet = true;
+    boolean stable = false;
+    for (int round = 0; !stable; round++) {
+      assertThat(round).isLessThan(CONVERGENCE_ROUNDS_MAX);
+      stable = true;
       for (Replica replica : replicas) {
         replicas.forEach(from -> Peers.tellWhatIsMissing(from, replica));
-        quiet &= replica.settleOrphans(Duration.ZERO) == null;
+        stable &= replica.settleOrphans(Duration.ZERO) == null;
       }
       for (Replica replica : replicas) {
-        quiet &= replica.books().equals(first.books());
+        stable &= replica.books().equals(first.books());
       }
     }
     for (Replica replica : replicas) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Rows that clients insert without their INTEGER key.
-class PickedKeysTest {
+/// Tests the keys that are generated when a client inserts a row without its INTEGER primary key.
+class GeneratedKeysTest {
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE guest(id INTEGER NOT NULL PRIMARY KEY, name TEXT, seat TEXT)",
@@ -74,7 +74,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void nodesThatAreApartGiveNoKeyToTwoRows() {
+  void partitionedNodesGenerateDistinctKeys() {
     for (int row = 0; row < 300; row++) {
       write(one, "INSERT INTO guest(name) VALUES ('Ida')");
       write(two, "INSERT INTO guest(name) VALUES ('Tom')");
@@ -88,7 +88,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void theKeyIsToldWhereverSqliteTellsIt() {
+  void generatedKeyIsReturnedWhereverSqliteReturnsRowid() {
     one.transact(
         session -> {
           long returned =
@@ -101,7 +101,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void aSessionTellsTheKeyThatWasPickedAndNoOther() {
+  void sessionReportsOnlyGeneratedKeys() {
     write(
         one,
         "CREATE TRIGGER log AFTER INSERT ON guest BEGIN "
@@ -117,7 +117,7 @@ class PickedKeysTest {
                   "INSERT INTO guest(id) VALUES (7)",
                   "INSERT OR IGNORE INTO guest(id) VALUES (7)",
                   "DELETE FROM guest WHERE id = 7",
-                  "INSERT INTO guest(name) SELECT 'nobody' WHERE 0")) {
+                  "INSERT INTO guest(name) SELECT 'missing' WHERE 0")) {
             session.execute(other);
             assertThat(session.pickedKey()).as(other).isNull();
           }
@@ -126,7 +126,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void aTransactionSeesNoKeyThatAnotherHasInserted() {
+  void lastInsertRowidDoesNotLeakBetweenTransactions() {
     write(one, "INSERT INTO guest(name) VALUES ('Ida')");
     one.transact(
         session -> {
@@ -136,8 +136,8 @@ class PickedKeysTest {
   }
 
   @Test
-  void keysRiseAlsoWhenTheClockIsSetBackOrTheNodeRestarts(@TempDir Path folder) {
-    var config = ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 3));
+  void keysIncreaseAcrossClockRegressionAndRestart(@TempDir Path directory) {
+    var config = ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 3));
     var keys = new ArrayList<Long>();
     for (int start = 0; start < 3; start++) {
       try (Replica node = Replica.open(config, new HybridClock(() -> seconds * 1_000_000_000L))) {
@@ -159,7 +159,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void aClockThatWasFarAheadDoesNotSpoilKeysForGood() {
+  void keysRecoverAfterFutureClockIsCorrected() {
     seconds += 70L * 365 * 86_400;
     write(one, "INSERT INTO guest(name) VALUES ('too late')");
     seconds = YEAR_2027;
@@ -171,7 +171,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void aParameterThatIsNullGetsAKeyForEachRun() {
+  void nullParameterGetsNewKeyOnEachExecution() {
     one.transact(
         session -> {
           for (int time = 0; time < 2; time++) {
@@ -192,18 +192,18 @@ class PickedKeysTest {
   }
 
   @Test
-  void aKeyThatAClientHasGivenIsNotPicked() {
+  void explicitKeyIsNeverGenerated() {
     write(
         one,
-        "INSERT INTO guest(name) VALUES ('picked')",
+        "INSERT INTO guest(name) VALUES ('generated')",
         "INSERT INTO guest SELECT max(id) + 1, 'given', NULL FROM guest",
-        "REPLACE INTO guest(name) VALUES ('picked')");
+        "REPLACE INTO guest(name) VALUES ('generated')");
     assertThat(texts(one, "SELECT name FROM guest ORDER BY id"))
-        .containsExactly("picked", "given", "picked");
+        .containsExactly("generated", "given", "generated");
   }
 
   @Test
-  void triggersAndViewsInsertWithPickedKeysToo() {
+  void triggersAndViewsAlsoInsertGeneratedKeys() {
     write(
         one,
         "CREATE TABLE local(a)",
@@ -228,17 +228,17 @@ class PickedKeysTest {
   }
 
   @Test
-  void whoeverAsksForAKeyOfNoTableGetsOneToo() {
+  void keyFunctionWorksForUnknownTable() {
     one.transact(
         session -> {
-          assertThat(firstNumber(session, "SELECT vg_key('nobody')")).isPositive();
+          assertThat(firstNumber(session, "SELECT vg_key('missing')")).isPositive();
           assertThat(firstNumber(session, "SELECT vg_key(NULL)")).isPositive();
           return true;
         });
   }
 
   @Test
-  void aTableThatBecomesReplicatedHasItsKeysPickedFromThenOn() {
+  void localTableGetsGeneratedKeysOnceReplicated() {
     String create = "CREATE TABLE plain(id INTEGER NOT NULL PRIMARY KEY, a)";
     String insert = "INSERT INTO plain(a) VALUES (1)";
     write(
@@ -257,7 +257,7 @@ class PickedKeysTest {
   }
 
   @Test
-  void aStatementThatFailsSaysWhatSqliteSaysOfWhatWasSent() {
+  void failingInsertReportsSameErrorAsPlainSqlite() {
     write(one, "CREATE TABLE plain(id INTEGER NOT NULL PRIMARY KEY, name TEXT, seat TEXT)");
     for (String rest :
         List.of(

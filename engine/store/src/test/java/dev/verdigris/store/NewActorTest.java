@@ -14,17 +14,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that has lost its last commits with the power, of which peers have heard.
-class NewIdentityTest {
+/// Tests a node that has lost commits, for example in a power failure, which peers have already
+/// received.
+class NewActorTest {
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)",
           "CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL)");
-  private static final ActorId FORMER = new ActorId(0, 1);
-  private static final ActorId FRESH = new ActorId(0, 3);
+  private static final ActorId PREVIOUS_ACTOR = new ActorId(0, 1);
+  private static final ActorId NEW_ACTOR = new ActorId(0, 3);
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static void write(Replica replica, String... statements) {
     replica.transact(
@@ -44,12 +45,12 @@ class NewIdentityTest {
   }
 
   @Test
-  void asAnotherActorItTakesBackWhatItLostAndLosesNothingNew() throws IOException {
-    Path file = folder.resolve("state.db");
-    Path stored = folder.resolve("stored.db");
+  void newActorRecoversLostCommitsAndKeepsNewOnes() throws IOException {
+    Path file = directory.resolve("state.db");
+    Path stored = directory.resolve("stored.db");
     try (Replica peer = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), clock)) {
       peer.applySchema(SCHEMA);
-      try (Replica node = Replica.open(ReplicaConfig.file(file, FORMER), clock)) {
+      try (Replica node = Replica.open(ReplicaConfig.file(file, PREVIOUS_ACTOR), clock)) {
         node.applySchema(SCHEMA);
         write(
             node,
@@ -60,36 +61,36 @@ class NewIdentityTest {
         Peers.tellWhatIsMissing(peer, node);
         write(node, "UPDATE t SET b = 'node' WHERE id > 1", "DELETE FROM t WHERE id = 3");
       }
-      Files.copy(file, stored); // all that the power leaves
+      Files.copy(file, stored); // The state that survives the power failure.
       try (Replica node = Replica.open(ReplicaConfig.file(file, null), clock)) {
         write(node, "INSERT INTO t VALUES (4, 'lost here', 4)");
         Peers.tellWhatIsMissing(node, peer);
       }
-      Replica.takeIdentity(stored, FRESH, Long.MAX_VALUE);
+      Replica.takeIdentity(stored, NEW_ACTOR, Long.MAX_VALUE);
       assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
       try (Replica node = Replica.open(ReplicaConfig.file(stored, null), clock)) {
-        assertThat(node.actor()).isEqualTo(FRESH);
+        assertThat(node.actor()).isEqualTo(NEW_ACTOR);
         write(node, "INSERT INTO t VALUES (5, 'new', 5)", "UPDATE t SET b = 0");
         Peers.tellWhatIsMissing(node, peer);
         Peers.tellWhatIsMissing(peer, node);
         assertThat(node.digest()).isEqualTo(peer.digest());
         assertThat(count(node)).isEqualTo(4);
         assertThat(node.books()).isEqualTo(peer.books());
-        assertThat(node.books().get(FORMER))
+        assertThat(node.books().get(PREVIOUS_ACTOR))
             .isNotNull()
-            .satisfies(book -> assertThat(book.head()).isEqualTo(new DbVersion(3)));
+            .satisfies(versions -> assertThat(versions.head()).isEqualTo(new DbVersion(3)));
       }
       assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
     }
   }
 
   @Test
-  void whatWasWrittenOnAnOldCopyReachesPeersAsTheNewActors() throws IOException {
-    Path file = folder.resolve("state.db");
-    Path copy = folder.resolve("copy.db");
+  void writesOnOldCopyReachPeersUnderNewActor() throws IOException {
+    Path file = directory.resolve("state.db");
+    Path copy = directory.resolve("copy.db");
     try (Replica peer = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), clock)) {
       peer.applySchema(SCHEMA);
-      try (Replica node = Replica.open(ReplicaConfig.file(file, FORMER), clock)) {
+      try (Replica node = Replica.open(ReplicaConfig.file(file, PREVIOUS_ACTOR), clock)) {
         node.applySchema(SCHEMA);
         write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)");
         write(node, "UPDATE t SET a = 'old' WHERE id = 2");
@@ -105,9 +106,9 @@ class NewIdentityTest {
         write(node, "INSERT INTO t VALUES (5, 'on the copy', 5)");
         write(node, "UPDATE t SET a = 'on the copy' WHERE id IN (1, 3)");
         Peers.tellWhatIsMissing(node, peer);
-        assertThat(count(peer)).as("it takes them for those it has").isEqualTo(3);
+        assertThat(count(peer)).as("the peer ignores the reused version numbers").isEqualTo(3);
       }
-      Replica.takeIdentity(copy, FRESH, 2);
+      Replica.takeIdentity(copy, NEW_ACTOR, 2);
       assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
       try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
         write(node, "UPDATE t SET b = 'new' WHERE id = 5");
@@ -116,9 +117,9 @@ class NewIdentityTest {
         assertThat(count(peer)).isEqualTo(4);
         assertThat(node.digest()).isEqualTo(peer.digest());
         assertThat(node.books()).isEqualTo(peer.books());
-        assertThat(node.books().get(FRESH))
+        assertThat(node.books().get(NEW_ACTOR))
             .isNotNull()
-            .satisfies(book -> assertThat(book.head()).isEqualTo(new DbVersion(5)));
+            .satisfies(versions -> assertThat(versions.head()).isEqualTo(new DbVersion(5)));
       }
       assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
     }

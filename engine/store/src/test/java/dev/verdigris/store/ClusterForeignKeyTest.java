@@ -14,8 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tables that clients make, and that refer to each other.
-class ClusterReferenceTest {
+/// Tests foreign keys between tables that are created with DDL.
+class ClusterForeignKeyTest {
   private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY)";
   private static final String CHILD =
       "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p ON DELETE CASCADE)";
@@ -53,25 +53,25 @@ class ClusterReferenceTest {
     return replica.sql().number("SELECT count(*) FROM " + from);
   }
 
-  private static void assertRefused(Replica replica, String statement, String reason) {
+  private static void assertRejected(Replica replica, String statement, String reason) {
     assertThatThrownBy(() -> run(replica, statement))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining(reason);
   }
 
   @Test
-  void aReferenceHoldsOnAllNodes() {
+  void foreignKeyIsEnforcedOnAllNodes() {
     run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)");
     Peers.tellWhatIsMissing(a, b);
     run(b, "INSERT INTO c VALUES (1, 1)");
-    assertRefused(b, "INSERT INTO c VALUES (2, 2)", "FOREIGN KEY constraint failed");
+    assertRejected(b, "INSERT INTO c VALUES (2, 2)", "FOREIGN KEY constraint failed");
     run(b, "DELETE FROM p");
     Peers.tellWhatIsMissing(b, a);
     assertThat(count(a, "c")).isZero();
   }
 
   @Test
-  void aTableMayReferToOneThatIsMadeLater() {
+  void foreignKeyMayReferenceTableCreatedLater() {
     run(a, CHILD, "INSERT INTO c VALUES (1, 1), (2, 2)", "ALTER TABLE c ADD COLUMN x");
     Peers.tellWhatIsMissing(a, b);
     run(b, PARENT, "INSERT INTO p VALUES (1)");
@@ -79,16 +79,16 @@ class ClusterReferenceTest {
     for (Replica replica : replicas) {
       assertThat(count(replica, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
       assertThat(count(replica, "verdigris_conflicts")).isEqualTo(1);
-      assertRefused(replica, "INSERT INTO c VALUES (3, 3, 0)", "FOREIGN KEY constraint");
+      assertRejected(replica, "INSERT INTO c VALUES (3, 3, 0)", "FOREIGN KEY constraint");
     }
   }
 
   @Test
-  void whoRefersToATableThatIsNotThereIsTold() {
+  void referencingMissingTableReturnsNotice() {
     a.transact(
         session -> {
           session.execute(CHILD);
-          assertThat(session.takeNotice()).contains("table c refers to what is not there yet (p)");
+          assertThat(session.takeNotice()).contains("table c references tables that do not exist yet (p)");
           session.execute(PARENT);
           assertThat(session.takeNotice()).isNull();
           session.execute("ALTER TABLE c ADD COLUMN x");
@@ -98,7 +98,7 @@ class ClusterReferenceTest {
   }
 
   @Test
-  void aTableIsDroppedWithTheRowsThatReferToItAndTheOthersGoOn() {
+  void droppingParentTableCascadesAndChildTablesStayWritable() {
     run(
         a,
         PARENT,
@@ -108,7 +108,7 @@ class ClusterReferenceTest {
         "INSERT INTO c VALUES (1, 1)",
         "INSERT INTO k VALUES (1, 1)");
     Peers.tellWhatIsMissing(a, b);
-    assertRefused(b, "DROP TABLE p", "FOREIGN KEY constraint failed");
+    assertRejected(b, "DROP TABLE p", "FOREIGN KEY constraint failed");
     run(b, "DELETE FROM k", "DROP TABLE p");
     Peers.tellWhatIsMissing(b, a);
     for (Replica replica : replicas) {
@@ -118,35 +118,35 @@ class ClusterReferenceTest {
   }
 
   @Test
-  void aReferenceToSomethingElseThanAKeyIsRefused() {
+  void foreignKeyToNonKeyColumnIsRejected() {
     run(a, "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)");
-    assertRefused(
+    assertRejected(
         a, "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p(n))", "refer to (id)");
-    assertRefused(
+    assertRejected(
         a,
         "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p)",
         "give it the type INTEGER");
   }
 
   @Test
-  void aTableOfClientsMayReferToOneOfSchemaFiles() {
+  void ddlTableMayReferenceSchemaFileTable() {
     for (Replica replica : replicas) {
       replica.applySchema(List.of(PARENT));
     }
     run(a, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)");
     Peers.tellWhatIsMissing(a, b);
-    assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
+    assertRejected(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
     run(b, "DELETE FROM p WHERE id = 1");
     Peers.tellWhatIsMissing(b, a);
     assertThat(count(a, "c")).isEqualTo(1);
-    assertRefused(
+    assertRejected(
         a,
         "CREATE TABLE k(id INTEGER PRIMARY KEY, p TEXT REFERENCES p)",
         "give it the type INTEGER");
   }
 
   @Test
-  void aReferenceWaitsForATableOfSchemaFiles() {
+  void foreignKeyIsEnforcedOnceSchemaFileTableExists() {
     a.applySchema(List.of(PARENT));
     run(a, CHILD, "INSERT INTO p VALUES (1)");
     Peers.tellWhatIsMissing(a, b);
@@ -154,11 +154,11 @@ class ClusterReferenceTest {
     b.applySchema(List.of(PARENT));
     b.core().schema().reconcileWithCluster();
     assertThat(count(b, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
-    assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
+    assertRejected(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
   }
 
   @Test
-  void whatRefersToATableThatSchemaFilesNoLongerHaveGoesOn() {
+  void childStaysWritableAfterParentIsRemovedFromSchemaFiles() {
     a.applySchema(List.of(PARENT));
     run(a, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
     a.applySchema(SchemaText.all("schema", List.of()), Permission.DESTRUCTIVE);
@@ -169,26 +169,26 @@ class ClusterReferenceTest {
   }
 
   @Test
-  void whatRefersToATableThatCannotBeHereGoesOn() {
-    Replica own = replica(Ddl.LOCAL);
-    run(own, "CREATE TABLE p(x)");
-    own.govern(Ddl.CLUSTER);
+  void childStaysWritableWhileParentCannotBeCreatedLocally() {
+    Replica local = replica(Ddl.LOCAL);
+    run(local, "CREATE TABLE p(x)");
+    local.govern(Ddl.CLUSTER);
     run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
-    Peers.tellWhatIsMissing(a, own);
-    assertThat(count(own, "c")).isEqualTo(1);
-    run(own, "INSERT INTO c VALUES (2, 1)");
+    Peers.tellWhatIsMissing(a, local);
+    assertThat(count(local, "c")).isEqualTo(1);
+    run(local, "INSERT INTO c VALUES (2, 1)");
     run(a, "INSERT INTO c VALUES (3, 1)");
-    Peers.tellWhatIsMissing(a, own);
-    assertThat(count(own, "c")).isEqualTo(3);
-    run(own, "DROP TABLE p");
-    assertRefused(own, "INSERT INTO c VALUES (4, 4)", "FOREIGN KEY constraint failed");
+    Peers.tellWhatIsMissing(a, local);
+    assertThat(count(local, "c")).isEqualTo(3);
+    run(local, "DROP TABLE p");
+    assertRejected(local, "INSERT INTO c VALUES (4, 4)", "FOREIGN KEY constraint failed");
   }
 
   @Test
-  void aReferenceToAPlainTableIsRefused() {
+  void foreignKeyToLocalTableIsRejected() {
     Replica plain = replica(Ddl.LOCAL);
     run(plain, PARENT);
     plain.govern(Ddl.CLUSTER);
-    assertRefused(plain, CHILD, "which is on this node only");
+    assertRejected(plain, CHILD, "which is on this node only");
   }
 }

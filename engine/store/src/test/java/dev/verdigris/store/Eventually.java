@@ -4,11 +4,12 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/// For tests that wait for what another thread does.
-public final class Patience {
-  private Patience() {}
+/// Waits for conditions that another thread brings about.
+public final class Eventually {
+  private Eventually() {}
 
-  /// Waits as long as the busiest machine may need; where all is well that costs nothing.
+  /// Uses a timeout that is long enough for a heavily loaded machine. A passing test does not wait
+  /// for it.
   public static ConditionFactory await() {
     return Awaitility.await().atMost(Duration.ofSeconds(60));
   }
