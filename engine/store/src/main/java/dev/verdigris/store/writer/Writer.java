@@ -41,7 +41,7 @@ public final class Writer implements AutoCloseable {
 
   /// Work for the writer. A job reports a failure to its caller, and throws it only if it is fatal
   /// for the writer.
-  sealed interface Job permits ExclusiveJob, LocalTransaction {
+  public sealed interface Job permits ExclusiveJob, LocalTransaction {
     /// Called instead of running the job.
     void reject(StoreException reason);
 
@@ -50,7 +50,7 @@ public final class Writer implements AutoCloseable {
   }
 
   /// A job that has exclusive use of the replica and is not part of a group commit.
-  public non-sealed interface ExclusiveJob extends Job {
+  non-sealed interface ExclusiveJob extends Job {
     /// Runs the job on the writer thread.
     void run(ReplicaCore replica);
   }
