@@ -59,7 +59,9 @@ class AlterTableTest {
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();
-              from.read(new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+              from.read(
+                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
+                  changesets::add);
               assertThat(to.apply(changesets).parked()).isEmpty();
             });
   }

@@ -197,7 +197,7 @@ class CheckerTest {
     try (Connection connection = Connection.openMemory()) {
       assertThatThrownBy(() -> Checker.check(connection, CheckProgress.NONE))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("none of Verdigris");
+          .hasMessageContaining("not a Verdigris database");
     }
   }
 }

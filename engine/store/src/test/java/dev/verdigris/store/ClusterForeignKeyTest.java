@@ -88,7 +88,8 @@ class ClusterForeignKeyTest {
     a.transact(
         session -> {
           session.execute(CHILD);
-          assertThat(session.takeNotice()).contains("table c references tables that do not exist yet (p)");
+          assertThat(session.takeNotice())
+              .contains("table c references tables that do not exist yet (p)");
           session.execute(PARENT);
           assertThat(session.takeNotice()).isNull();
           session.execute("ALTER TABLE c ADD COLUMN x");
@@ -121,11 +122,11 @@ class ClusterForeignKeyTest {
   void foreignKeyToNonKeyColumnIsRejected() {
     run(a, "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)");
     assertRejected(
-        a, "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p(n))", "refer to (id)");
+        a, "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p(n))", "reference (id)");
     assertRejected(
         a,
         "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p)",
-        "give it the type INTEGER");
+        "declare the column as INTEGER");
   }
 
   @Test
@@ -142,7 +143,7 @@ class ClusterForeignKeyTest {
     assertRejected(
         a,
         "CREATE TABLE k(id INTEGER PRIMARY KEY, p TEXT REFERENCES p)",
-        "give it the type INTEGER");
+        "declare the column as INTEGER");
   }
 
   @Test
@@ -189,6 +190,6 @@ class ClusterForeignKeyTest {
     Replica plain = replica(Ddl.LOCAL);
     run(plain, PARENT);
     plain.govern(Ddl.CLUSTER);
-    assertRejected(plain, CHILD, "which is on this node only");
+    assertRejected(plain, CHILD, "which is a local table");
   }
 }

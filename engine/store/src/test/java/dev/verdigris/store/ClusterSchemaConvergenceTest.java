@@ -196,7 +196,8 @@ class ClusterSchemaConvergenceTest {
     ActorId actor = any(actors, random);
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
+    from.read(
+        new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
     changesets.removeIf(_ -> random.nextInt(3) == 0);
     Collections.shuffle(changesets, random);
     to.apply(changesets);

@@ -60,7 +60,9 @@ class ClusterSchemaTest {
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();
-              from.read(new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+              from.read(
+                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
+                  changesets::add);
               SchemaResult schema = to.apply(changesets).schema();
               overridden.addAll(schema == null ? List.of() : schema.outcome().overruled());
             });
@@ -129,7 +131,7 @@ class ClusterSchemaTest {
             "ALTER TABLE t ALTER COLUMN x SET NOT NULL")) {
       assertThatThrownBy(() -> run(b, statement))
           .isInstanceOf(SqliteException.class)
-          .hasMessageContaining("has rows without a value for it: say DEFAULT");
+          .hasMessageContaining("has rows without a value for it; add a DEFAULT");
     }
     syncAll();
     assertThat(rows(a, "SELECT * FROM t"))
@@ -221,7 +223,9 @@ class ClusterSchemaTest {
     a.applySchema(
         List.of(new SchemaText("service.sql", "CREATE TABLE service(id INTEGER PRIMARY KEY)")),
         Permission.DESTRUCTIVE);
-    assertThat(columns(a, "t")).as("schema files must not drop a table created with DDL").isEqualTo("id");
+    assertThat(columns(a, "t"))
+        .as("schema files must not drop a table created with DDL")
+        .isEqualTo("id");
   }
 
   /// Returns the reason for which a statement is denied.
@@ -252,7 +256,8 @@ class ClusterSchemaTest {
   @Test
   void ddlModeRejectsStatementsOrKeepsTablesLocal() {
     Replica rejecting = replica(Ddl.REFUSE);
-    assertThat(denialReason(rejecting, "CREATE TABLE t(id INTEGER PRIMARY KEY)")).contains("db.ddl");
+    assertThat(denialReason(rejecting, "CREATE TABLE t(id INTEGER PRIMARY KEY)"))
+        .contains("db.ddl");
     Replica local = replica(Ddl.LOCAL);
     String notice =
         local
@@ -323,7 +328,8 @@ class ClusterSchemaTest {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
     sendAll(a, local);
     assertThat(columns(local, "t")).isEqualTo("x");
-    assertThat(SchemaView.read(local.sql()).refused().get("t")).contains("is not the same");
+    assertThat(SchemaView.read(local.sql()).refused().get("t"))
+        .contains("local table with a different definition");
     run(local, "DROP TABLE t");
     local.govern(Ddl.CLUSTER);
     assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2");

@@ -224,7 +224,8 @@ class ColumnTypeTest {
     tellWhatIsMissing(upgraded, old);
     assertThat(rows(old, "SELECT * FROM k")).isEmpty();
     assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7.5");
-    assertThat(rows(old, "SELECT reason FROM __vg_parked")).contains("another value here");
+    assertThat(rows(old, "SELECT reason FROM __vg_parked"))
+        .contains("would be converted to a different value");
 
     write(old, "DELETE FROM pair");
     tellWhatIsMissing(old, upgraded);

@@ -233,7 +233,9 @@ class ConvergenceTest {
 
   private void check(long seed) {
     for (Replica replica : replicas) {
-      assertThat(replica.books()).as("version vectors, seed %d", seed).isEqualTo(replicas.getFirst().books());
+      assertThat(replica.books())
+          .as("version vectors, seed %d", seed)
+          .isEqualTo(replicas.getFirst().books());
       assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
       assertThat(replica.digest())
           .as("digests, seed %d", seed)

@@ -35,7 +35,8 @@ class FailingDiskTest {
   }
 
   private void assertVersionVectorHead(long head) {
-    ActorVersions versions = node.store.books().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
+    ActorVersions versions =
+        node.store.books().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
     assertThat(versions.head()).isEqualTo(new DbVersion(head));
     node.assertConsistent();
     node.close();

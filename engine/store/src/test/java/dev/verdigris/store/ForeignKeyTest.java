@@ -318,8 +318,8 @@ class ForeignKeyTest {
     assertThat(Checker.check(one.connection(), CheckProgress.NONE).findings())
         .extracting(Object::toString)
         .containsExactly(
-            "row: table \"c\", key (7): the row"
-                + " refers to one that is not there, and is not listed");
+            "row: table \"c\", key (7): the row references a missing parent but is not listed as a"
+                + " conflict");
     one.connection().exec("UPDATE verdigris_conflicts SET kind = 'reference'");
   }
 }

@@ -71,7 +71,8 @@ class KeyCollationTest {
         .forEach(
             (actor, versions) ->
                 from.read(
-                    new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add));
+                    new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
+                    changesets::add));
     assertThat(to.apply(changesets).parked()).isEmpty();
   }
 
@@ -187,7 +188,7 @@ class KeyCollationTest {
     exact.read(new Need.Whole(exact.actor(), VersionRange.of(1, 1)), changesets::add);
     assertThat(one.apply(changesets).parked())
         .singleElement()
-        .satisfies(parked -> assertThat(parked.reason()).contains("another collation"));
+        .satisfies(parked -> assertThat(parked.reason()).contains("a different collation"));
     assertThat(rows(one, "SELECT count(*) FROM t")).isEqualTo("0");
     write(one, "INSERT INTO t VALUES ('Mine', 2, 2)");
     changesets.clear();

@@ -67,7 +67,9 @@ class KeylessTableTest {
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();
-              from.read(new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+              from.read(
+                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
+                  changesets::add);
               assertThat(to.apply(changesets).parked()).isEmpty();
             });
   }
@@ -201,7 +203,8 @@ class KeylessTableTest {
     run(a, "CREATE TABLE t(x TEXT PRIMARY KEY)", "INSERT INTO t VALUES ('of a')");
     syncAll();
     assertThatThrownBy(() -> run(b, "ALTER TABLE t ADD PRIMARY KEY (id)"))
-        .hasMessageContaining("with another key: ALTER TABLE … RENAME TO …");
+        .hasMessageContaining(
+            "with a different primary key; rename the local table with ALTER TABLE … RENAME TO …");
     run(b, "ALTER TABLE t RENAME TO u", "ALTER TABLE u ADD PRIMARY KEY (id)");
     b.govern(Ddl.CLUSTER);
     syncAll();
@@ -237,10 +240,10 @@ class KeylessTableTest {
     run(a, "CREATE TABLE t(id INT, x TEXT)", "INSERT INTO t VALUES (1, 'a'), (1, 'b')");
     assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD PRIMARY KEY (id)"))
         .isInstanceOf(SqliteException.class)
-        .hasMessageContaining("several rows with the same key (id)");
+        .hasMessageContaining("several rows with the same primary key (id)");
     run(a, "UPDATE t SET id = NULL WHERE x = 'b'");
     assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD PRIMARY KEY (id)"))
-        .hasMessageContaining("without a value for its key (id)");
+        .hasMessageContaining("with NULL in the primary key (id)");
     assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,a null,b");
   }
 
@@ -248,7 +251,7 @@ class KeylessTableTest {
   void keyOfReplicatedTableCannotBeChanged() {
     run(a, "CREATE TABLE t(id INT, x TEXT, CONSTRAINT named PRIMARY KEY (id))");
     assertThatThrownBy(() -> run(a, "ALTER TABLE t DROP CONSTRAINT named"))
-        .hasMessageContaining("which cannot be dropped");
+        .hasMessageContaining("cannot drop the primary key of table 't'");
     assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD PRIMARY KEY (x)"))
         .hasMessageContaining("more than one primary key");
   }

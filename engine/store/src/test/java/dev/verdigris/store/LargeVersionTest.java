@@ -127,7 +127,12 @@ class LargeVersionTest {
     var last = new Seq(cells.size() - 1L);
     var spread =
         new Changeset.Full(
-            complete.actor(), complete.version(), cells, SeqRange.upTo(last), last, complete.timestamp());
+            complete.actor(),
+            complete.version(),
+            cells,
+            SeqRange.upTo(last),
+            last,
+            complete.timestamp());
     var chunks = new ArrayList<Changeset>(List.of(part(spread, 0, 0)));
     for (long first = 1; first <= last.value(); first += 100) {
       chunks.add(part(spread, first, Math.min(last.value(), first + 99)));
@@ -184,7 +189,8 @@ class LargeVersionTest {
     long second = ((Changeset.Full) chunks.get(1)).seqs().first().value();
 
     var changesets = new ArrayList<Changeset>();
-    two.read(new Need.Part(one.actor(), new DbVersion(1), RangeSet.of(second, ROWS)), changesets::add);
+    two.read(
+        new Need.Part(one.actor(), new DbVersion(1), RangeSet.of(second, ROWS)), changesets::add);
 
     assertThat(changesets).isEqualTo(chunks.subList(1, chunks.size() - 1));
   }

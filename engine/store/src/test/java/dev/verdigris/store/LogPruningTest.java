@@ -109,7 +109,9 @@ class LogPruningTest {
     write(replica, "UPDATE t SET a = 2");
     write(replica, "UPDATE t SET b = 3");
     replica.pruneLog();
-    assertThat(number(replica, "SELECT count(*) FROM __vg_log")).as("versions 2 and 3").isEqualTo(2);
+    assertThat(number(replica, "SELECT count(*) FROM __vg_log"))
+        .as("versions 2 and 3")
+        .isEqualTo(2);
     write(replica, "DELETE FROM t");
     replica.pruneLog();
     assertThat(number(replica, "SELECT max(version) FROM __vg_log")).isEqualTo(4);

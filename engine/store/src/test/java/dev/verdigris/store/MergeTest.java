@@ -415,7 +415,7 @@ class MergeTest {
     write(one, "DELETE FROM t WHERE id = 2");
     assertThat(two.apply(all(one)).parked())
         .singleElement()
-        .satisfies(parked -> assertThat(parked.reason()).contains("table t ignores the write"));
+        .satisfies(parked -> assertThat(parked.reason()).contains("table t ignored the write"));
     assertThat(Checker.check(two.connection(), CheckProgress.NONE).findings()).isEmpty();
 
     write(two, "DROP TRIGGER ignores");
@@ -540,7 +540,9 @@ class MergeTest {
     }
     assertThat(rows(strict, "SELECT count(*) FROM t")).isEqualTo("0");
     assertThat(rows(strict, "SELECT version FROM __vg_parked")).isEqualTo("2");
-    assertThat(strict.books()).as("the version is stored and not fetched again").isEqualTo(one.books());
+    assertThat(strict.books())
+        .as("the version is stored and not fetched again")
+        .isEqualTo(one.books());
     var relayed = new ArrayList<Changeset>();
     strict.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), relayed::add);
     Replica three = open(3, SCHEMA);

@@ -47,13 +47,18 @@ final class ModelReplica {
     rows.forEach(
         (key, authored) -> {
           long length =
-              authored.stream().mapToLong(candidate -> candidate.change().causalLength()).max().orElseThrow();
+              authored.stream()
+                  .mapToLong(candidate -> candidate.change().causalLength())
+                  .max()
+                  .orElseThrow();
           if (key.table().equals(table) && length % 2 == 1) {
             var columns = new TreeMap<String, AuthoredChange>();
             for (AuthoredChange candidate : authored) {
               if (candidate.change().causalLength() == length && !candidate.change().isRow()) {
                 columns.merge(
-                    candidate.change().column(), candidate, (a, b) -> MERGE_ORDER.compare(a, b) >= 0 ? a : b);
+                    candidate.change().column(),
+                    candidate,
+                    (a, b) -> MERGE_ORDER.compare(a, b) >= 0 ? a : b);
               }
             }
             var values = new TreeMap<String, SqlValue>();

@@ -25,7 +25,8 @@ public final class Peers {
         .forEach(
             (actor, versions) -> {
               var stored = to.books().getOrDefault(actor, ActorVersions.EMPTY).held();
-              versions.held()
+              versions
+                  .held()
                   .minus(stored)
                   .ranges()
                   .forEach(

@@ -48,7 +48,8 @@ class RandomInsertsTest {
                   .as(insert)
                   .isEqualTo(outcome(session, insert, "plain", isNull));
               session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + clearTables);
-              return session.execute("DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + clearTables);
+              return session.execute(
+                  "DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + clearTables);
             });
       }
     }

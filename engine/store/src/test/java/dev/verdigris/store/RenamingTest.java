@@ -204,7 +204,7 @@ class RenamingTest {
     for (String statement : List.of("ALTER TABLE t RENAME TO u", "ALTER TABLE t RENAME x TO z")) {
       assertThatThrownBy(() -> run(a, statement))
           .isInstanceOf(SqliteException.class)
-          .hasMessageContaining("waits for what another one has in x");
+          .hasMessageContaining("has an unresolved UNIQUE conflict on x");
     }
     run(a, "ALTER TABLE t RENAME y TO z");
     assertOnBoth("SELECT id, z FROM t", "1,1 2,2");

@@ -443,7 +443,9 @@ class ReplicaTest {
     write(one, "UPDATE t SET a = 'y', b = 2");
     write(one, "UPDATE t SET a = 'z', b = 3");
     List<Changeset> changesets = all(one);
-    assertThat(changesets).hasSize(2).contains(new Changeset.Cleared(one.actor(), VersionRange.of(1, 2)));
+    assertThat(changesets)
+        .hasSize(2)
+        .contains(new Changeset.Cleared(one.actor(), VersionRange.of(1, 2)));
     two.apply(changesets);
     assertThat(two.digest()).isEqualTo(one.digest());
     assertThat(two.books()).isEqualTo(one.books());
@@ -456,7 +458,10 @@ class ReplicaTest {
     }
     List<Changeset> last = read(one, new Need.Whole(one.actor(), VersionRange.of(5, 5)));
     two.apply(last);
-    assertThat(versionsOfFirst(two)).isNotNull().extracting(ActorVersions::gaps).isEqualTo(RangeSet.of(1, 4));
+    assertThat(versionsOfFirst(two))
+        .isNotNull()
+        .extracting(ActorVersions::gaps)
+        .isEqualTo(RangeSet.of(1, 4));
     assertThat(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 9)))).isEqualTo(last);
   }
 
@@ -469,7 +474,9 @@ class ReplicaTest {
     RemoteResult result = two.apply(all(one));
     assertThat(result.parked()).isEmpty();
     assertThat(result.touched().rows()).as("only visible rows are counted").isEqualTo(2);
-    assertThat(rows(two, "SELECT * FROM t")).as("rows of known tables are visible").isEqualTo("1,x,1 2,y,2");
+    assertThat(rows(two, "SELECT * FROM t"))
+        .as("rows of known tables are visible")
+        .isEqualTo("1,x,1 2,y,2");
     assertThat(two.books()).isEqualTo(one.books());
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
     assertThat(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 2)))).isEqualTo(all(one));

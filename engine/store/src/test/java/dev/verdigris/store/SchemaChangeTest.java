@@ -217,10 +217,10 @@ class SchemaChangeTest {
         .hasMessageContaining("test line 2 (CREATE TABLE t")
         .hasMessageContaining(
             "won't remove column without the destructive flag set "
-                + "(table: 't', column: 'b'): 1 row has a value there")
+                + "(table: 't', column: 'b'): 1 row has a value in it")
         .hasMessageContaining(
             "won't change column without the destructive flag set "
-                + "(table: 't', column: 'a'): 2 rows have a value there")
+                + "(table: 't', column: 'a'): 2 rows have a value in it")
         .hasMessageContaining("verdigris reload --allow-destructive");
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2 2,y,null");
     assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name = 'fresh'")).isEqualTo("0");
@@ -237,7 +237,9 @@ class SchemaChangeTest {
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,x 2,y");
     write(one, "UPDATE t SET a = 'z', b = 9 WHERE id = 1");
     sendAll(one, two);
-    assertThat(rows(two, "SELECT * FROM t")).as("the remaining columns are updated").isEqualTo("1,z 2,y");
+    assertThat(rows(two, "SELECT * FROM t"))
+        .as("the remaining columns are updated")
+        .isEqualTo("1,z 2,y");
 
     Replica third = open(3, T);
     sendAll(two, third);
@@ -257,7 +259,8 @@ class SchemaChangeTest {
   void droppedTableIsRelayedAndRestoredWithLaterWrites() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     sendAll(one, two);
-    assertThat(applyDestructively(two, "CREATE TABLE other(id TEXT PRIMARY KEY NOT NULL)").changed())
+    assertThat(
+            applyDestructively(two, "CREATE TABLE other(id TEXT PRIMARY KEY NOT NULL)").changed())
         .containsExactly("other", "t");
     assertThat(rows(two, "SELECT name FROM sqlite_schema WHERE tbl_name = 't'")).isEmpty();
     write(one, "DELETE FROM t WHERE id = 1", "UPDATE t SET a = 'z'");
@@ -410,7 +413,7 @@ class SchemaChangeTest {
     sendAll(one, two);
     String strict = "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v CHECK (v > 0))";
     assertThat(rejection(two, Permission.ADDITIVE, strict))
-        .hasMessageContaining("peers have written values that table 'later' does not allow");
+        .hasMessageContaining("peers have written values that table 'later' does not accept");
     write(one, "UPDATE later SET v = 1");
     sendAll(one, two);
     two.applySchema(List.of(strict));
@@ -502,7 +505,7 @@ class SchemaChangeTest {
             .replace("PRIMARY KEY (", "PRIMARY KEY (k, ");
     if (keyCount > 1) {
       assertThat(rejection(one, Permission.ADDITIVE, longer))
-          .hasMessageContaining("has " + (keyCount + 1) + " columns, and may have " + keyCount)
+          .hasMessageContaining("has " + (keyCount + 1) + " columns, but the limit is " + keyCount)
           .extracting(SchemaRefused::code)
           .isEqualTo(Code.KEY_TOO_LONG);
     }
@@ -550,7 +553,8 @@ class SchemaChangeTest {
             + "[b;c] DEFAULT 'x, ) y', PRIMARY KEY (\"a key\")) -- end";
     one.applySchema(List.of(odd, T));
     write(one, "INSERT INTO \"my \"\"t\" VALUES ('k', 1)");
-    applyDestructively(one, "CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL PRIMARY KEY, `d e`)", T);
+    applyDestructively(
+        one, "CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL PRIMARY KEY, `d e`)", T);
     applyDestructively(one, odd, T);
     assertThat(rows(one, "SELECT * FROM \"my \"\"t\"")).isEqualTo("k,1");
   }

@@ -315,7 +315,8 @@ class SchemaConvergenceTest {
     ActorId actor = actors.get(random.nextInt(actors.size()));
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
+    from.read(
+        new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
     var delivered = new ArrayList<Changeset>();
     for (Changeset changeset : changesets) {
       for (int times = random.nextInt(3); times > 0; times--) {
@@ -338,7 +339,9 @@ class SchemaConvergenceTest {
       syncAllMissing(random); // Rows with new keys are replicated as new versions.
     }
     for (Replica replica : replicas) {
-      assertThat(replica.books()).as("version vectors, seed %d", seed).isEqualTo(replicas.getFirst().books());
+      assertThat(replica.books())
+          .as("version vectors, seed %d", seed)
+          .isEqualTo(replicas.getFirst().books());
       assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
           .as("check, seed %d", seed)

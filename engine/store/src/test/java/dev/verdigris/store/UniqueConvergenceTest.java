@@ -168,9 +168,11 @@ class UniqueConvergenceTest {
     ActorId actor = actors.get(random.nextInt(actors.size()));
     long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
-    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
+    from.read(
+        new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
     Collections.shuffle(changesets, random);
-    assertThat(to.apply(changesets.subList(0, random.nextInt(changesets.size() + 1))).parked()).isEmpty();
+    assertThat(to.apply(changesets.subList(0, random.nextInt(changesets.size() + 1))).parked())
+        .isEmpty();
   }
 
   private static void syncMissing(Replica from, Replica to) {

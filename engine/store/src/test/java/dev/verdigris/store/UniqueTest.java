@@ -304,10 +304,10 @@ class UniqueTest {
     assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings())
         .extracting(Object::toString)
         .containsExactly(
-            "row: table \"person\", key (2): the row does not show its email, and is "
-                + "not listed as waiting for it",
-            "row: table \"person\", key (2): the row is listed as waiting for rank, "
-                + "and shows what was written");
+            "row: table \"person\", key (2): the row has a placeholder in email but is not listed"
+                + " as a conflict",
+            "row: table \"person\", key (2): the row is listed as a conflict on rank but has no"
+                + " placeholder");
     b.connection().exec(rename.formatted("email", "rank"));
   }
 

@@ -110,7 +110,10 @@ class WriterTest {
   void smallTransactionRunsInlineAndSlowOneMovesToWriter() {
     try (Store store = open()) {
       Eventually.await()
-          .until(() -> threadsOfSmallTransaction(store, "SELECT 1").equals(List.of(Thread.currentThread())));
+          .until(
+              () ->
+                  threadsOfSmallTransaction(store, "SELECT 1")
+                      .equals(List.of(Thread.currentThread())));
       Eventually.await()
           .until(
               () -> {
