@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// A rumor (a broadcast changeset) is pushed along a [Tree] of which every node computes its own
 /// branch, so almost every node receives exactly one copy. Each node also advertises the IDs of the
 /// rumors it has received to a few peers. A peer that sees an ID but does not receive the rumor
-/// requests it. A lost copy or a crashed relay therefore delays its branch by only a few round trips
-/// within a latency zone.
+/// requests it. A lost copy or a crashed relay therefore delays its branch by only a few round
+/// trips within a latency zone.
 ///
-/// Delivery is best effort at a bounded cost. The caller must call [#relay] only the first time that
-/// it sees a changeset; this rule, not a cache in this class, prevents relay loops. For each new
-/// changeset, a node follows its [RelayInstruction], pushing at most once to each peer, and sends at
-/// most `responsesMax` requested copies. Sync repairs any remaining loss.
+/// Delivery is best effort at a bounded cost. The caller must call [#relay] only the first time
+/// that it sees a changeset; this rule, not a cache in this class, prevents relay loops. For each
+/// new changeset, a node follows its [RelayInstruction], pushing at most once to each peer, and
+/// sends at most `responsesMax` requested copies. Sync repairs any remaining loss.
 public final class Broadcast {
   /// The minimum lifetime of a cluster map, per peer in it.
   private static final long MAP_TTL_NANOS_PER_PEER = 250_000;
@@ -56,7 +56,8 @@ public final class Broadcast {
   private long position;
   private List<Peer> lazyPeers = List.of();
 
-  /// Whether the cluster is small enough for a writer in this zone to push directly to every member.
+  /// Whether the cluster is small enough for a writer in this zone to push directly to every
+  /// member.
   private boolean isSmallCluster;
 
   private @Nullable Peer remoteLazyPeer;
@@ -103,8 +104,9 @@ public final class Broadcast {
     missing = new MissingRumors(config.tree().requestsMax(), config.limits(), timeouts);
   }
 
-  /// Rebuilds the cluster map if the membership has changed. Rebuilds are rate-limited in proportion
-  /// to cluster size, because a large cluster changes constantly and its map is expensive to build.
+  /// Rebuilds the cluster map if the membership has changed. Rebuilds are rate-limited in
+  /// proportion to cluster size, because a large cluster changes constantly and its map is
+  /// expensive to build.
   private void refreshMap(Moment now) {
     if (mapBuiltAt != null
         && now.since(mapBuiltAt).toNanos() < MAP_TTL_NANOS_PER_PEER * map.size()) {
@@ -272,8 +274,8 @@ public final class Broadcast {
     }
   }
 
-  /// Records the arrival of a changeset that must not be relayed, because it was seen before or came
-  /// through sync.
+  /// Records the arrival of a changeset that must not be relayed, because it was seen before or
+  /// came through sync.
   public void onSeen(Changeset.Full chunk) {
     missing.onReceived(RumorId.of(chunk));
   }

@@ -12,8 +12,8 @@ import java.time.Duration;
 /// @param pendingBytesMax the same limit in bytes
 /// @param peerBytesPerSecond the sustained rate of changesets to one peer
 /// @param peerBurstBytes the most bytes sent to one peer at once after an idle period
-/// @param peerWaitingBytesMax the most bytes queued for one peer. At the limit, the oldest changeset
-///     is dropped; the peer can request it or get it through sync
+/// @param peerWaitingBytesMax the most bytes queued for one peer. At the limit, the oldest
+///     changeset is dropped; the peer can request it or get it through sync
 /// @param pushBytesMax changesets for one peer are batched up to this size; a larger one is sent
 ///     alone
 /// @param cacheTtl how long a changeset is cached for peers that request it. It should exceed the

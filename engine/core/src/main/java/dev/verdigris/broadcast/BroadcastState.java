@@ -6,8 +6,8 @@ import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.time.Moment;
 import java.util.TreeSet;
 
-/// The state of one changeset while this node broadcasts it. `sends` and `due` may change only while
-/// it is outside the [Backlog], which sorts by them.
+/// The state of one changeset while this node broadcasts it. `sends` and `due` may change only
+/// while it is outside the [Backlog], which sorts by them.
 final class BroadcastState {
   /// The origin's instruction: deliver to every member.
   static final RelayInstruction.Slice WHOLE_CLUSTER =

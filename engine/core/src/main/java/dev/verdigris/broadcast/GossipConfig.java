@@ -6,9 +6,9 @@ import java.time.Duration;
 ///
 /// @param directPeersMax up to this many peers, the writer pushes to all of them and none relays.
 ///     There are no duplicates, but the writer sends every copy. Recommended: 2 to 20
-/// @param fanoutExtra in larger clusters, each hop sends to ln(peers) plus this many peers. A fanout
-///     of ln(n) + c reaches every node with probability e^(-e^(-c)), and sync repairs the rest. Each
-///     extra peer costs one more duplicate per node. Recommended: 1 to 4
+/// @param fanoutExtra in larger clusters, each hop sends to ln(peers) plus this many peers. A
+///     fanout of ln(n) + c reaches every node with probability e^(-e^(-c)), and sync repairs the
+///     rest. Each extra peer costs one more duplicate per node. Recommended: 1 to 4
 /// @param hopsMax how many times a changeset may be relayed. It must exceed the logarithm of the
 ///     cluster size to the base of the fanout. A higher value costs nothing, because nodes relay
 ///     only what they see for the first time

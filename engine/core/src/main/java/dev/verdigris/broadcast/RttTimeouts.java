@@ -51,8 +51,8 @@ final class RttTimeouts {
         : rttFraction(peer, 4);
   }
 
-  /// Returns how long to wait before requesting a rumor, counted from its advertisement or from when
-  /// the previous response was expected.
+  /// Returns how long to wait before requesting a rumor, counted from its advertisement or from
+  /// when the previous response was expected.
   Duration requestDelay(Peer advertiser) {
     Duration delay = rttFraction(advertiser, isSameZone(advertiser) ? 2 : 4);
     return delay.compareTo(REQUEST_DELAY_MIN) < 0 ? REQUEST_DELAY_MIN : delay;

@@ -5,8 +5,8 @@ import java.time.Duration;
 
 /// A token bucket that limits a byte rate.
 ///
-/// It admits any item while its balance is positive, and the balance may go negative by one item. No
-/// item is therefore too large, and the long-term rate still holds.
+/// It admits any item while its balance is positive, and the balance may go negative by one item.
+/// No item is therefore too large, and the long-term rate still holds.
 final class TokenBucket {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 

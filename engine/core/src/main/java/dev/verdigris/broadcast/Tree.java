@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Slices partition the cluster. A node that is responsible for a slice splits it into parts that
 /// exclude its own position, and delegates each part to one member in it. Every member is thus
-/// reached by exactly one path, and a node that knows more members than its parent covers those too.
-/// A distant zone is entered through several sibling relays at once; the first to receive the rumor
-/// forwards it to the others.
+/// reached by exactly one path, and a node that knows more members than its parent covers those
+/// too. A distant zone is entered through several sibling relays at once; the first to receive the
+/// rumor forwards it to the others.
 final class Tree {
   /// How many peers on each side count as [adjacent][#adjacentPeers].
   private static final int ADJACENT_PER_SIDE = 3;
@@ -210,8 +210,8 @@ final class Tree {
   }
 
   /// Chooses the first member at or after a position derived from the salt, as in consistent
-  /// hashing, so nodes with different member lists usually choose the same one. Prefers members that
-  /// are not suspected.
+  /// hashing, so nodes with different member lists usually choose the same one. Prefers members
+  /// that are not suspected.
   private @Nullable Peer choose(long first, long last, int from, int to) {
     int count = to - from;
     if (count == 0) {
@@ -286,8 +286,8 @@ final class Tree {
     return map.position(index) == self || peer.suspected() ? null : peer;
   }
 
-  /// Returns a peer in another zone to which this node advertises rumors that came from other zones.
-  /// A zone that a rumor did not reach then learns its ID from several others.
+  /// Returns a peer in another zone to which this node advertises rumors that came from other
+  /// zones. A zone that a rumor did not reach then learns its ID from several others.
   static @Nullable Peer remoteLazyPeer(ClusterMap map, long self, int zoneCount) {
     int count = map.zones().size();
     int localZone = ClusterMap.zoneOf(self);

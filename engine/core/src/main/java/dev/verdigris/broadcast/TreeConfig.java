@@ -65,8 +65,8 @@ public record TreeConfig(
     }
   }
 
-  /// Returns the number of parts into which a range of `count` members is split. Unless the range is
-  /// too large, one relay can push directly to each part.
+  /// Returns the number of parts into which a range of `count` members is split. Unless the range
+  /// is too large, one relay can push directly to each part.
   int fanout(int count) {
     return Math.clamp(count / (fanoutMax / 2), FANOUT_MIN, fanoutMax);
   }

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /// Resolves conflicts for one row. Every replica keeps the same writes, regardless of the order in
 /// which they arrive.
 ///
-/// 1. The greatest causal length wins and discards everything written at a lower one. An even causal
-/// length means that the row is deleted.
+/// 1. The greatest causal length wins and discards everything written at a lower one. An even
+///    causal length means that the row is deleted.
 /// 2. At the same causal length, each column is merged independently. The greatest column version
-/// wins; ties go to the greatest value and then to the greatest stamp.
+///    wins; ties go to the greatest value and then to the greatest stamp.
 /// 3. Of the sentinels (records of the row's insertion or deletion) for a causal length, the one
-/// with the greatest stamp wins.
+///    with the greatest stamp wins.
 ///
 /// A stamp is the writing actor and its version. Stamps are ordered by actor and then by version,
 /// which is an arbitrary tie-breaker and not a time order. Callers pass actors as replica-local

@@ -5,8 +5,8 @@ import dev.verdigris.model.DbVersion;
 
 /// Identifies the transaction that wrote a cell or sentinel.
 ///
-/// Stamps are ordered by site and then by version. The order is an arbitrary tie-breaker, not a time
-/// order.
+/// Stamps are ordered by site and then by version. The order is an arbitrary tie-breaker, not a
+/// time order.
 public record Stamp(ActorId site, DbVersion version) implements Comparable<Stamp> {
   @Override
   public int compareTo(Stamp other) {

@@ -13,16 +13,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The single entry point for remote changesets on their way to the database. It performs no I/O and
-/// is not thread-safe.
+/// The single entry point for remote changesets on their way to the database. It performs no I/O
+/// and is not thread-safe.
 ///
-/// Two decisions are made separately. [SeenSet], which never forgets a changeset, decides whether to
-/// *relay* it. The version vector and the queue decide whether to *apply* it. A changeset that was
-/// dropped, or whose batch failed, is applied if it arrives again but is not relayed again. A
+/// Two decisions are made separately. [SeenSet], which never forgets a changeset, decides whether
+/// to *relay* it. The version vector and the queue decide whether to *apply* it. A changeset that
+/// was dropped, or whose batch failed, is applied if it arrives again but is not relayed again. A
 /// failing database therefore cannot cause a relay storm.
 ///
-/// There is no flush timer. An idle writer gets the first changeset immediately, and everything that
-/// arrives while it is busy forms the next batch.
+/// There is no flush timer. An idle writer gets the first changeset immediately, and everything
+/// that arrives while it is busy forms the next batch.
 public final class Intake {
   /// The most actors tracked in the seen set. They use a few MB in practice, and about 160 MB if
   /// every actor is at its limit.
@@ -110,8 +110,8 @@ public final class Intake {
         && !versions.get(id.actor()).holds(id.version(), id.seqs());
   }
 
-  /// Offers a changeset received through sync. It is never dropped, because flow control limits what
-  /// the session can send.
+  /// Offers a changeset received through sync. It is never dropped, because flow control limits
+  /// what the session can send.
   ///
   /// @return false if the changeset was not queued, so its credit can be returned immediately
   public boolean offerSynced(SyncId session, Changeset changeset) {

@@ -2,9 +2,9 @@ package dev.verdigris.intake;
 
 /// Limits of the apply queue.
 ///
-/// @param waitingChangesetsMax the most queued changesets. Beyond it, the oldest broadcast changeset
-///     is dropped and left to sync. A higher value absorbs longer bursts but lets the node fall
-///     further behind unnoticed
+/// @param waitingChangesetsMax the most queued changesets. Beyond it, the oldest broadcast
+///     changeset is dropped and left to sync. A higher value absorbs longer bursts but lets the
+///     node fall further behind unnoticed
 /// @param waitingBytesMax the same limit in estimated bytes
 /// @param batchChangesMax the most changes per transaction. A higher value increases throughput but
 ///     blocks local writers for longer

@@ -12,10 +12,10 @@ import java.util.TreeMap;
 /// The set of changesets that this node has ever seen, which prevents relaying any of them twice.
 ///
 /// It has false positives but no false negatives. At the range limit, an actor's lowest gap is
-/// treated as seen. At the actor limit, the least recently seen actor is evicted, and all changesets
-/// from untracked actors up to its latest timestamp are treated as seen. A false positive is still
-/// applied but not relayed, and reaches other nodes through sync. Each chunk is thus new at most
-/// once, whether it is then applied, fails, is dropped or arrives again.
+/// treated as seen. At the actor limit, the least recently seen actor is evicted, and all
+/// changesets from untracked actors up to its latest timestamp are treated as seen. A false
+/// positive is still applied but not relayed, and reaches other nodes through sync. Each chunk is
+/// thus new at most once, whether it is then applied, fails, is dropped or arrives again.
 final class SeenSet {
   /// The most ranges of versions and sequence numbers per actor. An actor whose versions arrive
   /// roughly in order needs only a few; one at the limit uses about 20 KB.

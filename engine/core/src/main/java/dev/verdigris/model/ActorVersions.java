@@ -68,7 +68,8 @@ public record ActorVersions(
     return RangeSet.of(1, head.value()).minus(gaps).minus(partialVersions());
   }
 
-  /// Returns the partially received versions. Runs in one pass because a peer controls their number.
+  /// Returns the partially received versions. Runs in one pass because a peer controls their
+  /// number.
   public RangeSet partialVersions() {
     var bounds = new long[2 * partials.size()];
     int size = 0;

@@ -11,8 +11,8 @@ import java.util.Objects;
 /// @param column the column name, or [#ROW] for the sentinel that records a row's creation or
 ///     deletion
 /// @param value the value written; NULL for [#ROW]
-/// @param columnVersion how many times the column was written at this causal length; for [#ROW], the
-///     causal length
+/// @param columnVersion how many times the column was written at this causal length; for [#ROW],
+///     the causal length
 /// @param causalLength the row's causal length on the writer: odd if the row exists, even if it is
 ///     deleted
 /// @param seq the row's sequence number within the transaction

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/// A primary key encoded in cr-sqlite's format. It identifies a row on every node, so all nodes must
-/// produce the same bytes.
+/// A primary key encoded in cr-sqlite's format. It identifies a row on every node, so all nodes
+/// must produce the same bytes.
 ///
-/// The first byte is the number of values. Each value starts with a tag whose low three bits are the
-/// type and whose high five bits are the width of the big-endian unsigned number that follows. That
-/// number is the INTEGER itself, or the length of a TEXT or BLOB. Numbers use as few bytes as
+/// The first byte is the number of values. Each value starts with a tag whose low three bits are
+/// the type and whose high five bits are the width of the big-endian unsigned number that follows.
+/// That number is the INTEGER itself, or the length of a TEXT or BLOB. Numbers use as few bytes as
 /// possible: none for zero, and always eight for a negative INTEGER. A REAL is its tag followed by
 /// eight bytes.
 ///

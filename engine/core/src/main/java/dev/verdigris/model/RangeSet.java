@@ -53,8 +53,8 @@ public final class RangeSet {
   /// Creates a set from its serialized form.
   ///
   /// @param bounds the first and last number of each range, in ascending order; the array is copied
-  /// @throws IllegalArgumentException if ranges touch, overlap, are out of order or contain negative
-  ///     numbers
+  /// @throws IllegalArgumentException if ranges touch, overlap, are out of order or contain
+  ///     negative numbers
   public static RangeSet ofBounds(long... bounds) {
     boolean ordered = bounds.length % 2 == 0 && (bounds.length == 0 || bounds[0] >= 0);
     for (int i = 1; i < bounds.length && ordered; i++) {

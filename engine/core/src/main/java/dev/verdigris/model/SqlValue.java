@@ -84,13 +84,13 @@ public sealed interface SqlValue {
     return new Blob(bytes);
   }
 
-  /// The order that resolves a conflict between two writes with the same column version: the greater
-  /// value wins.
+  /// The order that resolves a conflict between two writes with the same column version: the
+  /// greater value wins.
   ///
   /// Values of different types are ordered NULL < BLOB < TEXT < REAL < INTEGER, the reverse of
   /// SQLite's type order. Bytes compare as unsigned, text compares by its UTF-8 bytes regardless of
-  /// the column's collation, and -0.0 equals 0.0. The order must match cr-sqlite's: a node that uses
-  /// another order diverges from the cluster.
+  /// the column's collation, and -0.0 equals 0.0. The order must match cr-sqlite's: a node that
+  /// uses another order diverges from the cluster.
   Comparator<SqlValue> MERGE_ORDER =
       (a, b) ->
           switch (a) {

@@ -52,8 +52,8 @@ public sealed interface Effect {
   record TakeSnapshot(SyncId session, long bytes) implements Effect {}
 
   /// Grants flow-control credit for more [SyncMessage.Changes] on the session's stream. Each such
-  /// message consumes its [cost][#costOf] and waits until enough credit is available; other messages
-  /// need no credit. An outgoing session starts with [#INITIAL_CREDIT_BYTES].
+  /// message consumes its [cost][#costOf] and waits until enough credit is available; other
+  /// messages need no credit. An outgoing session starts with [#INITIAL_CREDIT_BYTES].
   record GrantSync(SyncId session, int bytes) implements Effect {
     /// The credit that [OpenSync] grants implicitly. It limits the memory that one session can
     /// occupy to this many bytes, or to one larger changeset.

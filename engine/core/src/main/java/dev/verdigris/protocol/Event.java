@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Event {
   record MemberUp(Identity member) implements Event {}
 
-  /// @param accusers the nodes known to have failed to reach the member, possibly including this one
+  /// @param accusers the nodes known to have failed to reach the member, possibly including this
+  ///     one
   record MemberSuspected(Identity member, List<ActorId> accusers) implements Event {
     public MemberSuspected {
       accusers = List.copyOf(accusers);
@@ -73,8 +74,8 @@ public sealed interface Event {
   /// negative if the local clock is behind.
   record OwnClockWrong(Duration ahead) implements Event {}
 
-  /// The wall clock was more than a year ahead and has been corrected, so the hybrid clock was reset
-  /// to it.
+  /// The wall clock was more than a year ahead and has been corrected, so the hybrid clock was
+  /// reset to it.
   record ClockSetBack(Timestamp from, Timestamp to) implements Event {}
 
   /// The wall clock shows a time before this software existed, so it has not been set.

@@ -7,7 +7,8 @@ package dev.verdigris.protocol;
 /// @param appliedWatermark the node has applied every change that any member wrote before this time
 /// @param gcWatermark the node rejects changes from any node whose applied watermark is below this
 ///     time
-/// @param initialCausalLength the causal length given to rows that have no CRDT metadata; always odd
+/// @param initialCausalLength the causal length given to rows that have no CRDT metadata; always
+///     odd
 public record GcWatermarks(long appliedWatermark, long gcWatermark, long initialCausalLength) {
   /// The value assumed for a node that advertises no watermarks, such as one running the first
   /// release.

@@ -17,8 +17,8 @@ public record Identity(ActorId actor, NodeAddress address, Timestamp birth, Clus
     return actor.equals(other.actor) && birth.isAfter(other.birth);
   }
 
-  /// Equivalent to the generated method, but compares the most selective field first because it runs
-  /// for every membership update.
+  /// Equivalent to the generated method, but compares the most selective field first because it
+  /// runs for every membership update.
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other

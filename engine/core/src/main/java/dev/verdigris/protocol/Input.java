@@ -49,8 +49,8 @@ public sealed interface Input {
     }
   }
 
-  /// The last [Effect.Apply] failed as a whole. Nothing was changed, and sync will fetch the changes
-  /// again.
+  /// The last [Effect.Apply] failed as a whole. Nothing was changed, and sync will fetch the
+  /// changes again.
   record ApplyFailed() implements Input {}
 
   /// The version vector was reloaded from the database at an operator's request. This input is

@@ -14,16 +14,16 @@ import java.util.List;
 /// number of [Request]s, and the server responds to each with [Changes] followed by one
 /// [RequestDone]. The client closes its half of the stream when it has no more requests.
 ///
-/// If the state offers a snapshot, the client may first send one [WantSnapshot]. The server responds
-/// with [SnapshotPart]s followed by one [SnapshotDone].
+/// If the state offers a snapshot, the client may first send one [WantSnapshot]. The server
+/// responds with [SnapshotPart]s followed by one [SnapshotDone].
 public sealed interface SyncMessage {
   /// @param clock the sender's hybrid time, which keeps the clocks synchronized
   /// @param digest the digest of the sender's [SyncState]
   record Start(ActorId from, ClusterId cluster, Timestamp clock, long digest)
       implements SyncMessage {}
 
-  /// @param snapshotBytes the approximate size of the database snapshot that the server offers; 0 if
-  ///     it offers none
+  /// @param snapshotBytes the approximate size of the database snapshot that the server offers; 0
+  ///     if it offers none
   record State(Timestamp clock, SyncState state, long snapshotBytes) implements SyncMessage {
     public State(Timestamp clock, SyncState state) {
       this(clock, state, 0);

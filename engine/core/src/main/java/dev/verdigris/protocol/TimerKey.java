@@ -2,8 +2,8 @@ package dev.verdigris.protocol;
 
 import dev.verdigris.model.ActorId;
 
-/// Identifies a timer. Starting a timer replaces any running timer with the same key, so an outdated
-/// timer never fires.
+/// Identifies a timer. Starting a timer replaces any running timer with the same key, so an
+/// outdated timer never fires.
 public sealed interface TimerKey {
   sealed interface Swim extends TimerKey {}
 

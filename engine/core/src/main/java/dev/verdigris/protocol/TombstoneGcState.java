@@ -47,8 +47,8 @@ public record TombstoneGcState(
     return held > 0 && door == 0;
   }
 
-  /// @param duration how long the member has been offline, counting only time during which this node
-  ///     was running; zero if the member is active
+  /// @param duration how long the member has been offline, counting only time during which this
+  ///     node was running; zero if the member is active
   public record Absence(NodeAddress address, Duration lasting) {
     /// The duration that marks a member for which tombstone GC no longer waits.
     public static final Duration EXPIRED = Duration.ofDays(1_000_000);

@@ -5,8 +5,8 @@ import java.time.Duration;
 
 /// The member that is holding back tombstone garbage collection.
 ///
-/// @param until this member allows tombstones older than this time to be collected; in seconds since
-///     1970, or 0 if it allows none
+/// @param until this member allows tombstones older than this time to be collected; in seconds
+///     since 1970, or 0 if it allows none
 /// @param offlineFor how long this node has observed the member to be offline
 public record Blocker(ActorId member, Reason why, long until, Duration absent) {
   public enum Reason {

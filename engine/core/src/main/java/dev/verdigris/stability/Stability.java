@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 /// Three watermarks advance in turn, each derived from the previous one through sync alone:
 ///
 /// 1. `appliedWatermark`: this node has applied everything that any member wrote before this time.
-/// 2. `gcWatermark`: every member has reported an applied watermark of at least this time. This node
-/// now rejects changes from nodes that have not reached it.
+/// 2. `gcWatermark`: every member has reported an applied watermark of at least this time. This
+///    node now rejects changes from nodes that have not reached it.
 /// 3. `collectibleBefore`: every member has reported a GC watermark of at least this time.
 ///
 /// A write made without knowledge of a collected deletion has therefore either reached every node
 /// and lost to the deletion, or comes from a node whose changes are rejected everywhere. A node
 /// whose applied watermark is below a peer's GC watermark is *stale*: it may still have rows whose
-/// tombstones were collected, and must restart as a new actor. A new node is *joining*: peers accept
-/// its changes once it has caught up with a member.
+/// tombstones were collected, and must restart as a new actor. A new node is *joining*: peers
+/// accept its changes once it has caught up with a member.
 public final class Stability {
   /// How many times the state is persisted per slack period.
   private static final int SAVES_PER_SLACK = 24;
@@ -151,8 +151,8 @@ public final class Stability {
     /// The peer is missing deletions whose tombstones may have been collected, or this node might
     /// be.
     REJECT,
-    /// This node is missing deletions whose tombstones may have been collected. Its data must not be
-    /// merged with that of its peers.
+    /// This node is missing deletions whose tombstones may have been collected. Its data must not
+    /// be merged with that of its peers.
     STALE
   }
 
@@ -303,8 +303,8 @@ public final class Stability {
     }
   }
 
-  /// Adds the elapsed time to each offline member's absence, and marks the members that tombstone GC
-  /// no longer waits for.
+  /// Adds the elapsed time to each offline member's absence, and marks the members that tombstone
+  /// GC no longer waits for.
   private void updateAbsences(List<RememberedMember> known, Duration elapsed) {
     var active = new TreeSet<ActorId>();
     var knownActors = new TreeSet<ActorId>();

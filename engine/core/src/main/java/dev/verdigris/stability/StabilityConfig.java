@@ -7,8 +7,8 @@ import java.time.Duration;
 /// @param collectsTombstones whether this node garbage-collects tombstones; if not, it only follows
 ///     its peers' watermarks
 /// @param maxAbsence if a majority of members is active, GC stops waiting for a member that is
-///     offline for longer than this, and that member must restart as a new actor when it returns. At
-///     least `slack`
+///     offline for longer than this, and that member must restart as a new actor when it returns.
+///     At least `slack`
 /// @param slack the minimum age of a collected tombstone. It allows for writes lost in a power
 ///     failure, long-running syncs and state that is persisted only periodically
 public record StabilityConfig(boolean collectsTombstones, Duration maxAbsence, Duration slack) {

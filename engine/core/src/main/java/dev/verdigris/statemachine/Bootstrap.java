@@ -59,8 +59,8 @@ final class Bootstrap {
     return Duration.ofNanos((long) (nanos * (1 + JITTER * (2 * random.nextDouble() - 1))));
   }
 
-  /// Returns the addresses to announce to: the configured ones, or else some members from an earlier
-  /// run.
+  /// Returns the addresses to announce to: the configured ones, or else some members from an
+  /// earlier run.
   List<NodeAddress> choose(List<NodeAddress> configured) {
     if (!configured.isEmpty()) {
       return configured;

@@ -379,9 +379,9 @@ public final class NodeStateMachine {
   }
 
   /// Rebroadcasts the latest local version after a start or rejoin, because peers may have missed
-  /// writes made while or just before this node was offline. A peer that receives it detects the gap
-  /// immediately instead of at a later sync. Each version is rebroadcast at most once, however often
-  /// this node is declared down.
+  /// writes made while or just before this node was offline. A peer that receives it detects the
+  /// gap immediately instead of at a later sync. Each version is rebroadcast at most once, however
+  /// often this node is declared down.
   private void rebroadcastLatestVersion(Consumer<? super Effect> out) {
     Identity self = swim.self();
     if (swim.peerCount() > 0 && !self.equals(rebroadcastIdentity)) {
@@ -456,8 +456,8 @@ public final class NodeStateMachine {
     return broadcast.hasPending() || intake.hasPending();
   }
 
-  /// Returns whether anything is waiting for [Input.Applied]. If not, and that input reports no gap,
-  /// the driver may defer it until just before the next input.
+  /// Returns whether anything is waiting for [Input.Applied]. If not, and that input reports no
+  /// gap, the driver may defer it until just before the next input.
   public boolean awaitsApplied() {
     return intake.awaitsApplied();
   }

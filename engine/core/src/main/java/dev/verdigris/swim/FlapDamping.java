@@ -8,9 +8,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Prevents flapping members from filling every packet. Each member has an allowance of updates that
-/// may be gossiped, which refills over time. Updates beyond it are suppressed, and the member's then
-/// current state is gossiped once the allowance permits.
+/// Prevents flapping members from filling every packet. Each member has an allowance of updates
+/// that may be gossiped, which refills over time. Updates beyond it are suppressed, and the
+/// member's then current state is gossiped once the allowance permits.
 ///
 /// Damping affects only gossip. The local member list always has the latest known state.
 final class FlapDamping {
@@ -56,8 +56,8 @@ final class FlapDamping {
   }
 
   /// Returns whether the member has recently changed state more often than one crash and restart
-  /// would explain. Such a member is more likely slow than dead, so confirmations of a suspicion are
-  /// weak evidence.
+  /// would explain. Such a member is more likely slow than dead, so confirmations of a suspicion
+  /// are weak evidence.
   boolean isUnstable(Member member, Moment now) {
     Moment refilled = member.allowanceFullAt;
     return refilled != null

@@ -24,8 +24,8 @@ final class LocalMember {
   /// is an ordinary member; a node with more is ignored until the clocks are closer.
   ///
   /// Without this limit, a generation at the end of the timestamp range could never be superseded
-  /// and would lock out the real owner of the actor ID. A generation at the limit can be superseded:
-  /// peers accept the next one as soon as their clocks reach this node's current time.
+  /// and would lock out the real owner of the actor ID. A generation at the limit can be
+  /// superseded: peers accept the next one as soon as their clocks reach this node's current time.
   static final Duration GENERATION_AHEAD_MAX = Duration.ofDays(366);
 
   private final HybridClock clock;
@@ -79,8 +79,8 @@ final class LocalMember {
     return !clock.isBehind(generation, GENERATION_AHEAD_MAX);
   }
 
-  /// Returns whether this node's generation was created while its clock was far ahead, so that peers
-  /// with correct clocks ignore it.
+  /// Returns whether this node's generation was created while its clock was far ahead, so that
+  /// peers with correct clocks ignore it.
   boolean hasFutureGeneration() {
     return !clock.isUnset() && !isPlausibleGeneration(identity.birth());
   }
@@ -90,10 +90,10 @@ final class LocalMember {
     return new SwimBody.TooFarAhead(clock.wallTime());
   }
 
-  /// Returns whether the update shows another node running with this actor ID: an active identity at
-  /// another address, later than every generation that this node has already superseded. The first
-  /// such identity is tolerated, because it may be this node's own from before its clock was set
-  /// back.
+  /// Returns whether the update shows another node running with this actor ID: an active identity
+  /// at another address, later than every generation that this node has already superseded. The
+  /// first such identity is tolerated, because it may be this node's own from before its clock was
+  /// set back.
   boolean isDuplicateActor(MemberUpdate update) {
     return renewedAt != null
         && update.liveness().isActive()

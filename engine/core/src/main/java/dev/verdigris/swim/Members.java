@@ -406,8 +406,8 @@ final class Members {
     return byActor.values().stream().sorted(Comparator.comparing(Member::actor)).toList();
   }
 
-  /// Returns the active members ordered by actor ID. The same list instance is returned until any of
-  /// them changes.
+  /// Returns the active members ordered by actor ID. The same list instance is returned until any
+  /// of them changes.
   List<Peer> peers() {
     if (peers == null) {
       refreshPeerEntries();

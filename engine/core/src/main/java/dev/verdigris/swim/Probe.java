@@ -164,8 +164,8 @@ final class Probe {
     }
 
     /// Records the helpers, possibly none, that were asked to ping the target.
-    void recordHelpers(List<Member> asked) {
-      asked.forEach(helper -> helpers.add(helper.actor()));
+    void recordHelpers(List<Member> selected) {
+      selected.forEach(helper -> helpers.add(helper.actor()));
       indirectProbeSent = true;
     }
 

@@ -18,8 +18,8 @@ final class Rtt {
   /// How far a ring boundary must be crossed before the member changes ring.
   private static final int HYSTERESIS_MILLIS = 2;
 
-  /// The published distance changes only when it is off by more than 1/n of its value, because every
-  /// change rebuilds the peer lists.
+  /// The published distance changes only when it is off by more than 1/n of its value, because
+  /// every change rebuilds the peer lists.
   private static final int DISTANCE_STEP_DIVISOR = 4;
 
   /// Grows on demand to [#SAMPLES_MAX], because most members of a large cluster are rarely pinged.

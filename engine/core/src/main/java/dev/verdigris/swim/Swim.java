@@ -224,8 +224,8 @@ public final class Swim {
     return self.incarnation();
   }
 
-  /// Returns the other active members, ordered by actor ID. The same list instance is returned until
-  /// any of them changes.
+  /// Returns the other active members, ordered by actor ID. The same list instance is returned
+  /// until any of them changes.
   public List<Peer> peers() {
     return members.peers();
   }
@@ -235,8 +235,8 @@ public final class Swim {
     return members.activeCount();
   }
 
-  /// Returns whether an actor is an unsuspected active member whose generation has not changed since
-  /// `since`.
+  /// Returns whether an actor is an unsuspected active member whose generation has not changed
+  /// since `since`.
   public boolean isTrusted(ActorId actor, Timestamp since) {
     Member member = members.find(actor);
     return member != null

@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /// Tuning parameters for SWIM. The defaults suit a cluster that spans LAN and WAN links.
 ///
-/// Every node should use the same values. Mixed values work, but the node with the shortest timeouts
-/// then determines which members are suspected.
+/// Every node should use the same values. Mixed values work, but the node with the shortest
+/// timeouts then determines which members are suspected.
 public record SwimConfig(
     Probing probing, Suspecting suspecting, Gossiping gossiping, Joining joining, Limits limits) {
 
@@ -43,9 +43,9 @@ public record SwimConfig(
   ///     on this node's links. Recommended: 1 to 5. Default 3
   /// @param healthMax the maximum [LocalHealthMultiplier] score. `period` and `directTimeout` are
   ///     multiplied by the score plus one; 0 disables this. Default 8
-  /// @param pauseMax a timer that fires later than this shows that this node was paused and acks may
-  ///     be queued, so no member is suspected for that period. It should exceed the usual scheduling
-  ///     delay. Default 200 ms
+  /// @param pauseMax a timer that fires later than this shows that this node was paused and acks
+  ///     may be queued, so no member is suspected for that period. It should exceed the usual
+  ///     scheduling delay. Default 200 ms
   public record Probing(
       Duration period,
       int targets,
@@ -127,8 +127,8 @@ public record SwimConfig(
   /// @param transmissionsSurplus each node sends an update ⌈ln n⌉ plus this many times, where n is
   ///     the member count. Without packet loss, about one update in e^surplus fails to reach every
   ///     node by gossip alone; higher values compensate for loss. Recommended: 4 to 12. Default 7
-  /// @param flapAllowance how many updates about one member are gossiped without delay. One cycle of
-  ///     suspected, down and up uses three. Further updates are suppressed, and only the latest
+  /// @param flapAllowance how many updates about one member are gossiped without delay. One cycle
+  ///     of suspected, down and up uses three. Further updates are suppressed, and only the latest
   ///     state is gossiped later. Default 9
   /// @param flapRefillPeriod the time after which the allowance permits one more update, which is
   ///     only piggybacked on other packets. Default 30 s
@@ -227,7 +227,8 @@ public record SwimConfig(
   ///     directly evicts the oldest one that never has; any other is rejected and counted. Invented
   ///     members thus cannot lock out real ones. Default 10,000
   /// @param backlogMax the most updates waiting to be gossiped. At the limit, the most-sent update
-  ///     is evicted and counted; periodic announcements eventually spread its content. Default 4,096
+  ///     is evicted and counted; periodic announcements eventually spread its content. Default
+  ///     4,096
   /// @param packetBytesMax the largest packet, as estimated by [PacketSize]. It must fit in a
   ///     datagram on every path. Recommended: 512 to 1,400. Default 1,178
   public record Limits(int membersMax, int backlogMax, int packetBytesMax) {

@@ -15,8 +15,8 @@ public record LagView(List<OfActor> actors) {
   }
 
   /// @param versions the number of versions that are known to exist but are not complete
-  /// @param age how long versions of the actor have been missing continuously or, during a sync, the
-  ///     age of the version fetched last if that is greater
+  /// @param age how long versions of the actor have been missing continuously or, during a sync,
+  ///     the age of the version fetched last if that is greater
   public record OfActor(ActorId actor, long versions, Duration age) {}
 
   /// Returns the missing versions of all actors. The sum saturates at [Long#MAX_VALUE], because

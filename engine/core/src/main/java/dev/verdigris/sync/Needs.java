@@ -101,8 +101,8 @@ public final class Needs {
     return pieces;
   }
 
-  /// Restricts a peer's request to what is stored locally, so that a response never covers more than
-  /// this node has.
+  /// Restricts a peer's request to what is stored locally, so that a response never covers more
+  /// than this node has.
   static List<Need> clip(Need need, ActorVersions stored) {
     return switch (need) {
       case Need.Whole(var actor, var versions) ->

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// In periodic *rounds*, the client opens sessions with a few peers. Each session compares the
 /// peer's state with the local one and requests the difference in pieces, sending the next request
 /// whenever a response completes. A piece that is in flight from one peer is not requested from
-/// another. While sessions advance the version vector, rounds follow quickly, or immediately if this
-/// node is far behind. Otherwise they back off, so that a failing store does not fetch the same data
-/// in a tight loop.
+/// another. While sessions advance the version vector, rounds follow quickly, or immediately if
+/// this node is far behind. Otherwise they back off, so that a failing store does not fetch the
+/// same data in a tight loop.
 ///
 /// A node that is missing more than it has downloads a snapshot instead, if the peer offers one and
 /// the driver considers it worthwhile. It makes no other requests during the download.
@@ -51,8 +51,8 @@ public final class SyncClient {
   static final int PIECES_PLANNED_MAX = 4_096;
 
   /// How often a session with an outstanding response checks its peer. If the peer is suspected and
-  /// has been silent for this long, the session is abandoned, because its pieces cannot be requested
-  /// elsewhere while it is open.
+  /// has been silent for this long, the session is abandoned, because its pieces cannot be
+  /// requested elsewhere while it is open.
   static final Duration TIMEOUT_CHECK_PERIOD = Duration.ofSeconds(1);
 
   /// The most snapshot downloads attempted. If none completes, the client requests changes instead.
@@ -74,8 +74,8 @@ public final class SyncClient {
   private final SyncPeerSelector peerSelector;
   private final TreeMap<SyncId, ClientSession> sessions = new TreeMap<>();
 
-  /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges and
-  /// its session slot until then, so the session limit bounds memory use.
+  /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges
+  /// and its session slot until then, so the session limit bounds memory use.
   private final TreeMap<SyncId, ClientSession> draining = new TreeMap<>();
 
   private boolean wasIsolated = true;
@@ -435,8 +435,9 @@ public final class SyncClient {
     startTime = newTime;
   }
 
-  /// Returns whether a peer's copy of a local version is one that this node does not have. A cleared
-  /// version counts too, because the peer would not accept another version with that number.
+  /// Returns whether a peer's copy of a local version is one that this node does not have. A
+  /// cleared version counts too, because the peer would not accept another version with that
+  /// number.
   private boolean provesLostHistory(Changeset ownChangeset) {
     DbVersion localHead = localState.get(self).head();
     return switch (ownChangeset) {

@@ -6,18 +6,19 @@ import java.time.Duration;
 ///
 /// @param clientSessionsMax the most concurrent outgoing sessions. More sessions spread the load of
 ///     catching up over more peers
-/// @param serverSessionsMax the most concurrent incoming sessions; further ones are rejected as busy
+/// @param serverSessionsMax the most concurrent incoming sessions; further ones are rejected as
+///     busy
 /// @param roundMin the interval between rounds while versions are missing
 /// @param roundMax the interval to which rounds back off while nothing is missing. It bounds how
 ///     long a lost changeset goes unnoticed if no later version of its actor reveals the gap
-/// @param gapGrace a version missing for less than this may still be in transit and does not trigger
-///     a round
+/// @param gapGrace a version missing for less than this may still be in transit and does not
+///     trigger a round
 /// @param silenceTimeout how long a server may stay silent while a response is outstanding
 /// @param idleTimeout how long a client may go without sending a request
 /// @param serveTimeout how long one request may take. Beyond it, the client is not reading or the
 ///     server is not going to finish
-/// @param requestsOutstandingMax the most pipelined requests per session, which keep the server from
-///     waiting for the client
+/// @param requestsOutstandingMax the most pipelined requests per session, which keep the server
+///     from waiting for the client
 /// @param versionsPerRequest the approximate number of versions per request. A lower value spreads
 ///     load more evenly over peers; a higher one needs fewer messages
 public record SyncConfig(

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the peers for the next sync round from a random sample. Suspected peers come last.
 /// Otherwise, peers from which this node is missing the most versions come first, followed by those
-/// with the longest wait weighted by distance. Near peers, which are fast and cheap, are thus chosen
-/// most often; distant peers are chosen occasionally, which finds data that a whole region is
-/// missing.
+/// with the longest wait weighted by distance. Near peers, which are fast and cheap, are thus
+/// chosen most often; distant peers are chosen occasionally, which finds data that a whole region
+/// is missing.
 final class SyncPeerSelector {
   /// The ring assumed for a peer that was never measured: one beyond the farthest.
   private static final int RING_UNKNOWN = 6;

@@ -18,8 +18,8 @@ public final class HybridClock {
   /// one day less than the limit up to which peers accept a generation timestamp.
   static final Duration LEAD_MAX = Duration.ofDays(365);
 
-  /// The start of 2025. This software did not exist earlier, so an earlier time means that the clock
-  /// is not set.
+  /// The start of 2025. This software did not exist earlier, so an earlier time means that the
+  /// clock is not set.
   private static final long EARLIEST_UNIX_NANOS = 1_735_689_600_000_000_000L;
 
   /// The low bits that count events within one physical tick.

@@ -12,8 +12,9 @@ import java.util.TreeSet;
 
 /// What the store must do with a changeset before the version vector may record it.
 ///
-/// Only [PendingVersionVector#decide] creates decisions. After carrying one out, the store passes it
-/// to [PendingVersionVector#recordStored]; there is no other way to record another actor's version.
+/// Only [PendingVersionVector#decide] creates decisions. After carrying one out, the store passes
+/// it to [PendingVersionVector#recordStored]; there is no other way to record another actor's
+/// version.
 public sealed interface ApplyDecision {
   /// The changeset contains nothing new, so there is nothing to store or record.
   record AlreadyHeld() implements ApplyDecision {}
@@ -54,8 +55,8 @@ public sealed interface ApplyDecision {
     }
   }
 
-  /// The chunk completes its version. Merge it with the version's buffered chunks in sequence order,
-  /// then delete those chunks from the buffer.
+  /// The chunk completes its version. Merge it with the version's buffered chunks in sequence
+  /// order, then delete those chunks from the buffer.
   record Complete(Changeset.Full lastPiece, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override

@@ -7,11 +7,11 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The versions that the database contains for every actor, including the local one. Confined to the
-/// writer thread.
+/// The versions that the database contains for every actor, including the local one. Confined to
+/// the writer thread.
 ///
-/// It changes only when a durable transaction is [published][#publish], so it never claims a version
-/// that is not stored.
+/// It changes only when a durable transaction is [published][#publish], so it never claims a
+/// version that is not stored.
 public final class VersionVector {
   private final SortedMap<ActorId, ActorVersions> versionsByActor;
 
@@ -33,8 +33,8 @@ public final class VersionVector {
     return Collections.unmodifiableSortedMap(new TreeMap<>(versionsByActor));
   }
 
-  /// Starts recording a transaction. Of the pending vectors started from the same state, at most one
-  /// can be published; the others must be discarded.
+  /// Starts recording a transaction. Of the pending vectors started from the same state, at most
+  /// one can be published; the others must be discarded.
   public PendingVersionVector draft() {
     return new PendingVersionVector(this, generation);
   }

@@ -13,7 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The difference between an actor's new and persisted versions, as table rows to delete and insert.
+/// The difference between an actor's new and persisted versions, as table rows to delete and
+/// insert.
 ///
 /// @param head the new head
 /// @param removedGaps persisted gaps that no longer exist with the same bounds
@@ -65,8 +66,8 @@ public record VersionVectorDelta(
         removedPartials);
   }
 
-  /// Returns the ranges of `first` that do not occur in `second` with the same bounds. Both sets are
-  /// in ascending order.
+  /// Returns the ranges of `first` that do not occur in `second` with the same bounds. Both sets
+  /// are in ascending order.
   private static List<RangeSet.Range> onlyInFirst(RangeSet first, RangeSet second) {
     var only = new ArrayList<RangeSet.Range>();
     List<RangeSet.Range> others = second.ranges();

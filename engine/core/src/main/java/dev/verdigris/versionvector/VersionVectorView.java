@@ -10,8 +10,8 @@ import java.util.TreeMap;
 /// The state machine's copy of the last published version vector. It may lag slightly behind the
 /// database but is never ahead of it. Confined to the event loop.
 public final class VersionVectorView {
-  /// A hash map, because it is queried for every changeset and rumor ID. It is iterated only through
-  /// a sorted copy.
+  /// A hash map, because it is queried for every changeset and rumor ID. It is iterated only
+  /// through a sorted copy.
   private final HashMap<ActorId, ActorVersions> versionsByActor = new HashMap<>();
 
   private long revision;

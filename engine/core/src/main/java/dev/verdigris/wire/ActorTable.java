@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The table of actor IDs in one message. Each ID is written once, in front of the fields that refer
-/// to it by index.
+/// The table of actor IDs in one message. Each ID is written once, in front of the fields that
+/// refer to it by index.
 final class ActorTable {
   private final List<ActorId> inOrder = new ArrayList<>();
 

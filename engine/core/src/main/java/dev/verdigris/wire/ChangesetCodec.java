@@ -52,9 +52,9 @@ public final class ChangesetCodec {
     return RowCodec.read(in, NameTable.read(in), 0);
   }
 
-  /// Returns an upper bound on the bytes that a change adds to a message, excluding table and column
-  /// names, which are written once per message. Cells of the same row need less because they share
-  /// the key. The bound assumes that changes are ordered by sequence number.
+  /// Returns an upper bound on the bytes that a change adds to a message, excluding table and
+  /// column names, which are written once per message. Cells of the same row need less because they
+  /// share the key. The bound assumes that changes are ordered by sequence number.
   ///
   /// @param change must contain no number above [WireFormat#COUNTER_MAX]
   public static int sizeOf(Change change) {

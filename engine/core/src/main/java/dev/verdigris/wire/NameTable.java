@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The table and column names in one message. Each name is written once, in front of the fields that
-/// refer to it by index.
+/// The table and column names in one message. Each name is written once, in front of the fields
+/// that refer to it by index.
 final class NameTable {
   private final List<String> inOrder = new ArrayList<>();
 

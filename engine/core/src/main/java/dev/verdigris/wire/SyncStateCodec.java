@@ -100,11 +100,11 @@ final class SyncStateCodec {
 
   private static Partial readPartial(WireReader in) throws MalformedMessage {
     long lastSeq = in.counter("last sequence number");
-    RangeSet held = readRanges(in, "sequence numbers");
-    if (!within(held, 0, lastSeq)) {
+    RangeSet received = readRanges(in, "sequence numbers");
+    if (!within(received, 0, lastSeq)) {
       throw new MalformedMessage("sequence numbers exceed the last one, " + lastSeq);
     }
-    return new Partial(held, new Seq(lastSeq));
+    return new Partial(received, new Seq(lastSeq));
   }
 
   private static boolean within(RangeSet set, long first, long last) {

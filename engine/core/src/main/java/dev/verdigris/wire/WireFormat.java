@@ -25,8 +25,8 @@ public final class WireFormat {
   /// The maximum size of a sync message.
   public static final int SYNC_BYTES_MAX = 16 * 1024 * 1024;
 
-  /// The maximum size of the changes in one changeset. Rows are never split, so this also limits the
-  /// size of a row. It leaves enough space in a push for the overhead around one changeset.
+  /// The maximum size of the changes in one changeset. Rows are never split, so this also limits
+  /// the size of a row. It leaves enough space in a push for the overhead around one changeset.
   public static final int CHANGES_BYTES_MAX = 9 * 1024 * 1024;
 
   /// The most updates in a SWIM packet. The count always fits in one byte, so update sizes are

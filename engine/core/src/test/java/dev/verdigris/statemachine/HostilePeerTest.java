@@ -34,8 +34,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Feeds a node anything that the codecs accept, in any order. The node must never throw, never emit
-/// an impossible effect, and preserve its own history and its limits.
+/// Feeds a node anything that the codecs accept, in any order. The node must never throw, never
+/// emit an impossible effect, and preserve its own history and its limits.
 class HostilePeerTest {
   private static final long SEEDS = Long.getLong("verdigris.core.seeds", 12);
   private static final int STEPS = 1_500;
