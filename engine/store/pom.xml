@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-store</artifactId>
   <name>Verdigris store</name>
-  <description>The CRDT engine, the schema, the writer and readers.</description>
+  <description>The replicated SQLite database of a node: CRDT tables, schema management, writer and readers.</description>
 
   <properties>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>

@@ -1,21 +1,22 @@
-/// The CRDT engine, the schema, and the threads that write and read; see `ARCHITECTURE.md`.
+/// The storage engine of a node: the CRDT tables, schema management, and the threads that read and
+/// write the database. See `ARCHITECTURE.md`.
 module dev.verdigris.store {
   requires transitive dev.verdigris.core;
   requires transitive dev.verdigris.sqlite;
   requires dev.verdigris.sql;
   requires static org.jspecify;
 
-  exports dev.verdigris.importer;
-  exports dev.verdigris.crr;
-  exports dev.verdigris.crr.capture;
-  exports dev.verdigris.crr.check;
-  exports dev.verdigris.crr.conflicts;
-  exports dev.verdigris.crr.keys;
-  exports dev.verdigris.crr.merge;
-  exports dev.verdigris.crr.reap;
-  exports dev.verdigris.crr.references;
-  exports dev.verdigris.crr.tables;
-  exports dev.verdigris.crr.versions;
-  exports dev.verdigris.schema;
+  // The API.
   exports dev.verdigris.store;
+  exports dev.verdigris.schema;
+  exports dev.verdigris.importer;
+
+  // Each of these is exported only for the types named, which the API accepts, returns or throws.
+  exports dev.verdigris.crr; // HiddenSchemaStats
+  exports dev.verdigris.crr.check; // CheckProgress, CheckReport, Finding
+  exports dev.verdigris.crr.conflicts; // ListedConflict
+  exports dev.verdigris.crr.merge; // ParkedVersion
+  exports dev.verdigris.crr.reap; // Reaper.Rules
+  exports dev.verdigris.crr.tables; // The exception for a file that is not a Verdigris database
+  exports dev.verdigris.crr.versions; // ChunkSink
 }

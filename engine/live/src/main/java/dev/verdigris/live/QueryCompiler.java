@@ -1,6 +1,5 @@
 package dev.verdigris.live;
 
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.live.SubscriptionRejectedException.Reason;
 import dev.verdigris.live.plan.BoundPlan;
 import dev.verdigris.live.plan.Catalog;
@@ -18,6 +17,7 @@ import dev.verdigris.sql.Sql;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.SqlNames;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -158,8 +158,8 @@ final class QueryCompiler implements Authorizer {
     for (String name : tablesRead) {
       // The query may spell the name in a different case than the schema.
       String table =
-          name.equalsIgnoreCase(Names.CONFLICTS)
-              ? Names.CONFLICTS
+          name.equalsIgnoreCase(SqlNames.CONFLICTS)
+              ? SqlNames.CONFLICTS
               : snapshot.queryText(
                   "SELECT name FROM __vg_table WHERE present " + "AND name = ?1 COLLATE NOCASE",
                   name);
@@ -179,7 +179,7 @@ final class QueryCompiler implements Authorizer {
   /// Returns whether the name refers to a source of non-replicated rows. SQLite has compiled the
   /// query, so a name that is not in the schema is a common table expression or a function.
   private boolean isUnreplicated(String name) {
-    if (Names.isInternal(name) || BUILTIN_TABLE_PREFIXES.stream().anyMatch(name::startsWith)) {
+    if (SqlNames.isInternal(name) || BUILTIN_TABLE_PREFIXES.stream().anyMatch(name::startsWith)) {
       return true;
     }
     return "table"
@@ -214,7 +214,7 @@ final class QueryCompiler implements Authorizer {
       case READ -> tablesRead.add(String.valueOf(first));
       case FUNCTION -> {
         String name = String.valueOf(second).toLowerCase(Locale.ROOT);
-        if (Names.isInternalFunction(name)) {
+        if (SqlNames.isInternalFunction(name)) {
           rejection = notAQuery("function " + name + " is internal");
         } else if (within != null && NON_DETERMINISTIC.contains(name)) {
           rejection =

@@ -1,10 +1,10 @@
 package dev.verdigris.live;
 
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.SqlNames;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
@@ -36,7 +36,7 @@ final class TableUpdates {
     this.keys = List.copyOf(keys);
     String where =
         IntStream.range(0, keys.size())
-            .mapToObj(i -> Names.quoted(keys.get(i)) + " = ?" + (i + 1))
+            .mapToObj(i -> SqlNames.quoted(keys.get(i)) + " = ?" + (i + 1))
             .collect(Collectors.joining(" AND "));
     String values =
         IntStream.range(0, keys.size())
@@ -44,7 +44,7 @@ final class TableUpdates {
             .collect(Collectors.joining(", "));
     this.existsSql =
         "SELECT EXISTS (SELECT 1 FROM main."
-            + Names.quoted(table)
+            + SqlNames.quoted(table)
             + " WHERE "
             + where
             + "), "

@@ -163,7 +163,7 @@ class LargeVersionTest {
     Replica three = open(TABLE);
     write(
         two,
-        "CREATE TRIGGER refuses BEFORE INSERT ON t WHEN NEW.b = "
+        "CREATE TRIGGER rejects BEFORE INSERT ON t WHEN NEW.b = "
             + ROWS
             + " BEGIN SELECT RAISE(ABORT, 'not this'); END");
     write(one, FILL);
@@ -174,7 +174,7 @@ class LargeVersionTest {
     applySingly(three, all(two, one));
     assertThat(three.digest()).isEqualTo(one.digest());
 
-    write(two, "DROP TRIGGER refuses");
+    write(two, "DROP TRIGGER rejects");
     assertThat(two.core().merger().retryParked().touched().rows()).isEqualTo(ROWS);
     assertThat(two.digest()).isEqualTo(one.digest());
   }

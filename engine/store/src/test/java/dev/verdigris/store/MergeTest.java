@@ -366,7 +366,7 @@ class MergeTest {
     Replica two =
         openWithTriggers(
             2,
-            "CREATE TRIGGER refuses BEFORE INSERT ON t "
+            "CREATE TRIGGER rejects BEFORE INSERT ON t "
                 + "WHEN NEW.b > 10 BEGIN SELECT "
                 + raise
                 + "; END");
@@ -384,7 +384,7 @@ class MergeTest {
     assertThat(result.touched().rows()).isEqualTo(3);
     assertThat(two.books()).isEqualTo(one.books());
 
-    write(two, "DROP TRIGGER refuses");
+    write(two, "DROP TRIGGER rejects");
     SchemaResult schema =
         two.applySchema(List.of(SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)"));
     assertThat(schema.unparked().touched().rows()).isEqualTo(3);
@@ -449,7 +449,7 @@ class MergeTest {
     Replica two =
         openWithTriggers(
             2,
-            "CREATE TRIGGER refuses BEFORE INSERT ON t "
+            "CREATE TRIGGER rejects BEFORE INSERT ON t "
                 + "BEGIN SELECT RAISE(ROLLBACK, 'never'); END");
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     two.apply(all(one));

@@ -146,10 +146,13 @@ class TransactionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "CREATE TABLE note(id INTEGER PRIMARY KEY, t) | table note is on this node only",
-        "CREATE VIRTUAL TABLE words USING fts5(t) | table words is on this node only",
-        "CREATE VIEW v AS SELECT * FROM tests | view v is on this node only",
-        "CREATE TRIGGER r AFTER INSERT ON tests BEGIN SELECT 1; END | trigger r is on this node",
+        "CREATE TABLE note(id INTEGER PRIMARY KEY, t) | table note and its rows exist only on this"
+            + " node",
+        "CREATE VIRTUAL TABLE words USING fts5(t) | table words and its rows exist only on this"
+            + " node",
+        "CREATE VIEW v AS SELECT * FROM tests | view v exists only on this node",
+        "CREATE TRIGGER r AFTER INSERT ON tests BEGIN SELECT 1; END | trigger r exists only on this"
+            + " node",
         "CREATE TABLE IF NOT EXISTS tests(id) | "
       })
   void creatingLocalOnlyObjectReturnsNotice(String sql, @Nullable String notice) {
@@ -158,7 +161,7 @@ class TransactionsTest {
       assertThat(responseBody).doesNotContain("notices");
     } else {
       assertThat(responseBody)
-          .containsOnlyOnce("on this node only")
+          .containsOnlyOnce("only on this node")
           .contains(",\"notices\":[\"" + notice);
     }
   }

@@ -1,6 +1,5 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.postgres.catalog.SchemaReader.Item;
 import dev.verdigris.postgres.catalog.SchemaReader.Table;
 import dev.verdigris.postgres.catalog.TableDefinition.Check;
@@ -10,6 +9,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.SqlNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +67,7 @@ final class KeyReader {
                 rows.columnLong(1) != 0,
                 String.valueOf(rows.columnText(2)));
         keyHasIndex |= index.origin().equals("pk");
-        if (!Names.isInternal(index.name())) {
+        if (!SqlNames.isInternal(index.name())) {
           indexes.add(index);
         }
       }

@@ -1,6 +1,5 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTrigger;
@@ -9,6 +8,7 @@ import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.SqlNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,7 +85,7 @@ final class SchemaReader implements Schema {
                 + " ORDER BY name")) {
       while (rows.step()) {
         String name = String.valueOf(rows.columnText(1));
-        if (!Names.isInternal(name) && !shadows.contains(name)) {
+        if (!SqlNames.isInternal(name) && !shadows.contains(name)) {
           items.add(
               new Item(
                   String.valueOf(rows.columnText(0)),
@@ -256,7 +256,7 @@ final class SchemaReader implements Schema {
     boolean quoted = declared.startsWith("\"") && declared.length() > 1;
     String sql =
         quoted
-            ? Names.literal(declared.substring(1, declared.length() - 1).replace("\"\"", "\""))
+            ? SqlNames.literal(declared.substring(1, declared.length() - 1).replace("\"\"", "\""))
             : declared;
     return sql.startsWith("'") ? sql + "::" + Types.format(type.oid(), -1) : sql;
   }

@@ -1,0 +1,32 @@
+package dev.verdigris.store;
+
+import dev.verdigris.crr.tables.Names;
+
+/// For code that inspects the schema of a store or generates SQL for it: identifies the internal
+/// objects, and quotes names and strings.
+public final class SqlNames {
+  /// The read-only table that lists constraint conflicts. Clients may query it.
+  public static final String CONFLICTS = Names.CONFLICTS;
+
+  private SqlNames() {}
+
+  /// Returns whether a table, view, index or trigger name is reserved for the store.
+  public static boolean isInternal(String name) {
+    return Names.isInternal(name);
+  }
+
+  /// Returns whether an SQL function is reserved for the store's own triggers and views.
+  public static boolean isInternalFunction(String name) {
+    return Names.isInternalFunction(name);
+  }
+
+  /// Quotes a name as an SQL identifier.
+  public static String quoted(String name) {
+    return Names.quoted(name);
+  }
+
+  /// Quotes a string as an SQL literal.
+  public static String literal(String text) {
+    return Names.literal(text);
+  }
+}
