@@ -39,9 +39,9 @@ public record HttpLimits(
   /// @param perRouteMax the maximum number of concurrent requests per route, counted until their
   ///     responses start
   /// @param bytesMax the size limit of one request: its body length plus
-  ///     [RequestMemory#BYTES_PER_VALUE] for each value
+  ///     `RequestMemory.BYTES_PER_VALUE` for each value
   /// @param memoryBytes the heap budget for all active requests and unsent responses, as
-  ///     [RequestMemory] counts it. A single request that exceeds its part of the budget is also
+  ///     `RequestMemory` counts it. A single request that exceeds its part of the budget is also
   ///     rejected
   /// @param memoryWaitMax how long a request may wait for other requests to release memory
   /// @param stallTimeout how long a client may pause while sending a body

@@ -1,5 +1,6 @@
 package dev.verdigris.http.transport;
 
+import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestPrincipal;

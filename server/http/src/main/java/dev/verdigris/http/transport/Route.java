@@ -1,6 +1,7 @@
 package dev.verdigris.http.transport;
 
 import dev.verdigris.access.Role;
+import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.RequestPrincipal;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 
 /// An API path and the one HTTP method that it accepts.
 ///
-/// @param path may end with a name in braces, which matches any one segment; see [PathParameter]
+/// @param path may end with a name in braces, which matches any one segment; see `PathParameter`
 /// @param requiredRole the role that a client needs
 /// @param permits limits the number of concurrent requests, counted until their responses start
 public record Route(
