@@ -114,7 +114,7 @@ public final class ClusterSchema {
 
   /// Makes one table match the cluster schema, or leaves it unchanged on failure.
   ///
-  /// @param completeChange receives the table's name if anything changed
+  /// @param changed receives the table's name if anything changed
   /// @return the definitions that were overruled
   private List<String> reconcileTable(
       String table,

@@ -668,7 +668,7 @@ public final class TableRows implements RowMerge.TieBreak {
 
   /// Inserts a row without writing its clock.
   ///
-  /// @param hasClock the cells that were written
+  /// @param known the cells that were written
   /// @param values the values, by column
   public void insertWithoutClock(
       PackedKey rowKey, PackedCells known, IntFunction<SqlValue> values) {
