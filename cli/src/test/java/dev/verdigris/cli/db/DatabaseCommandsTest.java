@@ -80,7 +80,7 @@ class DatabaseCommandsTest {
             line ->
                 assertThat(line)
                     .endsWith("none.db does not exist; specify a different file with --from"),
-            line -> assertThat(line).endsWith("the database is none of Verdigris"));
+            line -> assertThat(line).endsWith("the file is not a Verdigris database"));
   }
 
   @Test
@@ -88,7 +88,7 @@ class DatabaseCommandsTest {
     createCorrosionDatabase();
     String from = file("old.db");
     assertThat(cli.execute("import", "--from", from, "--to", from)).isEqualTo(1);
-    assertThat(cli.err()).contains("an import replaces nothing").hasLineCount(1);
+    assertThat(cli.err()).contains("an import never overwrites").hasLineCount(1);
     assertThat(Files.exists(directory.resolve("old.db.importing"))).isFalse();
   }
 }

@@ -75,7 +75,7 @@ public final class Engine implements AutoCloseable {
   private final Capture capture;
   private final KeyGenerator keys;
   private final VersionLog log;
-  private final FreshChanges fresh;
+  private final FreshChanges freshChanges;
   private final BookTables versionVectorTables;
   private final Merger merger;
   private final RemoteWrites remote;
@@ -103,7 +103,7 @@ public final class Engine implements AutoCloseable {
     capture = new Capture(sql, tables);
     keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
     log = new VersionLog(sql);
-    fresh = new FreshChanges(sql, tables);
+    freshChanges = new FreshChanges(sql, tables);
     versionVectorTables = new BookTables(sql, sites);
     references = new References(sql, tables);
     merger = new Merger(sql, tables, sites, new Deletions(sql, references));
@@ -389,7 +389,7 @@ public final class Engine implements AutoCloseable {
   ///
   /// @return null if there are more than a few rows, more than one chunk, or no remaining changes
   public Changeset.@Nullable Full readFresh(DbVersion version, Timestamp timestamp) {
-    return fresh.read(actor(), version, timestamp, capture.touched());
+    return freshChanges.read(actor(), version, timestamp, capture.touched());
   }
 
   /// Maintains the cross-row constraints after [#record], if the schema may have any. If this

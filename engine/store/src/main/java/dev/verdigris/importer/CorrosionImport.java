@@ -143,21 +143,21 @@ public final class CorrosionImport {
       ActorId owner,
       List<ImportReport.Table> tables,
       Set<String> collated,
-      long plainTables,
+      long localTables,
       SourceVersionVector versionVector,
       long versions,
-      long ownRows) {
+      long reattributedRows) {
     ImportReport report(boolean isNew, long missing, long partials, List<String> notes) {
       return new ImportReport(
           owner,
           isNew,
           tables,
-          plainTables,
+          localTables,
           versionVector.actors().size(),
           versions,
           missing,
           partials,
-          ownRows,
+          reattributedRows,
           notes);
     }
   }

@@ -14,7 +14,7 @@ import java.util.List;
 /// @param missing the number of versions in gaps, which will be requested from peers
 /// @param partials the number of partially received versions, whose rest will be requested from
 ///     peers
-/// @param ownRows the number of rows without a usable clock, which are attributed to one new local
+/// @param reattributedRows the number of rows without a usable clock, which are attributed to one new local
 ///     version
 /// @param notes what was not imported, and why
 public record ImportReport(
@@ -26,7 +26,7 @@ public record ImportReport(
     long versions,
     long missing,
     long partials,
-    long ownRows,
+    long reattributedRows,
     List<String> notes) {
   public ImportReport {
     tables = List.copyOf(tables);

@@ -379,7 +379,7 @@ class CorrosionImportTest {
         .containsExactly(
             new ImportReport.Table("odd \"name", 1, 1), new ImportReport.Table("t", 3, 0));
     assertThat(report.plainTables()).isEqualTo(1);
-    assertThat(report.ownRows()).isEqualTo(1);
+    assertThat(report.reattributedRows()).isEqualTo(1);
     assertThat(rows(to(), "SELECT * FROM t")).isEqualTo("1,a1,1,7 2,a2,2,7 50,unseen,null,7");
     assertThat(rows(to(), "SELECT * FROM \"odd \"\"name\"")).isEqualTo("x,2.5,x");
     assertThat(rows(to(), "SELECT a, hex(b) FROM plain")).isEqualTo("1,00");

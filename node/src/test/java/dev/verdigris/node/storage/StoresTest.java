@@ -56,7 +56,7 @@ class StoresTest {
           "CREATE TABLE __vg_state(key TEXT PRIMARY KEY NOT NULL, value); "
               + "INSERT INTO __vg_state VALUES ('format', 1000)");
     }
-    assertRefused(file, "format 1000", "a later version has made it");
+    assertRefused(file, "format 1000", "created by a newer version");
   }
 
   @Test

@@ -244,7 +244,7 @@ public final class UniqueKeys {
   }
 
   private static Map<String, Column> columns(EngineSql sql, String table) {
-    TableColumns shape = TableColumns.of(sql, table);
+    TableColumns tableColumns = TableColumns.of(sql, table);
     Statement rows =
         sql.get("SELECT name, pk, \"notnull\", hidden FROM " + "pragma_table_xinfo(?1, 'main')");
     rows.bindText(1, table);
@@ -258,7 +258,7 @@ public final class UniqueKeys {
               rows.columnLong(1) == 0 && !isGenerated,
               isGenerated,
               rows.columnLong(2) == 0,
-              shape.affinity(name)));
+              tableColumns.affinity(name)));
     }
     rows.reset();
     return columns;

@@ -30,13 +30,13 @@ public record CompleteVersion(
   /// objects.
   static final int SLICE_BYTES = 128 * 1024;
 
-  public static CompleteVersion of(Changeset.Full whole) {
+  public static CompleteVersion of(Changeset.Full changeset) {
     return new CompleteVersion(
-        whole.actor(),
-        whole.version(),
-        whole.lastSeq(),
-        whole.timestamp(),
-        List.of(whole.changes()),
+        changeset.actor(),
+        changeset.version(),
+        changeset.lastSeq(),
+        changeset.timestamp(),
+        List.of(changeset.changes()),
         true);
   }
 
