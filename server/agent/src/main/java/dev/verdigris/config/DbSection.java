@@ -1,7 +1,7 @@
 package dev.verdigris.config;
 
-import static dev.verdigris.config.Types.FLAG;
-import static dev.verdigris.config.Types.PATH;
+import static dev.verdigris.component.config.Types.FLAG;
+import static dev.verdigris.component.config.Types.PATH;
 
 import dev.verdigris.config.Config.Db;
 import dev.verdigris.schema.Ddl;

@@ -1,9 +1,9 @@
 package dev.verdigris.config;
 
-import static dev.verdigris.config.Types.ADDRESS;
-import static dev.verdigris.config.Types.FLAG;
-import static dev.verdigris.config.Types.PATH;
-import static dev.verdigris.config.Types.number;
+import static dev.verdigris.component.config.Types.ADDRESS;
+import static dev.verdigris.component.config.Types.FLAG;
+import static dev.verdigris.component.config.Types.PATH;
+import static dev.verdigris.component.config.Types.number;
 
 import dev.verdigris.config.Config.Gossip;
 import dev.verdigris.net.tls.KeyFiles;

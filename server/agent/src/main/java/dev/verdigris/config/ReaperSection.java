@@ -1,6 +1,6 @@
 package dev.verdigris.config;
 
-import static dev.verdigris.config.Types.number;
+import static dev.verdigris.component.config.Types.number;
 
 import dev.verdigris.config.Config.Reaper;
 import java.math.BigInteger;

@@ -1,6 +1,6 @@
 package dev.verdigris.config;
 
-import dev.verdigris.config.Keys.Place;
+import dev.verdigris.config.ConfigSchema.Place;
 import dev.verdigris.config.PathsConfig.RelativeTo;
 import java.io.IOException;
 import java.nio.file.Files;

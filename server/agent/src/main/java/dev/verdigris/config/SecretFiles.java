@@ -1,6 +1,6 @@
 package dev.verdigris.config;
 
-import dev.verdigris.config.Keys.Place;
+import dev.verdigris.config.ConfigSchema.Place;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.verdigris.config;
 
-import dev.verdigris.config.Keys.Place;
+import dev.verdigris.config.ConfigSchema.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,0 +1,169 @@
+package dev.verdigris.config;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the key that is meant by a path as somebody wrote it.
+final class ConfigSchema {
+  /// A key, and which one of those that its path stands for.
+  ///
+  /// @param name what stands in the place of the `*`; empty if there is none
+  record Place(Key<?> key, String name) {
+    /// As it is written in the documents.
+    String path() {
+      return key.named(name);
+    }
+
+    /// The head under which it is written.
+    String section() {
+      String path = path();
+      String section = path.substring(0, path.lastIndexOf('.'));
+      int any = key.path().indexOf("." + ANY);
+      return any < 0 || !name.matches("\\d+")
+          ? "[" + section + "]"
+          : "[[" + key.path().substring(0, any) + "]] number " + (Integer.parseInt(name) + 1);
+    }
+
+    /// Written out: each start would wait for Java to make those of a record, and of the key's
+    /// parts. A path has one key.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Place place
+          && key.path().equals(place.key.path())
+          && name.equals(place.name);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * key.path().hashCode() + name.hashCode();
+    }
+  }
+
+  private record Pattern(List<String> parts, Key<?> key) {}
+
+  private static final String ANY = "*";
+  private static final int LETTERS_WRONG_MAX = 2;
+  private static final List<Pattern> PATTERNS = patterns();
+
+  private ConfigSchema() {}
+
+  private static List<Pattern> patterns() {
+    var patterns = new ArrayList<Pattern>();
+    for (Key<?> key : Sections.KEYS) {
+      patterns.add(new Pattern(parts(key.path()), key));
+      key.aliases().forEach(alias -> patterns.add(new Pattern(parts(alias), key)));
+    }
+    return patterns;
+  }
+
+  static List<String> parts(String path) {
+    return List.of(normal(path).split("\\.", -1));
+  }
+
+  private static String normal(String path) {
+    return path.toLowerCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /// The key at `written`, whatever its capitals, hyphens and aliases.
+  static Optional<Place> at(List<String> written) {
+    return PATTERNS.stream()
+        .filter(
+            pattern -> pattern.parts().size() == written.size() && begins(written, pattern.parts()))
+        .map(pattern -> new Place(pattern.key(), name(pattern, written)))
+        .findFirst();
+  }
+
+  private static String name(Pattern pattern, List<String> written) {
+    int any = pattern.parts().indexOf(ANY);
+    if (any >= 0) {
+      return written.get(any);
+    }
+    return pattern.key().path().contains(ANY) ? "0" : "";
+  }
+
+  /// Whether `written` is a section, or a table in one.
+  static boolean isTable(List<String> written) {
+    return PATTERNS.stream()
+        .anyMatch(
+            pattern ->
+                pattern.parts().size() > written.size()
+                    && begins(pattern.parts().subList(0, written.size()), written));
+  }
+
+  /// Whether `written` is a table whose name users do not choose.
+  static boolean isNamedByUs(List<String> written) {
+    return PATTERNS.stream()
+        .anyMatch(
+            pattern ->
+                pattern.parts().size() > written.size()
+                    && !pattern.parts().subList(0, written.size()).contains(ANY)
+                    && begins(pattern.parts().subList(0, written.size()), written));
+  }
+
+  /// Whether `path` is `table` or lies in it.
+  static boolean isIn(String table, String path) {
+    return begins(parts(path), parts(table));
+  }
+
+  /// A `*` on either side equals every name.
+  private static boolean begins(List<String> path, List<String> start) {
+    return start.size() <= path.size()
+        && IntStream.range(0, start.size())
+            .allMatch(
+                i ->
+                    start.get(i).equals(ANY)
+                        || path.get(i).equals(ANY)
+                        || normal(path.get(i)).equals(normal(start.get(i))));
+  }
+
+  /// The key that was probably meant by one that is none: the same in another section, or one
+  /// that differs in a letter or two.
+  static Optional<String> meantBy(String unknown) {
+    String written = normal(unknown);
+    String name = lastPart(written);
+    List<Key<?>> namesakes =
+        Sections.KEYS.stream().filter(key -> normal(lastPart(key.path())).equals(name)).toList();
+    if (namesakes.size() == 1) {
+      return Optional.of(namesakes.getFirst().path());
+    }
+    return Sections.KEYS.stream()
+        .map(Key::path)
+        .filter(path -> distance(path, written) <= LETTERS_WRONG_MAX)
+        .min(Comparator.comparingInt(path -> distance(path, written)));
+  }
+
+  private static String lastPart(String path) {
+    return path.substring(path.lastIndexOf('.') + 1);
+  }
+
+  /// As [#letters], with what users have named left as they did.
+  private static int distance(String path, String written) {
+    List<String> parts = parts(path);
+    List<String> given = parts(written);
+    int any = parts.indexOf(ANY);
+    if (any >= 0 && any < given.size()) {
+      return letters(normal(path).replace(ANY, given.get(any)), written);
+    }
+    return letters(normal(path), written);
+  }
+
+  /// How many letters have to be put in, taken out or replaced to make one of the other.
+  private static int letters(String a, String b) {
+    int[] row = IntStream.rangeClosed(0, b.length()).toArray();
+    for (int i = 1; i <= a.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j <= b.length(); j++) {
+        int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
+      }
+    }
+    return row[b.length()];
+  }
+}

@@ -1,0 +1,89 @@
+package dev.verdigris.backup.component;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// `[backup]`: snapshots that the node makes by itself.
+final class BackupSection implements Section<BackupConfig> {
+  private static final long YEAR_SECONDS = 31_536_000;
+
+  private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).live();
+  private static final Key<Duration> INTERVAL =
+      Key.of("backup.interval_secs", Types.seconds(60, YEAR_SECONDS))
+          .orElse(BackupConfig.INTERVAL)
+          .live();
+  private static final Key<Long> KEEP =
+      Key.of("backup.keep", Types.number(1, 10_000)).orElse((long) BackupConfig.KEEP).live();
+
+  private static final Key<String> BUCKET = Key.of("backup.s3.bucket", Types.TEXT).live();
+  private static final Key<String> PREFIX =
+      Key.of("backup.s3.prefix", Types.TEXT).orElse("").live();
+  private static final Key<URI> ENDPOINT = Key.of("backup.s3.endpoint", BackupSection::url).live();
+  private static final Key<Path> CA_FILE = Key.of("backup.s3.ca_file", Types.PATH).live();
+  private static final Key<String> REGION =
+      Key.of("backup.s3.region", Types.TEXT).orElse("us-east-1").live();
+  private static final Key<String> ACCESS_KEY =
+      Key.of("backup.s3.access_key_id", Types.TEXT).live();
+  private static final Key<String> SECRET =
+      Key.of("backup.s3.secret_access_key", Types.TEXT).secret().live();
+
+  private static URI url(Setting setting) throws InvalidValueException {
+    try {
+      URI url = new URI(String.valueOf(setting.value()));
+      boolean isWeb = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
+      if (isWeb && url.getHost() != null) {
+        return url;
+      }
+    } catch (URISyntaxException _) {
+      // Said below.
+    }
+    throw new InvalidValueException(setting, "a URL, such as \"https://s3.example.com\"");
+  }
+
+  @Override
+  public Class<BackupConfig> type() {
+    return BackupConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(
+        FOLDER, INTERVAL, KEEP, BUCKET, PREFIX, ENDPOINT, CA_FILE, REGION, ACCESS_KEY, SECRET);
+  }
+
+  @Override
+  public void check(Values values) {
+    if (values.has("backup.s3")) {
+      List.of(BUCKET, ACCESS_KEY, SECRET).forEach(values::require);
+      if (values.isSet(FOLDER)) {
+        values.refuse(
+            "backup.folder and backup.s3 are both set: backups are kept in one" + " place");
+      }
+    } else if (values.has("backup")) {
+      values.require(FOLDER);
+    }
+  }
+
+  @Override
+  public BackupConfig read(Values values) {
+    return new BackupConfig(
+        values.find(FOLDER).orElse(null),
+        values.find(BUCKET).map(name -> bucket(name, values)).orElse(null),
+        values.get(INTERVAL),
+        Math.toIntExact(values.get(KEEP)));
+  }
+
+  private static BackupConfig.Bucket bucket(String name, Values values) {
+    return new BackupConfig.Bucket(
+        values.find(ENDPOINT).orElse(null),
+        values.find(CA_FILE).orElse(null),
+        values.get(REGION),
+        name,
+        values.get(PREFIX),
+        values.get(ACCESS_KEY),
+        values.get(SECRET));
+  }
+}

@@ -1,0 +1,267 @@
+package dev.verdigris.backup.component;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import dev.verdigris.backup.SnapshotFolder;
+import dev.verdigris.backup.SnapshotSeries;
+import dev.verdigris.config.BackupConfig;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.net.tls.CertificateAuthority;
+import dev.verdigris.net.tls.CertificateFiles.Existing;
+import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.store.DatabaseCheck;
+import dev.verdigris.store.Replica;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ScheduledBackupsTest {
+  private static final Duration DAY = Duration.ofDays(1);
+
+  @TempDir private Path folder;
+  private Path kept = Path.of("");
+  private Instant now = Instant.parse("2026-05-01T12:00:00Z");
+
+  @BeforeEach
+  void makeDatabase() throws IOException {
+    kept = folder.resolve("kept");
+    var clock = new HybridClock(() -> now.getEpochSecond() * 1_000_000_000L);
+    Replica.open(ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 1)), clock).close();
+  }
+
+  /// A node that starts now.
+  private ScheduledBackups backups() {
+    return new ScheduledBackups(
+        new SnapshotSeries(folder.resolve("state.db"), new SnapshotFolder(kept), 2),
+        DAY,
+        () -> now);
+  }
+
+  private List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(kept)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  @Test
+  void theLatestAreKeptAndWhatElseLiesThereStays() throws IOException {
+    Files.createDirectory(kept);
+    Files.createFile(kept.resolve("other-20200101T000000Z.db"));
+    ScheduledBackups backups = backups();
+    assertThat(backups.untilFirst()).isZero();
+    for (int day = 0; day < 3; day++) {
+      assertThat(backups.makeOne()).isEqualTo(DAY);
+      now = now.plus(DAY);
+    }
+    assertThat(names())
+        .containsExactly(
+            "other-20200101T000000Z.db", "state-20260502T120000Z.db", "state-20260503T120000Z.db");
+    assertThat(
+            DatabaseCheck.run(kept.resolve("state-20260503T120000Z.db"), (stage, done) -> {})
+                .findings())
+        .isEmpty();
+    assertThat(backups.stats())
+        .containsEntry("made", 3L)
+        .containsEntry("failed", 0L)
+        .containsEntry("latest", "state-20260503T120000Z.db");
+    now = now.minus(Duration.ofHours(5));
+    assertThat(backups().untilFirst()).as("after a restart").isEqualTo(Duration.ofHours(5));
+    now = now.minus(Duration.ofDays(100)); // somebody sets the clock
+    ScheduledBackups later = backups();
+    assertThat(later.untilFirst()).isZero();
+    later.makeOne();
+    now = now.plus(DAY);
+    later.makeOne();
+    assertThat(names())
+        .containsExactly(
+            "other-20200101T000000Z.db", "state-20260124T070000Z.db", "state-20260125T070000Z.db");
+  }
+
+  @Test
+  void whatFailsIsToldAndTriedAgainLessAndLessOften() throws IOException {
+    Files.createFile(kept); // in the place of the folder
+    ScheduledBackups backups = backups();
+    assertThat(backups.untilFirst()).isZero();
+    List<Long> minutes =
+        Stream.generate(backups::makeOne).limit(8).map(Duration::toMinutes).toList();
+    assertThat(minutes).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L);
+    assertThat(backups.stats())
+        .containsEntry("failed", 8L)
+        .containsEntry("latest", null)
+        .hasEntrySatisfying(
+            "failed_reason", why -> assertThat(String.valueOf(why)).startsWith(kept.toString()));
+    assertThat(backups.isFailing()).isTrue();
+    assertThat(backups.age()).isNull();
+    Files.delete(kept);
+    now = now.plusSeconds(1);
+    assertThat(backups.makeOne()).isEqualTo(DAY);
+    assertThat(backups.isFailing()).isFalse();
+    now = now.plusSeconds(3);
+    assertThat(backups.age()).hasSeconds(3);
+    assertThat(names()).containsExactly("state-20260501T120001Z.db");
+  }
+
+  @Test
+  void aStoreMayHaveACertificateOfAnAuthorityThatJavaDoesNotKnow() throws Exception {
+    Path authority = folder.resolve("ca.pem");
+    HttpsServer store = store(authority);
+    store.start();
+    try {
+      var bucket =
+          new BackupConfig.Bucket(
+              URI.create("https://127.0.0.1:" + store.getAddress().getPort()),
+              authority,
+              "us-east-1",
+              "b",
+              "",
+              "me",
+              "hidden");
+      assertThat(names(bucket)).containsExactly("state-20260501T120000Z.db");
+      assertThatThrownBy(
+              () ->
+                  names(
+                      new BackupConfig.Bucket(
+                          bucket.endpoint(), null, "us-east-1", "b", "", "me", "hidden")))
+          .isInstanceOf(IOException.class);
+      assertThatThrownBy(
+              () ->
+                  names(
+                      new BackupConfig.Bucket(
+                          bucket.endpoint(), kept, "us-east-1", "b", "", "me", "hidden")))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("backup.s3.ca_file");
+    } finally {
+      store.stop(0);
+    }
+  }
+
+  private static List<String> names(BackupConfig.Bucket bucket) throws IOException {
+    return Objects.requireNonNull(ScheduledBackups.place(new BackupConfig(null, bucket, DAY, 7)))
+        .names();
+  }
+
+  /// Lists one backup to whoever trusts the authority, which it writes into a file.
+  private HttpsServer store(Path authorityFile) throws Exception {
+    CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    authority.credentials().save(authorityFile, folder.resolve("ca.key"), Existing.REFUSE);
+    var own = new KeyFiles(folder.resolve("store.pem"), folder.resolve("store.key"));
+    authority
+        .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
+        .save(own.certificate(), own.key(), Existing.REFUSE);
+    HttpsServer store =
+        HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    store.setHttpsConfigurator(
+        new HttpsConfigurator(
+            Objects.requireNonNull(ConsulSetup.tls(new ConsulConfig.Tls(null, own)))));
+    store.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            byte[] list =
+                ("<ListBucketResult><Contents><Key>state-20260501T120000Z.db</Key>"
+                        + "</Contents></ListBucketResult>")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, list.length);
+            exchange.getResponseBody().write(list);
+          }
+        });
+    return store;
+  }
+
+  @Test
+  void aStoreThatDoesNotAnswerHoldsUpNeitherTheEndNorAReload() throws IOException {
+    try (var store = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      Backups backups =
+          Backups.of(
+              Config.parse(
+                  """
+                  db.path = "%s/state.db"
+                  api.bind_addr = "127.0.0.1:0"
+                  gossip.bind_addr = "127.0.0.1:0"
+                  gossip.plaintext = true
+                  [backup.s3]
+                  endpoint = "http://127.0.0.1:%d"
+                  bucket = "b"
+                  access_key_id = "me"
+                  secret_access_key = "hidden"
+                  """
+                      .formatted(folder, store.getLocalPort()),
+                  "c.toml",
+                  Map.of()));
+      store.accept(); // and no word
+      assertTimeoutPreemptively(Duration.ofSeconds(30), backups::close);
+      assertThat(backups.stats()).isNull();
+    }
+  }
+
+  @Test
+  void aFolderOrABucketHasToBeConfigured() throws IOException {
+    String node =
+        """
+        db.path = "state.db"
+        api.bind_addr = "127.0.0.1:0"
+        gossip.bind_addr = "127.0.0.1:0"
+        gossip.plaintext = true
+        """;
+    assertThat(
+            Config.parse(node + "backup.folder = \"kept\"", "c.toml", Map.of())
+                .get(BackupConfig.class))
+        .isEqualTo(new BackupConfig(Path.of("kept"), null, DAY, 7));
+    assertThat(Config.parse(node, "c.toml", Map.of()).get(BackupConfig.class).folder()).isNull();
+    Path secret = Files.writeString(folder.resolve("secret"), "hidden\n");
+    assertThat(
+            Config.parse(
+                    node
+                        + """
+                        [backup.s3]
+                        endpoint = "http://127.0.0.1:9000"
+                        bucket = "b"
+                        access_key_id = "me"
+                        secret_access_key-file = "%s"
+                        """
+                            .formatted(secret),
+                    "c.toml",
+                    Map.of())
+                .get(BackupConfig.class)
+                .bucket())
+        .isEqualTo(
+            new BackupConfig.Bucket(
+                URI.create("http://127.0.0.1:9000"), null, "us-east-1", "b", "", "me", "hidden"));
+    assertThatThrownBy(
+            () ->
+                Config.parse(
+                    node
+                        + """
+                        [backup]
+                        folder = "kept"
+                        s3 = { bucket = "b", endpoint = "here" }
+                        """,
+                    "c.toml",
+                    Map.of()))
+        .hasMessageContaining("access_key_id is missing")
+        .hasMessageContaining("are both set")
+        .hasMessageContaining("must be a URL");
+  }
+}

@@ -1,0 +1,190 @@
+package dev.verdigris.component.config;
+
+import java.math.BigDecimal;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// The kinds of values. They convert as leniently as upstream does, numbers and booleans may be
+/// written as strings, but nothing is rounded, cut or wrapped.
+final class Types {
+  /// Text that is not blank.
+  static final Type<String> TEXT = Types::text;
+
+  static final Type<Boolean> FLAG = Types::flag;
+
+  /// `~/` is the home folder, as shells have it, unless there is a folder of that name.
+  static final Type<Path> PATH =
+      new Type<>() {
+        @Override
+        public Path read(Setting setting) throws InvalidValueException {
+          return path(setting);
+        }
+
+        @Override
+        public boolean isOfPaths() {
+          return true;
+        }
+      };
+
+  /// `IP:PORT`, or a name instead of the IP address: see [HostName].
+  static final Type<InetSocketAddress> ADDRESS = Types::address;
+
+  private Types() {}
+
+  /// A whole number from `least` to `most`.
+  static Type<Long> number(long least, long most) {
+    return setting -> {
+      long number = whole(setting);
+      if (number < least || number > most) {
+        throw new InvalidValueException(setting, "a number from " + least + " to " + most);
+      }
+      return number;
+    };
+  }
+
+  /// A whole number of seconds.
+  static Type<Duration> seconds(long least, long most) {
+    Type<Long> number = number(least, most);
+    return setting -> Duration.ofSeconds(number.read(setting));
+  }
+
+  /// One of `choices`, written as its name in small letters.
+  static <E extends Enum<E>> Type<E> choice(Class<E> choices) {
+    List<E> all = Arrays.asList(choices.getEnumConstants());
+    return setting -> {
+      for (E choice : all) {
+        if (written(choice).equals(setting.value())) {
+          return choice;
+        }
+      }
+      throw new InvalidValueException(
+          setting, "one of " + all.stream().map(Types::written).collect(Collectors.joining(", ")));
+    };
+  }
+
+  static String written(Enum<?> choice) {
+    return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// One value or a list of them, which may be empty.
+  static <T> Type<List<T>> listOf(Type<T> element) {
+    return new ListType<>(element, 0);
+  }
+
+  /// One value or a list of them, at least one.
+  static <T> Type<List<T>> someOf(Type<T> element) {
+    return new ListType<>(element, 1);
+  }
+
+  private record ListType<T>(Type<T> element, int least) implements Type<List<T>> {
+    @Override
+    public List<T> read(Setting setting) throws InvalidValueException {
+      var list = new ArrayList<T>();
+      for (Setting written : setting.elements()) {
+        list.add(element.read(written));
+      }
+      if (list.size() < least) {
+        throw new InvalidValueException(setting, "a list of at least " + least);
+      }
+      return List.copyOf(list);
+    }
+
+    @Override
+    public boolean isList() {
+      return true;
+    }
+
+    @Override
+    public boolean isOfPaths() {
+      return element.isOfPaths();
+    }
+  }
+
+  private static String text(Setting setting) throws InvalidValueException {
+    String text =
+        switch (setting.value()) {
+          case String given -> given;
+          case Long _, Double _, Boolean _ -> setting.value().toString();
+          default -> throw new InvalidValueException(setting, "text in quotes");
+        };
+    if (text.isBlank()) {
+      throw new InvalidValueException(
+          setting, "text that is not empty; to leave it out, remove the line");
+    }
+    return text;
+  }
+
+  private static Path path(Setting setting) throws InvalidValueException {
+    if (!(setting.value() instanceof String text) || text.isBlank()) {
+      throw new InvalidValueException(
+          setting, "a path in quotes, such as \"/var/lib/verdigris/state.db\"");
+    }
+    try {
+      boolean isAtHome = text.startsWith("~/") && !Files.exists(Path.of("~"));
+      return isAtHome ? Path.of(System.getProperty("user.home"), text.substring(2)) : Path.of(text);
+    } catch (InvalidPathException _) {
+      throw new InvalidValueException(setting, "a path");
+    }
+  }
+
+  private static boolean flag(Setting setting) throws InvalidValueException {
+    return switch (setting.value()) {
+      case Boolean flag -> flag;
+      case Long number -> number != 0;
+      case Double number -> number != 0;
+      case String text ->
+          switch (text.strip().toLowerCase(Locale.ROOT)) {
+            case "1", "true", "on", "yes" -> true;
+            case "0", "false", "off", "no" -> false;
+            default -> throw new InvalidValueException(setting, "true or false");
+          };
+      default -> throw new InvalidValueException(setting, "true or false");
+    };
+  }
+
+  private static long whole(Setting setting) throws InvalidValueException {
+    return switch (setting.value()) {
+      case Long value -> value;
+      case Boolean value -> value ? 1L : 0L;
+      case Double _, String _ -> {
+        try {
+          yield new BigDecimal(setting.value().toString().strip()).longValueExact();
+        } catch (ArithmeticException | NumberFormatException _) {
+          throw new InvalidValueException(setting, "a whole number");
+        }
+      }
+      default -> throw new InvalidValueException(setting, "a whole number");
+    };
+  }
+
+  private static InetSocketAddress address(Setting setting) throws InvalidValueException {
+    String text = setting.value().toString().strip();
+    int colon = text.lastIndexOf(':');
+    String host = text.substring(0, Math.max(colon, 0));
+    try {
+      int port = Integer.parseInt(text.substring(colon + 1));
+      if (host.startsWith("[") && host.endsWith("]")) {
+        host = host.substring(1, host.length() - 1);
+      } else if (host.contains(":")) {
+        throw new IllegalArgumentException("an IPv6 address without brackets");
+      }
+      return new InetSocketAddress(HostName.address(host), port);
+    } catch (HostName.Unclear unclear) {
+      throw new InvalidValueException(
+          setting, "a place with one address: " + host + " " + unclear.getMessage());
+    } catch (IllegalArgumentException _) {
+      throw new InvalidValueException(
+          setting,
+          "an IP address, or the name of an interface or host, and a"
+              + " port, as in \"127.0.0.1:8787\", \"[::1]:8787\" or \"eth0:8787\"");
+    }
+  }
+}

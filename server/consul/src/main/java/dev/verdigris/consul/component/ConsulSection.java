@@ -1,0 +1,123 @@
+package dev.verdigris.consul.component;
+
+import dev.verdigris.net.tls.KeyFiles;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `[consul]`: services and checks that come from there.
+final class ConsulSection implements Section<ConsulConfig> {
+  private static final String TLS = "consul.client.tls";
+
+  private static final Key<String> ADDRESS =
+      Key.of("consul.client.address", ConsulSection::address).live().orElse(ConsulConfig.ADDRESS);
+  private static final Key<Path> CA_FILE = file("consul.client.tls.ca_file");
+  private static final Key<Path> CERT_FILE = file("consul.client.tls.cert_file");
+  private static final Key<Path> KEY_FILE = file("consul.client.tls.key_file");
+  private static final Key<String> KEY_PASSWORD = text("consul.client.tls.key_password").secret();
+  private static final Key<String> TOKEN = text("consul.client.token").secret();
+  private static final Key<String> NAMESPACE = text("consul.client.namespace");
+  private static final Key<String> PARTITION = text("consul.client.partition");
+  private static final Key<String> DATACENTER = text("consul.client.datacenter");
+  private static final Key<String> NODE = text("consul.node");
+  private static final Key<List<String>> SERVICES = texts("consul.services");
+  private static final Key<List<String>> TAGS = texts("consul.tags");
+
+  private static Key<Path> file(String path) {
+    return Key.of(path, Types.PATH).live();
+  }
+
+  private static Key<String> text(String path) {
+    return Key.of(path, Types.TEXT).live();
+  }
+
+  private static Key<List<String>> texts(String path) {
+    return Key.of(path, Types.listOf(Types.TEXT)).orElse(List.of()).live();
+  }
+
+  private static String address(Setting setting) throws InvalidValueException {
+    String text = Types.TEXT.read(setting);
+    if (text.startsWith(ConsulConfig.UNIX + "/")) {
+      return text;
+    }
+    try {
+      URI url = new URI("http://" + text);
+      if (url.getHost() != null && url.getPort() > 0 && url.getRawAuthority().equals(text)) {
+        return text;
+      }
+    } catch (URISyntaxException _) {
+      // Said below.
+    }
+    throw new InvalidValueException(
+        setting,
+        "a host and a port, as in \""
+            + ConsulConfig.ADDRESS
+            + "\", or a socket, as in \"unix:///run/consul.sock\"");
+  }
+
+  @Override
+  public Class<ConsulConfig> type() {
+    return ConsulConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(
+        ADDRESS,
+        CA_FILE,
+        CERT_FILE,
+        KEY_FILE,
+        KEY_PASSWORD,
+        TOKEN,
+        NAMESPACE,
+        PARTITION,
+        DATACENTER,
+        NODE,
+        SERVICES,
+        TAGS);
+  }
+
+  @Override
+  public void check(Values values) {
+    if (values.isSet(CERT_FILE) || values.isSet(KEY_FILE)) {
+      values.require(CERT_FILE);
+      values.require(KEY_FILE);
+    }
+    if (values.has(TLS) && values.get(ADDRESS).startsWith(ConsulConfig.UNIX)) {
+      values.refuse(
+          TLS
+              + " is for a host and a port, and consul.client.address is a socket:"
+              + " remove one of them");
+    }
+  }
+
+  @Override
+  public ConsulConfig read(Values values) {
+    return new ConsulConfig(
+        values.has("consul"),
+        values.get(ADDRESS),
+        tls(values),
+        values.find(TOKEN).orElse(null),
+        values.find(NAMESPACE).orElse(null),
+        values.find(PARTITION).orElse(null),
+        values.find(DATACENTER).orElse(null),
+        values.find(NODE).orElse(null),
+        values.get(SERVICES),
+        values.get(TAGS));
+  }
+
+  private static ConsulConfig.@Nullable Tls tls(Values values) {
+    return !values.has(TLS)
+        ? null
+        : new ConsulConfig.Tls(
+            values.find(CA_FILE).orElse(null),
+            !values.isSet(CERT_FILE)
+                ? null
+                : new KeyFiles(
+                    values.get(CERT_FILE),
+                    values.get(KEY_FILE),
+                    values.find(KEY_PASSWORD).orElse(null)));
+  }
+}

@@ -1,0 +1,55 @@
+package dev.verdigris.http.component;
+
+import dev.verdigris.http.HealthStatus;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.PeerBehind;
+import dev.verdigris.statemachine.ProtocolStats;
+import dev.verdigris.sync.LagView;
+import dev.verdigris.sync.PeerLag;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the store whether it can write, and the node how it does among the others.
+record NodeHealthProvider(NodeContext node) implements HealthStatus.Source {
+  /// Of those that are behind us, so many are named.
+  private static final int PEERS_MAX = 100;
+
+  @Override
+  public @Nullable HealthStatus take() throws InterruptedException {
+    try {
+      LagView behind = node.lag();
+      ProtocolStats stats = node.protocolStats();
+      List<PeerBehind> peers = node.peersBehind();
+      return new HealthStatus(
+          node.store().health(),
+          node.store().room(),
+          behind.versions(),
+          behind.age(),
+          stats.swim().alive(),
+          node.replicationDelayP99(),
+          stats.intake().waiting(),
+          worst(peers));
+    } catch (NodeStoppingException _) {
+      return null;
+    }
+  }
+
+  private static List<HealthStatus.Peer> worst(List<PeerBehind> peers) {
+    return peers.stream()
+        .flatMap(NodeHealthProvider::named)
+        .sorted(Comparator.comparingLong(HealthStatus.Peer::versions).reversed())
+        .limit(PEERS_MAX)
+        .toList();
+  }
+
+  private static Stream<HealthStatus.Peer> named(PeerBehind peer) {
+    PeerLag.Behind behind = peer.behind();
+    return behind == null || behind.versions() == 0
+        ? Stream.of()
+        : Stream.of(
+            new HealthStatus.Peer(peer.actor().toUuidString(), behind.versions(), behind.age()));
+  }
+}

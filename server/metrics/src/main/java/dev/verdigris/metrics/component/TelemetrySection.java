@@ -1,0 +1,91 @@
+package dev.verdigris.metrics.component;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `[telemetry]`: metrics for Prometheus and traces for OpenTelemetry.
+final class TelemetrySection implements Section<Telemetry> {
+  private enum Source {
+    FROM_ENV
+  }
+
+  private static final String PROMETHEUS = "telemetry.prometheus";
+  private static final Key<InetSocketAddress> BIND_ADDR =
+      Key.of("telemetry.prometheus.bind_addr", Types.ADDRESS)
+          .or("telemetry.prometheus.addr")
+          .live();
+  private static final Key<Source> OPEN_TELEMETRY =
+      Key.of("telemetry.open-telemetry", Types.choice(Source.class)).live();
+  private static final Key<URI> ENDPOINT =
+      Key.of("telemetry.open-telemetry.exporter.endpoint", TelemetrySection::url).live();
+
+  /// Where collectors take OTLP over gRPC, which upstream speaks, and over HTTP.
+  private static final int GRPC_PORT = 4_317;
+
+  private static final int HTTP_PORT = 4_318;
+
+  @Override
+  public Class<Telemetry> type() {
+    return Telemetry.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(BIND_ADDR, OPEN_TELEMETRY, ENDPOINT);
+  }
+
+  private static URI url(Setting setting) throws InvalidValueException {
+    try {
+      URI url = URI.create(Types.TEXT.read(setting));
+      if (url.getHost() != null
+          && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+        return url;
+      }
+    } catch (IllegalArgumentException _) {
+      // It is refused below.
+    }
+    throw new InvalidValueException(
+        setting, "a URL such as \"http://localhost:" + HTTP_PORT + "\"");
+  }
+
+  /// Who writes the table wants metrics.
+  @Override
+  public void check(Values values) {
+    if (values.has(PROMETHEUS)) {
+      values.require(BIND_ADDR);
+    }
+    values
+        .find(ENDPOINT)
+        .filter(url -> url.getPort() == GRPC_PORT)
+        .ifPresent(
+            url ->
+                values.warn(
+                    ENDPOINT.path()
+                        + " names port "
+                        + GRPC_PORT
+                        + ", where collectors take"
+                        + " gRPC. Traces go over HTTP, to port "
+                        + HTTP_PORT
+                        + " of the same host"));
+  }
+
+  @Override
+  public Telemetry read(Values values) {
+    URI collector = values.find(ENDPOINT).map(TelemetrySection::overHttp).orElse(null);
+    return new Telemetry(values.find(BIND_ADDR).orElse(null), traces(values, collector));
+  }
+
+  private static Telemetry.@Nullable Traces traces(Values values, @Nullable URI collector) {
+    return collector != null || values.isSet(OPEN_TELEMETRY)
+        ? new Telemetry.Traces(collector)
+        : null;
+  }
+
+  private static URI overHttp(URI url) {
+    return url.getPort() != GRPC_PORT
+        ? url
+        : URI.create(url.toString().replaceFirst(":" + GRPC_PORT, ":" + HTTP_PORT));
+  }
+}

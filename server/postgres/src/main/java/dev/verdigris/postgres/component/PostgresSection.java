@@ -1,0 +1,155 @@
+package dev.verdigris.postgres.component;
+
+import dev.verdigris.config.PostgresConfig.Listener;
+import dev.verdigris.net.tls.KeyFiles;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `[api.pg]`, or `[[api.pg]]` for each of several listeners.
+final class PostgresSection implements Section<PostgresConfig> {
+  private static final String TABLE = "api.pg";
+  private static final int BYTES_PER_MIB = 1 << 20;
+
+  private static final Key<InetSocketAddress> BIND_ADDR =
+      Key.of(TABLE + ".*.bind_addr", Types.ADDRESS)
+          .or(TABLE + ".bind_addr", TABLE + ".*.addr", TABLE + ".addr")
+          .required();
+  private static final Key<Boolean> READONLY = key("readonly", Types.FLAG).orElse(false);
+  private static final Key<Boolean> TRUST = key("trust", Types.FLAG).orElse(false);
+  private static final Key<List<String>> DATABASES =
+      key("databases", Types.someOf(Types.TEXT)).orElse(List.of(PostgresConfig.DATABASE));
+  private static final Key<Long> CONNECTIONS_MAX =
+      key("connections_max", Types.number(1, 10_000)).orElse((long) PostgresConfig.CONNECTIONS_MAX);
+  private static final Key<Duration> IDLE_TRANSACTION =
+      key("idle_transaction_secs", Types.seconds(1, 86_400))
+          .orElse(PostgresConfig.IDLE_TRANSACTION);
+  private static final Key<Long> MESSAGE_MAX =
+      key("message_max_mb", Types.number(1, 1_024)).orElse((long) PostgresConfig.MESSAGE_MAX_MIB);
+
+  private static final Key<Path> CERT_FILE = key("tls.cert_file", Types.PATH);
+  private static final Key<Path> KEY_FILE = key("tls.key_file", Types.PATH);
+  private static final Key<String> KEY_PASSWORD = key("tls.key_password", Types.TEXT).secret();
+  private static final Key<Path> CA_FILE = key("tls.ca_file", Types.PATH);
+  private static final Key<List<Path>> CRL_FILE =
+      key("tls.crl_file", Types.listOf(Types.PATH)).orElse(List.of());
+  private static final Key<Boolean> VERIFY_CLIENT =
+      key("tls.verify_client", Types.FLAG).orElse(false);
+
+  /// One that may be written in a single table as well as in a list of them.
+  private static <T> Key<T> key(String name, Type<T> type) {
+    return Key.of(TABLE + ".*." + name, type).or(TABLE + "." + name).live();
+  }
+
+  @Override
+  public Class<PostgresConfig> type() {
+    return PostgresConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(
+        BIND_ADDR,
+        READONLY,
+        TRUST,
+        DATABASES,
+        CONNECTIONS_MAX,
+        IDLE_TRANSACTION,
+        MESSAGE_MAX,
+        CERT_FILE,
+        KEY_FILE,
+        KEY_PASSWORD,
+        CA_FILE,
+        CRL_FILE,
+        VERIFY_CLIENT);
+  }
+
+  @Override
+  public void check(Values values) {
+    for (String name : values.names(TABLE)) {
+      checkTls(values, name);
+      values.find(BIND_ADDR, name).ifPresent(address -> checkAccess(values, name, address));
+    }
+  }
+
+  private static void checkTls(Values values, String name) {
+    if (!hasTls(values, name)) {
+      return;
+    }
+    values.require(CERT_FILE, name);
+    values.require(KEY_FILE, name);
+    if (values.get(VERIFY_CLIENT, name) || !values.get(CRL_FILE, name).isEmpty()) {
+      values.require(CA_FILE, name);
+    }
+  }
+
+  private static boolean hasTls(Values values, String name) {
+    return values.has(TABLE + "." + name + ".tls");
+  }
+
+  private static void checkAccess(Values values, String name, InetSocketAddress address) {
+    String listener = "the PostgreSQL listener at " + Effective.written(address);
+    boolean isLocal = address.getAddress().isLoopbackAddress();
+    if (!isLocal && values.get(TRUST, name)) {
+      values.refuse(
+          BIND_ADDR,
+          name,
+          listener
+              + " would let in everyone who reaches it: trust"
+              + " = true is only for a loopback address, such as 127.0.0.1. Remove it, and"
+              + " make users: `verdigris access password`");
+    }
+    if (!isLocal && !hasTls(values, name)) {
+      values.warn(
+          listener
+              + " has no TLS, and its address is not a loopback one: what goes"
+              + " over the network can be read and changed on the way. Name a certificate"
+              + " in "
+              + TABLE
+              + ".tls");
+    }
+    if (!values.get(TRUST, name)
+        && !AccessSection.canLogIn(values, values.find(CA_FILE, name).isPresent())) {
+      values.warn(
+          listener
+              + " lets nobody in, as there is no user with a password: make one"
+              + " with `verdigris access password`"
+              + (isLocal
+                  ? ", or write trust = true below its address to let in everyone on this host"
+                  : ""));
+    }
+  }
+
+  @Override
+  public PostgresConfig read(Values values) {
+    return new PostgresConfig(
+        values.names(TABLE).stream().map(name -> listener(values, name)).toList());
+  }
+
+  private static Listener listener(Values values, String name) {
+    return new Listener(
+        values.get(BIND_ADDR, name),
+        values.get(READONLY, name),
+        values.get(TRUST, name),
+        values.get(DATABASES, name),
+        tls(values, name),
+        Math.toIntExact(values.get(CONNECTIONS_MAX, name)),
+        values.get(IDLE_TRANSACTION, name),
+        Math.toIntExact(values.get(MESSAGE_MAX, name) * BYTES_PER_MIB));
+  }
+
+  private static PostgresConfig.@Nullable Tls tls(Values values, String name) {
+    return !hasTls(values, name)
+        ? null
+        : new PostgresConfig.Tls(
+            new KeyFiles(
+                values.get(CERT_FILE, name),
+                values.get(KEY_FILE, name),
+                values.find(KEY_PASSWORD, name).orElse(null)),
+            values.find(CA_FILE, name).orElse(null),
+            values.get(CRL_FILE, name),
+            values.get(VERIFY_CLIENT, name));
+  }
+}

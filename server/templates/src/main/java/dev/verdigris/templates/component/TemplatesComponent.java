@@ -1,0 +1,213 @@
+package dev.verdigris.templates.component;
+
+import dev.verdigris.client.VerdigrisClient;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.TemplatesConfig;
+import dev.verdigris.http.HttpServer;
+import dev.verdigris.metrics.MetricsSnapshot;
+import dev.verdigris.templates.Delays;
+import dev.verdigris.templates.LiveTemplate;
+import dev.verdigris.templates.LiveTemplates;
+import dev.verdigris.templates.Rendering;
+import dev.verdigris.templates.Template;
+import dev.verdigris.templates.TemplateListener;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the templates that the configuration names, and knows how each is.
+///
+/// They ask through the HTTP API, as others do, so what they cost is limited and counted there.
+final class TemplatesComponent implements TemplateListener, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(TemplatesComponent.class.getName());
+
+  /// @param shownAt when the file was last known to show the rows there are
+  /// @param problem what is wrong now; null if nothing is
+  /// @param retryAt when the next try is, if the template failed
+  private record State(
+      long written,
+      @Nullable Instant writtenAt,
+      @Nullable Instant shownAt,
+      int bytes,
+      int queries,
+      @Nullable String problem,
+      @Nullable Instant retryAt) {
+    static final State NEW = new State(0, null, null, 0, 0, null, null);
+  }
+
+  private final VerdigrisClient api;
+  private final InstantSource clock;
+  private final Map<Template, State> states = new ConcurrentHashMap<>();
+  private final AtomicLong written = new AtomicLong();
+  private List<Template> templates = List.of(); // guarded by this, as is what follows
+  private @Nullable LiveTemplates live;
+
+  private TemplatesComponent(VerdigrisClient api, InstantSource clock) {
+    this.api = api;
+    this.clock = clock;
+  }
+
+  /// Those of `config`, which run already.
+  static TemplatesComponent of(Config config, HttpServer http, InternalApiToken access) {
+    var files =
+        new TemplatesComponent(client(http.localAddresses().getFirst(), access), InstantSource.system());
+    files.use(config.get(TemplatesConfig.class));
+    return files;
+  }
+
+  /// Of the API that listens there.
+  private static VerdigrisClient client(InetSocketAddress bound, InternalApiToken access) {
+    InetAddress address =
+        bound.getAddress().isAnyLocalAddress()
+            ? InetAddress.getLoopbackAddress()
+            : bound.getAddress();
+    return new VerdigrisClient(
+        URI.create(
+            "http://"
+                + (address.getHostAddress().contains(":")
+                    ? "[" + address.getHostAddress() + "]"
+                    : address.getHostAddress())
+                + ":"
+                + bound.getPort()),
+        access.token());
+  }
+
+  /// Runs these templates from now on, and no others.
+  synchronized void use(TemplatesConfig config) {
+    close();
+    templates = config.entries().stream().map(TemplatesComponent::template).toList();
+    states.keySet().retainAll(templates);
+    templates.forEach(template -> states.putIfAbsent(template, State.NEW));
+    live =
+        LiveTemplates.start(
+            config.entries().stream()
+                .map(
+                    entry ->
+                        new LiveTemplate(
+                            template(entry),
+                            api,
+                            new Delays(entry.delayLeast(), entry.delayMost()),
+                            entry.commandTimeout(),
+                            this))
+                .toList());
+  }
+
+  private static Template template(TemplatesConfig.Entry entry) {
+    return new Template(entry.source(), entry.target(), entry.command());
+  }
+
+  @Override
+  public void rendered(Template template, Rendering rendering) {
+    Instant now = clock.instant();
+    String problem =
+        rendering.command().isWell() ? null : "the command " + rendering.command().described();
+    State before = states.getOrDefault(template, State.NEW);
+    boolean isWritten = rendering.isWritten();
+    states.replace(
+        template,
+        new State(
+            before.written() + (isWritten ? 1 : 0),
+            isWritten ? now : before.writtenAt(),
+            now,
+            rendering.bytes(),
+            rendering.queries().size(),
+            problem,
+            null));
+    if (isWritten) {
+      written.incrementAndGet();
+      LOG.log(
+          Level.INFO,
+          "template written file={0} bytes={1}",
+          template.target(),
+          Integer.toString(rendering.bytes()));
+    }
+    if (problem != null && (isWritten || !problem.equals(before.problem()))) {
+      LOG.log(
+          Level.ERROR,
+          "the command of a template failed, which is tried again file={0}" + " reason={1}",
+          template.target(),
+          problem);
+    }
+  }
+
+  @Override
+  public void failed(Template template, String reason, Duration retryIn) {
+    State before = states.getOrDefault(template, State.NEW);
+    states.replace(
+        template,
+        new State(
+            before.written(),
+            before.writtenAt(),
+            before.shownAt(),
+            before.bytes(),
+            before.queries(),
+            reason,
+            clock.instant().plus(retryIn)));
+    if (!Objects.equals(before.problem(), reason)) {
+      LOG.log(
+          Level.ERROR,
+          "a file was not written from its template, which is tried again" + " file={0} reason={1}",
+          template.target(),
+          reason);
+    }
+  }
+
+  @Override
+  public void printed(Template template, String line) {
+    LOG.log(Level.INFO, "template {0} prints: {1}", template.source(), line);
+  }
+
+  /// How each is, in the order of the configuration.
+  synchronized List<Map<String, @Nullable Object>> status() {
+    return templates.stream()
+        .map(template -> json(template, states.getOrDefault(template, State.NEW)))
+        .toList();
+  }
+
+  private static Map<String, @Nullable Object> json(Template template, State state) {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("source", template.source().toString());
+    json.put("target", template.target().toString());
+    json.put(
+        "state",
+        state.problem() != null ? "failing" : state.shownAt() == null ? "starting" : "current");
+    json.put("problem", state.problem());
+    json.put("retry_at", text(state.retryAt()));
+    json.put("checked_at", text(state.shownAt()));
+    json.put("written_at", text(state.writtenAt()));
+    json.put("written", state.written());
+    json.put("bytes", (long) state.bytes());
+    json.put("queries", (long) state.queries());
+    return json;
+  }
+
+  private static @Nullable String text(@Nullable Instant time) {
+    return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  MetricsSnapshot.Templates figures() {
+    List<State> now = List.copyOf(states.values());
+    return new MetricsSnapshot.Templates(
+        now.size(), now.stream().filter(state -> state.problem() != null).count(), written.get());
+  }
+
+  @Override
+  public synchronized void close() {
+    if (live != null) {
+      live.close();
+      live = null;
+    }
+  }
+}

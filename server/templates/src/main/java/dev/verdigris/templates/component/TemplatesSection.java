@@ -1,0 +1,71 @@
+package dev.verdigris.templates.component;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+
+/// `[[templates]]`: files that the node keeps as the rows are.
+final class TemplatesSection implements Section<TemplatesConfig> {
+  private static final String TABLE = "templates";
+  private static final long DELAY_MILLIS_MAX = 3_600_000;
+
+  private static final Key<Path> SOURCE = key("source", Types.PATH).required();
+  private static final Key<Path> TARGET = key("target", Types.PATH).required();
+  private static final Key<List<String>> COMMAND =
+      key("command", Types.listOf(Types.TEXT)).orElse(List.of());
+  private static final Key<Duration> COMMAND_TIMEOUT =
+      key("command_timeout_secs", Types.seconds(1, 86_400)).orElse(TemplatesConfig.COMMAND_TIMEOUT);
+  private static final Key<Long> DELAY_LEAST =
+      key("delay_least_ms", Types.number(0, DELAY_MILLIS_MAX))
+          .orElse(TemplatesConfig.DELAY_LEAST.toMillis());
+  private static final Key<Long> DELAY_MOST =
+      key("delay_most_ms", Types.number(0, DELAY_MILLIS_MAX))
+          .orElse(TemplatesConfig.DELAY_MOST.toMillis());
+
+  private static <T> Key<T> key(String name, Type<T> type) {
+    return Key.of(TABLE + ".*." + name, type).live();
+  }
+
+  @Override
+  public Class<TemplatesConfig> type() {
+    return TemplatesConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(SOURCE, TARGET, COMMAND, COMMAND_TIMEOUT, DELAY_LEAST, DELAY_MOST);
+  }
+
+  @Override
+  public void check(Values values) {
+    var targets = new HashSet<Path>();
+    for (String name : values.names(TABLE)) {
+      values
+          .find(TARGET, name)
+          .map(target -> target.toAbsolutePath().normalize())
+          .filter(target -> !targets.add(target))
+          .ifPresent(
+              target -> values.refuse(TARGET, name, "two of " + TABLE + " would write " + target));
+      if (values.get(DELAY_MOST, name) < values.get(DELAY_LEAST, name)) {
+        values.refuse(DELAY_MOST, name, "delay_most_ms is less than delay_least_ms");
+      }
+    }
+  }
+
+  @Override
+  public TemplatesConfig read(Values values) {
+    return new TemplatesConfig(
+        values.names(TABLE).stream()
+            .map(
+                name ->
+                    new TemplatesConfig.Entry(
+                        values.get(SOURCE, name),
+                        values.get(TARGET, name),
+                        values.get(COMMAND, name),
+                        values.get(COMMAND_TIMEOUT, name),
+                        Duration.ofMillis(values.get(DELAY_LEAST, name)),
+                        Duration.ofMillis(values.get(DELAY_MOST, name))))
+            .toList());
+  }
+}
