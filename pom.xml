@@ -29,6 +29,8 @@
     <module>server/postgres</module>
     <module>engine/net</module>
     <module>node</module>
+    <module>server/admin</module>
+    <module>server/component</module>
     <module>server/metrics</module>
     <module>clients/java</module>
     <module>server/templates</module>
@@ -170,6 +172,16 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-component</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-node</artifactId>
     </dependency>
     <dependency>

@@ -12,13 +12,21 @@
 
   <artifactId>verdigris-agent</artifactId>
   <name>Verdigris agent</name>
-  <description>The running node.</description>
+  <description>The server: a node, its configuration and the list of components.</description>
 
   <properties>
     <test.classes.at.a.time>4</test.classes.at.a.time>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-component</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-node</artifactId>

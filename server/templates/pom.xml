@@ -17,7 +17,16 @@
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-component</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -3,236 +3,197 @@ package dev.verdigris.admin;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What can be asked on the admin socket. In JSON a command is its name, or an object of one key
-/// that holds the command within its group: `"Ping"`, `{"Cluster":"Members"}`.
-public sealed interface AdminCommand {
-  /// Commands about who is in the cluster.
-  sealed interface Cluster extends AdminCommand {}
+/// The requests that the server itself handles. Those without arguments are in [BasicCommand]; each
+/// of the others is a record here that both writes and reads its JSON form.
+public sealed interface AdminCommand extends AdminRequest
+    permits BasicCommand,
+        AdminCommand.Reload,
+        AdminCommand.Vacuum,
+        AdminCommand.SetClusterId,
+        AdminCommand.SetLogFilter,
+        AdminCommand.DescribeLiveQuery,
+        AdminCommand.DescribeVersion,
+        AdminCommand.MergeParkedVersion {
 
-  /// Commands about what the node holds and misses.
-  sealed interface Sync extends AdminCommand {}
-
-  /// Commands about single versions, and whether the book of them is right.
-  sealed interface Books extends AdminCommand {}
-
-  /// Commands about the schema.
-  sealed interface Schema extends AdminCommand {}
-
-  /// Commands about live queries.
-  sealed interface Subs extends AdminCommand {}
-
-  /// Commands about what is written into the log.
-  sealed interface Log extends AdminCommand {}
-
-  /// Commands about the process and its database as a whole. Ours, as far as upstream's tools
-  /// do not ask for them.
-  sealed interface Life extends AdminCommand {}
-
-  record Ping() implements AdminCommand {}
-
-  /// Who and where the node is, and how it does.
-  record Status() implements Life {}
-
-  /// Whether the node is well and how far it is behind.
-  record Health() implements Life {}
-
-  /// Of the software.
-  record Version() implements Life {}
-
-  /// Copies the write-ahead log into the database and empties it.
-  record Checkpoint() implements Life {}
-
-  /// Makes the database's file as small as its rows.
-  ///
-  /// @param writersWaitMax if it takes longer, nothing is changed
-  record Vacuum(Duration writersWaitMax) implements Life {
-    static final Duration WAIT = Duration.ofSeconds(30);
+  /// Returns the command that `json` encodes, or null if it is unknown or has invalid arguments.
+  static @Nullable AdminCommand fromJson(Object json) {
+    return Stream.<@Nullable AdminCommand>of(
+            BasicCommand.fromJson(json),
+            Reload.parse(json),
+            Vacuum.parse(json),
+            SetClusterId.parse(json),
+            SetLogFilter.parse(json),
+            DescribeLiveQuery.parse(json),
+            DescribeVersion.parse(json),
+            MergeParkedVersion.parse(json))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
-  /// Ends the process in order.
-  record Shutdown() implements Life {}
-
-  /// Upstream's, for its dictionaries of compression.
-  record ReloadDicts() implements Life {}
-
-  /// Upstream's, for a way to broadcast that is not ours.
-  record PlumtreeStats() implements Life {}
-
-  /// Counters of broadcast, sync and transport. Ours; upstream has no such command.
-  record Stats() implements AdminCommand {}
-
-  /// A digest of all replicated rows, to see whether nodes agree. Ours.
-  record Digest() implements AdminCommand {}
-
-  /// What nodes have broken together and nobody has settled. Ours.
-  record Conflicts() implements AdminCommand {}
-
-  /// Every key of the configuration as the node goes by it. Ours.
-  record Configuration() implements AdminCommand {}
-
-  /// How the templates of the configuration are. Ours.
-  record TemplatesStatus() implements AdminCommand {}
-
-  record Members() implements Cluster {}
-
-  record MembershipStates() implements Cluster {}
-
-  record Rejoin() implements Cluster {}
-
-  /// How far this node and each member are behind. Ours.
-  record ClusterLag() implements Cluster {}
-
-  /// Whom the node looks for and cannot reach. Ours.
-  record Unreached() implements Cluster {}
-
-  /// Move to another cluster.
+  /// Reloads the configuration and the schema files.
   ///
-  /// @param cluster 0 to 65,535
-  record SetId(int cluster) implements Cluster {}
+  /// @param allowDestructive whether the new schema may remove data; Corrosion lacks this option
+  record Reload(boolean allowDestructive) implements AdminCommand {
+    private static final String NAME = "Reload";
+    private static final String ALLOW_DESTRUCTIVE = "allow_destructive";
 
-  /// What the node holds of every actor.
-  record SyncState() implements Sync {}
-
-  /// How far the node is behind. Ours.
-  record Lag() implements Sync {}
-
-  /// Compares what the protocols hold for true with what the database says.
-  record CheckBooks() implements Books {}
-
-  /// Has the protocols hold for true what the database says.
-  record ReconcileGaps() implements Books {}
-
-  /// Merges a version that waits, if it can be.
-  record ProcessBuffered(ActorId actor, DbVersion version) implements Books {}
-
-  /// What is held of one version.
-  record ActorVersion(ActorId actor, DbVersion version) implements Books {}
-
-  /// Reads the schema files again and applies them.
-  ///
-  /// @param allowDestructive whether they may take data away. Ours; upstream has only `"Reload"`
-  record Reload(boolean allowDestructive) implements Schema {}
-
-  /// What the schema is, and what is kept that it does not know. Ours.
-  record SchemaState() implements Schema {}
-
-  /// The replicated tables and their indexes as the text of a schema file. Ours.
-  record SchemaSql() implements Schema {}
-
-  /// All live queries.
-  record SubsList() implements Subs {}
-
-  /// One live query.
-  ///
-  /// @param hash of its text; null if it is asked for by its id
-  record SubsInfo(@Nullable String hash, @Nullable String id) implements Subs {}
-
-  /// Logs as a filter says, such as `info,http=debug`, until the node ends.
-  record SetLog(String filter) implements Log {}
-
-  /// Logs as the configuration says.
-  record ResetLog() implements Log {}
-
-  /// Reads what a JSON parser made of a frame.
-  static Optional<AdminCommand> of(@Nullable Object json) {
-    return Optional.ofNullable(
-        switch (json) {
-          case String name -> named(name);
-          case Map<?, ?> groups ->
-              groups.entrySet().stream()
-                  .map(group -> grouped(group.getKey(), group.getValue()))
-                  .filter(Objects::nonNull)
-                  .findFirst()
-                  .orElse(null);
-          case null, default -> null;
-        });
-  }
-
-  private static @Nullable AdminCommand named(String name) {
-    return switch (name) {
-      case "Ping" -> new Ping();
-      case "Stats" -> new Stats();
-      case "Digest" -> new Digest();
-      case "Conflicts" -> new Conflicts();
-      case "Config" -> new Configuration();
-      case "Reload" -> new Reload(false);
-      case "ReloadDicts" -> new ReloadDicts();
-      case "Status" -> new Status();
-      case "Health" -> new Health();
-      case "Version" -> new Version();
-      case "Checkpoint" -> new Checkpoint();
-      case "Vacuum" -> new Vacuum(Vacuum.WAIT);
-      case "Shutdown" -> new Shutdown();
-      default -> null;
-    };
-  }
-
-  private static @Nullable AdminCommand grouped(Object group, @Nullable Object command) {
-    Map<?, ?> options = command instanceof Map<?, ?> given ? given : Map.of();
-    return switch (group + " " + (command instanceof String name ? name : "")) {
-      case "Cluster Members" -> new Members();
-      case "Cluster MembershipStates" -> new MembershipStates();
-      case "Cluster Rejoin" -> new Rejoin();
-      case "Cluster Lag" -> new ClusterLag();
-      case "Cluster Unreached" -> new Unreached();
-      case "Cluster " ->
-          options.get("SetId") instanceof Long id && id >= 0 && id <= 0xffff
-              ? new SetId(id.intValue())
-              : null;
-      case "Sync Generate" -> new SyncState();
-      case "Sync Lag" -> new Lag();
-      case "Sync CheckBookieConsistency" -> new CheckBooks();
-      case "Sync ReconcileGaps" -> new ReconcileGaps();
-      case "Sync " -> versioned(options.get("ProcessBufferedChanges"), ProcessBuffered::new);
-      case "Actor " -> versioned(options.get("Version"), ActorVersion::new);
-      case "Plumtree Stats" -> new PlumtreeStats();
-      case "Schema State" -> new SchemaState();
-      case "Templates Status" -> new TemplatesStatus();
-      case "Schema Sql" -> new SchemaSql();
-      case "Reload " ->
-          command instanceof Map
-              ? new Reload(Boolean.TRUE.equals(options.get("allow_destructive")))
-              : null;
-      case "Vacuum " ->
-          options.get("max_wait_seconds") instanceof Long seconds
-                  && seconds > 0
-                  && seconds <= Integer.MAX_VALUE
-              ? new Vacuum(Duration.ofSeconds(seconds))
-              : null;
-      case "Log Reset" -> new ResetLog();
-      case "Log " ->
-          options.get("Set") instanceof Map<?, ?> set && set.get("filter") instanceof String filter
-              ? new SetLog(filter)
-              : null;
-      case "Subs List" -> new SubsList();
-      case "Subs " ->
-          options.get("Info") instanceof Map<?, ?> which
-              ? new SubsInfo(
-                  which.get("hash") instanceof String hash ? hash : null,
-                  which.get("id") instanceof String id ? id : null)
-              : null;
-      default -> null;
-    };
-  }
-
-  private static @Nullable AdminCommand versioned(
-      @Nullable Object options, BiFunction<ActorId, DbVersion, AdminCommand> command) {
-    if (options instanceof Map<?, ?> given
-        && given.get("actor_id") instanceof String actor
-        && given.get("version") instanceof Long version
-        && version >= 0) {
-      try {
-        return command.apply(ActorId.parse(actor), new DbVersion(version));
-      } catch (IllegalArgumentException _) {
-        return null;
-      }
+    @Override
+    public Object toJson() {
+      return allowDestructive ? Map.of(NAME, Map.of(ALLOW_DESTRUCTIVE, true)) : NAME;
     }
-    return null;
+
+    private static @Nullable Reload parse(Object json) {
+      return json.equals(NAME) || JsonFields.at(json, NAME) instanceof Map
+          ? new Reload(
+              JsonFields.at(json, NAME, ALLOW_DESTRUCTIVE) instanceof Boolean allowed && allowed)
+          : null;
+    }
+  }
+
+  /// Shrinks the database file to the size of its rows, and replies with [VacuumProgress] meanwhile.
+  ///
+  /// @param maxWriterWait if writes would have to wait longer, nothing is changed
+  record Vacuum(Duration maxWriterWait) implements AdminCommand {
+    private static final String NAME = "Vacuum";
+    private static final String MAX_WAIT = "max_wait_seconds";
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);
+
+    @Override
+    public Object toJson() {
+      return Map.of(NAME, Map.of(MAX_WAIT, maxWriterWait.toSeconds()));
+    }
+
+    private static @Nullable Vacuum parse(Object json) {
+      if (json.equals(NAME)) {
+        return new Vacuum(DEFAULT_WAIT);
+      }
+      return JsonFields.at(json, NAME, MAX_WAIT) instanceof Long seconds
+              && seconds > 0
+              && seconds <= Integer.MAX_VALUE
+          ? new Vacuum(Duration.ofSeconds(seconds))
+          : null;
+    }
+  }
+
+  /// Moves the node to another cluster.
+  ///
+  /// @param id 0 to 65,535
+  record SetClusterId(int id) implements AdminCommand {
+    private static final String GROUP = "Cluster";
+    private static final String NAME = "SetId";
+
+    @Override
+    public Object toJson() {
+      return Map.of(GROUP, Map.of(NAME, id));
+    }
+
+    private static @Nullable SetClusterId parse(Object json) {
+      return JsonFields.at(json, GROUP, NAME) instanceof Long id && id >= 0 && id <= 0xffff
+          ? new SetClusterId(id.intValue())
+          : null;
+    }
+  }
+
+  /// Sets the log filter, such as `info,http=debug`, until it is reset or the process ends.
+  record SetLogFilter(String filter) implements AdminCommand {
+    private static final String GROUP = "Log";
+    private static final String NAME = "Set";
+    private static final String FILTER = "filter";
+
+    @Override
+    public Object toJson() {
+      return Map.of(GROUP, Map.of(NAME, Map.of(FILTER, filter)));
+    }
+
+    private static @Nullable SetLogFilter parse(Object json) {
+      return JsonFields.at(json, GROUP, NAME, FILTER) instanceof String filter
+          ? new SetLogFilter(filter)
+          : null;
+    }
+  }
+
+  /// Describes one live query.
+  ///
+  /// @param hash the hash of the query text; null to select the query by `id`
+  record DescribeLiveQuery(@Nullable String hash, @Nullable String id) implements AdminCommand {
+    private static final String GROUP = "Subs";
+    private static final String NAME = "Info";
+
+    @Override
+    public Object toJson() {
+      var arguments = new LinkedHashMap<String, @Nullable Object>();
+      arguments.put("hash", hash);
+      arguments.put("id", id);
+      return Map.of(GROUP, Map.of(NAME, arguments));
+    }
+
+    private static @Nullable DescribeLiveQuery parse(Object json) {
+      return JsonFields.at(json, GROUP, NAME) instanceof Map<?, ?> arguments
+          ? new DescribeLiveQuery(
+              arguments.get("hash") instanceof String hash ? hash : null,
+              arguments.get("id") instanceof String id ? id : null)
+          : null;
+    }
+  }
+
+  /// Reports whether the node has all, part or none of a version.
+  record DescribeVersion(VersionId target) implements AdminCommand {
+    private static final String GROUP = "Actor";
+    private static final String NAME = "Version";
+
+    @Override
+    public Object toJson() {
+      return Map.of(GROUP, Map.of(NAME, target.toJson()));
+    }
+
+    private static @Nullable DescribeVersion parse(Object json) {
+      VersionId target = VersionId.parse(JsonFields.at(json, GROUP, NAME));
+      return target == null ? null : new DescribeVersion(target);
+    }
+  }
+
+  /// Tries again to merge a parked version.
+  record MergeParkedVersion(VersionId target) implements AdminCommand {
+    private static final String GROUP = "Sync";
+    private static final String NAME = "ProcessBufferedChanges";
+
+    @Override
+    public Object toJson() {
+      return Map.of(GROUP, Map.of(NAME, target.toJson()));
+    }
+
+    private static @Nullable MergeParkedVersion parse(Object json) {
+      VersionId target = VersionId.parse(JsonFields.at(json, GROUP, NAME));
+      return target == null ? null : new MergeParkedVersion(target);
+    }
+  }
+
+  /// One version of one actor, as the argument of a command.
+  record VersionId(ActorId actor, DbVersion version) {
+    private Object toJson() {
+      return new TreeMap<String, Object>(
+          Map.of("actor_id", actor.toUuidString(), "version", version.value()));
+    }
+
+    private static @Nullable VersionId parse(@Nullable Object json) {
+      if (JsonFields.at(json, "actor_id") instanceof String actor
+          && JsonFields.at(json, "version") instanceof Long version
+          && version >= 0) {
+        try {
+          return new VersionId(ActorId.parse(actor), new DbVersion(version));
+        } catch (IllegalArgumentException _) {
+          return null;
+        }
+      }
+      return null;
+    }
   }
 }

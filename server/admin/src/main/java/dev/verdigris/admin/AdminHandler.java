@@ -3,19 +3,20 @@ package dev.verdigris.admin;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Carries a command out.
+/// Executes admin requests of one type.
 @FunctionalInterface
-public interface AdminHandler {
-  /// Where a handler puts what it has to say, in order.
+public interface AdminHandler<R extends AdminRequest> {
+  /// Sends the replies to a request, in order.
   interface Replies {
-    /// A line for the operator.
+    /// Sends a line for the operator.
     void log(String message) throws IOException;
 
-    /// A value: maps with string keys, lists, strings, numbers, booleans and null.
+    /// Sends a value that consists of maps with string keys, lists, strings, numbers, booleans and
+    /// null.
     void json(@Nullable Object value) throws IOException;
   }
 
-  /// Runs on the connection's virtual thread and may block. When it returns, the client is told
-  /// of success; when it throws, of the failure.
-  void handle(AdminCommand command, Replies replies) throws Exception;
+  /// Runs on the connection's virtual thread and may block. The client receives `"Success"` when
+  /// this method returns, and the message of the exception if it throws.
+  void handle(R request, Replies replies) throws Exception;
 }

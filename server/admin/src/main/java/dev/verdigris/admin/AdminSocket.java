@@ -22,10 +22,10 @@ import java.nio.file.attribute.UserPrincipal;
 import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,7 +60,7 @@ public final class AdminSocket implements AutoCloseable {
   private final @Nullable Object file;
   private final UserPrincipal owner;
   private final ServerSocketChannel server;
-  private final AdminHandler handler;
+  private final List<AdminRoute<?>> routes;
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
 
@@ -69,18 +69,18 @@ public final class AdminSocket implements AutoCloseable {
       @Nullable Object file,
       UserPrincipal owner,
       ServerSocketChannel server,
-      AdminHandler handler) {
+      List<AdminRoute<?>> routes) {
     this.path = path;
     this.file = file;
     this.owner = owner;
     this.server = server;
-    this.handler = handler;
+    this.routes = List.copyOf(routes);
   }
 
   /// Listens at `path`, replacing a socket that a dead process left there.
   ///
   /// @throws IOException if the path cannot be used, or a living process listens there
-  public static AdminSocket open(Path path, AdminHandler handler) throws IOException {
+  public static AdminSocket open(Path path, List<AdminRoute<?>> routes) throws IOException {
     Path place = path.toAbsolutePath();
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     @Nullable Object file;
@@ -99,7 +99,7 @@ public final class AdminSocket implements AutoCloseable {
               + ". Set admin.uds_path to another path",
           failure);
     }
-    var socket = new AdminSocket(place, file, owner, server, handler);
+    var socket = new AdminSocket(place, file, owner, server, routes);
     Thread.ofVirtual().name("admin-accept").start(socket::accept);
     return socket;
   }
@@ -178,12 +178,10 @@ public final class AdminSocket implements AutoCloseable {
         if (frame == null) {
           return;
         }
-        Optional<AdminCommand> command = parse(frame);
-        if (command.isEmpty()) {
+        if (!answer(client, parse(frame))) {
           error(client, "not a command this node knows");
           return;
         }
-        answer(client, command.get());
       }
     } catch (ClosedChannelException | EOFException _) {
       // The client left, or we are closing.
@@ -206,28 +204,46 @@ public final class AdminSocket implements AutoCloseable {
     return peer.equals(owner) || peer.getName().equals("root");
   }
 
-  private static Optional<AdminCommand> parse(byte[] frame) {
+  /// Returns the candidate requests in a frame. Each key of an object is a separate candidate, so
+  /// that unknown keys are ignored.
+  private static List<Object> parse(byte[] frame) {
     try {
-      return AdminCommand.of(JsonTree.parse(frame));
+      return switch (JsonTree.parse(frame)) {
+        case String name -> List.of(name);
+        case Map<?, ?> groups ->
+            groups.entrySet().stream()
+                .<Object>map(group -> Collections.singletonMap(group.getKey(), group.getValue()))
+                .toList();
+        case null, default -> List.of();
+      };
     } catch (JacksonException _) {
-      return Optional.empty();
+      return List.of();
     }
   }
 
-  private void answer(SocketChannel client, AdminCommand command) throws IOException {
+  /// Executes the first candidate that has a route, and sends the result.
+  ///
+  /// @return false if none has a route
+  private boolean answer(SocketChannel client, List<Object> candidates) throws IOException {
     try {
-      handler.handle(command, new Writer(client));
-    } catch (IOException gone) {
-      throw gone;
+      for (Object json : candidates) {
+        for (AdminRoute<?> route : routes) {
+          if (route.tryHandle(json, new Writer(client))) {
+            writeFrame(client, "Success");
+            return true;
+          }
+        }
+      }
+      return false;
+    } catch (IOException disconnected) {
+      throw disconnected;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       error(client, "the node is stopping");
-      return;
     } catch (Exception failure) {
       error(client, String.valueOf(failure.getMessage()));
-      return;
     }
-    writeFrame(client, "Success");
+    return true;
   }
 
   private record Writer(SocketChannel client) implements AdminHandler.Replies {

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AdminSocketTest {
+  private static final List<AdminRoute<?>> ACCEPT_ALL = routes((_, _) -> {});
+
   @TempDir Path folder;
 
   private AdminSocket socket;
@@ -44,6 +46,10 @@ class AdminSocketTest {
         }
       };
 
+  private static List<AdminRoute<?>> routes(AdminHandler<AdminCommand> handler) {
+    return List.of(new AdminRoute<AdminCommand>(AdminCommand::fromJson, handler));
+  }
+
   private Path path() {
     return folder.resolve("run").resolve("admin.sock");
   }
@@ -53,18 +59,19 @@ class AdminSocketTest {
     socket =
         AdminSocket.open(
             path(),
-            (command, out) -> {
-              switch (command) {
-                case AdminCommand.Members _ -> {
-                  out.log("gathering");
-                  out.json(Map.of("id", 1L));
-                  out.json(null);
-                }
-                case AdminCommand.SetId(var cluster) -> out.log("cluster " + cluster);
-                case AdminCommand.Rejoin _ -> throw new IllegalStateException("not now");
-                default -> {}
-              }
-            });
+            routes(
+                (command, out) -> {
+                  switch (command) {
+                    case BasicCommand.MEMBERS -> {
+                      out.log("gathering");
+                      out.json(Map.of("id", 1L));
+                      out.json(null);
+                    }
+                    case AdminCommand.SetClusterId(var cluster) -> out.log("cluster " + cluster);
+                    case BasicCommand.REJOIN -> throw new IllegalStateException("not now");
+                    default -> {}
+                  }
+                }));
   }
 
   @AfterEach
@@ -78,12 +85,12 @@ class AdminSocketTest {
     int left = bytesMax - (folder + "//admin.sock").length();
     for (int length : new int[] {left, left + 1, 255}) {
       Path place = folder.resolve("x".repeat(length)).resolve("admin.sock");
-      try (var _ = AdminSocket.open(place, (_, _) -> {});
+      try (var _ = AdminSocket.open(place, ACCEPT_ALL);
           AdminClient client = AdminClient.connect(place)) {
         client.ask("\"Ping\"", replies);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place)))
             .isEqualTo("rw-------");
-        assertThatThrownBy(() -> AdminSocket.open(place, (_, _) -> {}))
+        assertThatThrownBy(() -> AdminSocket.open(place, ACCEPT_ALL))
             .hasMessageContaining("another process listens");
       }
       assertThat(place.getParent()).isEmptyDirectory();
@@ -93,7 +100,7 @@ class AdminSocketTest {
   @Test
   void aNodeThatStopsLeavesTheSocketOfAnotherWhereItIs() throws IOException {
     Files.delete(path()); // as those do who clean up in /tmp
-    try (var _ = AdminSocket.open(path(), (_, _) -> {})) {
+    try (var _ = AdminSocket.open(path(), ACCEPT_ALL)) {
       socket.close();
       try (AdminClient client = AdminClient.connect(path())) {
         client.ask("\"Ping\"", replies);
@@ -107,13 +114,13 @@ class AdminSocketTest {
     Path pipe = folder.resolve("pipe"); // stands for /dev/null, where no test may go
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
     Object kind = Files.getAttribute(pipe, "unix:mode");
-    assertThatThrownBy(() -> AdminSocket.open(pipe, (_, _) -> {}))
+    assertThatThrownBy(() -> AdminSocket.open(pipe, ACCEPT_ALL))
         .hasMessageContaining(pipe + " is there already, as something else");
     assertThat(Files.getAttribute(pipe, "unix:mode")).isEqualTo(kind);
 
     Path file = Files.writeString(folder.resolve("state.db"), "rows");
     for (Path place : List.of(file, file.resolve("admin.sock"))) {
-      assertThatThrownBy(() -> AdminSocket.open(place, (_, _) -> {}))
+      assertThatThrownBy(() -> AdminSocket.open(place, ACCEPT_ALL))
           .hasMessageContaining("Set admin.uds_path")
           .hasMessageContaining(file + " is there already, as something else");
     }
@@ -122,17 +129,18 @@ class AdminSocketTest {
 
   @Test
   void onlyAReloadThatSaysSoMayDestroy() {
-    assertThat(AdminCommand.of("Reload")).contains(new AdminCommand.Reload(false));
-    assertThat(AdminCommand.of(Map.of("Reload", Map.of())))
-        .contains(new AdminCommand.Reload(false));
-    assertThat(AdminCommand.of(Map.of("Reload", Map.of("allow_destructive", "yes"))))
-        .contains(new AdminCommand.Reload(false));
-    assertThat(AdminCommand.of(Map.of("Reload", Map.of("allow_destructive", true))))
-        .contains(new AdminCommand.Reload(true));
-    assertThat(AdminCommand.of("Vacuum")).contains(new AdminCommand.Vacuum(Duration.ofSeconds(30)));
-    assertThat(AdminCommand.of(Map.of("Vacuum", Map.of("max_wait_seconds", 5L))))
-        .contains(new AdminCommand.Vacuum(Duration.ofSeconds(5)));
-    assertThat(AdminCommand.of(Map.of("Vacuum", Map.of("max_wait_seconds", 0L)))).isEmpty();
+    assertThat(AdminCommand.fromJson("Reload")).isEqualTo(new AdminCommand.Reload(false));
+    assertThat(AdminCommand.fromJson(Map.of("Reload", Map.of())))
+        .isEqualTo(new AdminCommand.Reload(false));
+    assertThat(AdminCommand.fromJson(Map.of("Reload", Map.of("allow_destructive", "yes"))))
+        .isEqualTo(new AdminCommand.Reload(false));
+    assertThat(AdminCommand.fromJson(Map.of("Reload", Map.of("allow_destructive", true))))
+        .isEqualTo(new AdminCommand.Reload(true));
+    assertThat(AdminCommand.fromJson("Vacuum"))
+        .isEqualTo(new AdminCommand.Vacuum(Duration.ofSeconds(30)));
+    assertThat(AdminCommand.fromJson(Map.of("Vacuum", Map.of("max_wait_seconds", 5L))))
+        .isEqualTo(new AdminCommand.Vacuum(Duration.ofSeconds(5)));
+    assertThat(AdminCommand.fromJson(Map.of("Vacuum", Map.of("max_wait_seconds", 0L)))).isNull();
   }
 
   @Test
@@ -207,13 +215,13 @@ class AdminSocketTest {
 
   @Test
   void aSocketInUseIsNotTakenButADeadOneIs() throws IOException {
-    assertThatThrownBy(() -> AdminSocket.open(path(), (_, _) -> {}))
+    assertThatThrownBy(() -> AdminSocket.open(path(), ACCEPT_ALL))
         .hasMessageContaining("another process listens");
     Path dead = folder.resolve("dead.sock");
     try (var former = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       former.bind(UnixDomainSocketAddress.of(dead));
     }
-    try (AdminSocket second = AdminSocket.open(dead, (_, _) -> {});
+    try (AdminSocket second = AdminSocket.open(dead, ACCEPT_ALL);
         AdminClient client = AdminClient.connect(dead)) {
       client.ask("\"Ping\"", replies);
       assertThat(second).isNotNull();

@@ -1,6 +1,10 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.component.Component;
 import dev.verdigris.config.Config;
+import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.config.Telemetry;
+import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.InvariantViolation;
 import dev.verdigris.node.lifecycle.NodeException;
@@ -15,9 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A running server: a node together with its listeners and background services.
+/// A running server: a node together with its components.
 ///
-/// When the node restarts as a new actor, all services are closed and started again, which closes
+/// When the node restarts as a new actor, all components are closed and started again, which closes
 /// every client connection. All methods are thread-safe.
 public final class Agent implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Agent.class.getName());
@@ -36,7 +40,7 @@ public final class Agent implements AutoCloseable {
   ///
   /// @throws AgentException if it cannot start; nothing is left running
   public static Agent start(Config config) throws AgentException, InterruptedException {
-    ReloadBindings.setLog(config.log());
+    ReloadBindings.configureLogging(config.log());
     for (String warning : config.warnings()) {
       LOG.log(Level.WARNING, "configuration: {0}", warning);
     }
@@ -57,8 +61,12 @@ public final class Agent implements AutoCloseable {
     return node().actor();
   }
 
+  private ComponentSet components() {
+    return server.running().components();
+  }
+
   NodeContext node() {
-    return server.running().node();
+    return components().node();
   }
 
   Store store() {
@@ -72,27 +80,29 @@ public final class Agent implements AutoCloseable {
 
   /// Returns the addresses of the HTTP API, with the actual port where port 0 was configured.
   public List<InetSocketAddress> apiAddresses() {
-    return server.running().http().localAddresses();
+    return components().addresses(ApiSettings.class);
   }
 
   /// Returns the addresses of the PostgreSQL listeners, with their actual ports.
   public List<InetSocketAddress> postgresAddresses() {
-    return server.running().postgres().addresses();
+    return components().addresses(PostgresConfig.class);
   }
 
   /// Returns the address of the Prometheus endpoint, or null if there is none.
   public @Nullable InetSocketAddress metricsAddress() {
-    return server.running().telemetry().metricsAddress();
+    return components().addresses(Telemetry.class).stream().findFirst().orElse(null);
   }
 
   /// Returns the state of the node as one line for an operator. Blocks until every thread that
   /// peers and clients depend on has responded, so it also serves as a liveness check.
   public String statusLine() throws InterruptedException {
-    ServerHooks.Running running = server.running();
-    running.http().awaitTurn();
+    ComponentSet components = components();
+    for (Component<?> component : components.all()) {
+      component.awaitResponsive();
+    }
     try {
-      int alive = running.node().protocolStats().swim().alive();
-      return switch (running.node().store().health()) {
+      int alive = components.node().protocolStats().swim().alive();
+      return switch (components.node().store().health()) {
         case Health.Well _ -> "serving; other nodes up: " + alive;
         case Health.Unwell(var since, var reason) -> "cannot write since " + since + ": " + reason;
       };

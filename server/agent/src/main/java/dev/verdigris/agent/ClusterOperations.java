@@ -1,6 +1,5 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
@@ -22,43 +21,44 @@ import org.jspecify.annotations.Nullable;
 
 /// Who is in the cluster, and our own place in it.
 record ClusterOperations(NodeContext node) {
-  void handle(AdminCommand.Cluster command, Replies replies)
-      throws IOException, InterruptedException {
-    switch (command) {
-      case AdminCommand.Members _ -> {
-        SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
-        for (MemberView member : node.members()) {
-          if (member.liveness().isActive()) {
-            replies.json(member(member, syncs.get(member.identity().actor())));
-          }
-        }
-      }
-      case AdminCommand.MembershipStates _ -> {
-        replies.log("gathering membership states");
-        for (MemberView member : node.members()) {
-          replies.json(membershipState(member));
-        }
-      }
-      case AdminCommand.ClusterLag _ -> {
-        replies.json(SyncOperations.lag(node.lag(), node.protocolStats().peers()));
-        for (PeerBehind peer : node.peersBehind()) {
-          replies.json(lagOf(peer));
-        }
-      }
-      case AdminCommand.Unreached _ -> {
-        for (Unreached peer : node.unreachablePeers()) {
-          replies.json(unreached(peer));
-        }
-      }
-      case AdminCommand.Rejoin _ -> {
-        node.rejoin();
-        replies.log("rejoining with a new identity");
-      }
-      case AdminCommand.SetId(var id) -> {
-        node.moveToCluster(id);
-        replies.log("moved to cluster " + id);
+  void listMembers(Replies replies) throws IOException, InterruptedException {
+    SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
+    for (MemberView member : node.members()) {
+      if (member.liveness().isActive()) {
+        replies.json(member(member, syncs.get(member.identity().actor())));
       }
     }
+  }
+
+  void listMembershipStates(Replies replies) throws IOException, InterruptedException {
+    replies.log("gathering membership states");
+    for (MemberView member : node.members()) {
+      replies.json(membershipState(member));
+    }
+  }
+
+  /// Replies with this node's own lag, followed by the lag of each active member.
+  void reportLag(Replies replies) throws IOException, InterruptedException {
+    replies.json(SyncOperations.lag(node.lag(), node.protocolStats().peers()));
+    for (PeerBehind peer : node.peersBehind()) {
+      replies.json(lagOf(peer));
+    }
+  }
+
+  void listUnreachablePeers(Replies replies) throws IOException, InterruptedException {
+    for (Unreached peer : node.unreachablePeers()) {
+      replies.json(unreached(peer));
+    }
+  }
+
+  void rejoin(Replies replies) throws IOException, InterruptedException {
+    node.rejoin();
+    replies.log("rejoining with a new identity");
+  }
+
+  void moveTo(int clusterId, Replies replies) throws IOException, InterruptedException {
+    node.moveToCluster(clusterId);
+    replies.log("moved to cluster " + clusterId);
   }
 
   private static Map<String, @Nullable Object> member(

@@ -2,7 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.config.Effective;
+import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.storage.SchemaReconciler;
@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,8 @@ final class ConfigReloader implements AutoCloseable {
 
   private static final List<String> OF_SCHEMA = List.of("db.schema_paths", "db.ddl");
 
-  /// @param keys that it takes up; a section stands for all its keys
-  private record User(List<String> keys, Part part) {
-    boolean takesUp(String key) {
-      return keys.stream().anyMatch(own -> key.equals(own) || key.startsWith(own + "."));
-    }
-  }
+  /// @param takesUp tests the path of a key
+  private record User(Predicate<String> takesUp, Part part) {}
 
   /// A part of the node that goes by some keys.
   interface Part {
@@ -101,6 +98,11 @@ final class ConfigReloader implements AutoCloseable {
   ///
   /// @param part is given a configuration in which at least one has changed
   void on(List<String> keys, Part part) {
+    on(key -> keys.stream().anyMatch(own -> key.equals(own) || key.startsWith(own + ".")), part);
+  }
+
+  /// Does the same as [#on(List, Part)] for the keys whose paths match a predicate.
+  void on(Predicate<String> keys, Part part) {
     users.add(new User(keys, part));
   }
 
@@ -108,8 +110,8 @@ final class ConfigReloader implements AutoCloseable {
   ///
   /// @param latest `started`, or a later one that the node has taken up before it began anew
   void start(Config latest) {
-    for (Effective key : started.keys()) {
-      if (key.isLive() && users.stream().noneMatch(user -> user.takesUp(key.key()))) {
+    for (EffectiveSetting key : started.settings()) {
+      if (key.isReloadable() && users.stream().noneMatch(user -> user.takesUp().test(key.key()))) {
         throw new IllegalStateException("nobody takes up " + key.key());
       }
     }
@@ -141,19 +143,19 @@ final class ConfigReloader implements AutoCloseable {
   }
 
   /// Every key as the node goes by it; what waits for a restart has the value of the start.
-  synchronized List<Effective> inForce() {
-    Map<String, Effective> now =
-        current.keys().stream().collect(Collectors.toMap(Effective::key, key -> key));
-    Stream<Effective> kept =
-        started.keys().stream()
-            .filter(key -> !key.isLive())
+  synchronized List<EffectiveSetting> inForce() {
+    Map<String, EffectiveSetting> now =
+        current.settings().stream().collect(Collectors.toMap(EffectiveSetting::key, key -> key));
+    Stream<EffectiveSetting> kept =
+        started.settings().stream()
+            .filter(key -> !key.isReloadable())
             .map(
                 key -> {
-                  Effective next = now.get(key.key()); // from where it stands now
+                  EffectiveSetting next = now.get(key.key()); // from where it stands now
                   return next != null && next.value().equals(key.value()) ? next : key;
                 });
-    return Stream.concat(kept, now.values().stream().filter(Effective::isLive))
-        .sorted(Comparator.comparing(Effective::key))
+    return Stream.concat(kept, now.values().stream().filter(EffectiveSetting::isReloadable))
+        .sorted(Comparator.comparing(EffectiveSetting::key))
         .toList();
   }
 
@@ -218,7 +220,7 @@ final class ConfigReloader implements AutoCloseable {
   synchronized Outcome read() {
     List<Path> names = current.files();
     var known = new FileWatcher(names);
-    Config next = current.source().read();
+    Config next = current.source().read(current.schema());
     Outcome outcome = take(next);
     files = next.files().equals(names) ? known : new FileWatcher(next.files()).asIfNew();
     return outcome;
@@ -231,7 +233,7 @@ final class ConfigReloader implements AutoCloseable {
     var refused = new ArrayList<String>();
     var kept = new TreeSet<String>();
     for (User user : users) {
-      List<String> keys = changed.stream().filter(user::takesUp).toList();
+      List<String> keys = changed.stream().filter(user.takesUp()).toList();
       if (!keys.isEmpty()) {
         try {
           user.part().use(next);
@@ -274,9 +276,9 @@ final class ConfigReloader implements AutoCloseable {
   }
 
   private static Map<String, Optional<Object>> values(Config config, boolean live) {
-    return config.keys().stream()
-        .filter(key -> key.isLive() == live)
-        .collect(Collectors.toMap(Effective::key, Effective::value));
+    return config.settings().stream()
+        .filter(key -> key.isReloadable() == live)
+        .collect(Collectors.toMap(EffectiveSetting::key, EffectiveSetting::value));
   }
 
   @Override

@@ -1,10 +1,7 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.admin.AdminCommand;
-import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.live.LiveInfo;
 import dev.verdigris.live.LiveQueries;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,14 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What operators see of live queries.
 record LiveOperations(LiveQueries live) {
-  void handle(AdminCommand.Subs command, Replies replies) throws IOException {
-    switch (command) {
-      case AdminCommand.SubsList _ -> replies.json(list());
-      case AdminCommand.SubsInfo(var hash, var id) -> replies.json(info(hash, id));
-    }
-  }
 
-  private List<Map<String, @Nullable Object>> list() {
+  List<Map<String, @Nullable Object>> list() {
     return live.list().stream()
         .map(
             query -> {
@@ -37,7 +28,7 @@ record LiveOperations(LiveQueries live) {
   /// Of one, by the hash of its text or else by its id.
   ///
   /// @throws IllegalArgumentException if neither is given, or there is none
-  private Map<String, @Nullable Object> info(@Nullable String hash, @Nullable String id) {
+  Map<String, @Nullable Object> info(@Nullable String hash, @Nullable String id) {
     if (hash == null && id == null) {
       throw new IllegalArgumentException("specify hash or id for subscription");
     }

@@ -1,6 +1,5 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.logs.Logging;
@@ -11,19 +10,14 @@ import java.util.function.Supplier;
 ///
 /// @param configured what a reset goes back to
 record LogOperations(Supplier<LogFilter> configured) {
-  void handle(AdminCommand.Log command, Replies replies) throws IOException {
-    switch (command) {
-      case AdminCommand.SetLog(var text) -> set(LogFilter.parse(text), replies);
-      case AdminCommand.ResetLog _ -> {
-        Logging.set(configured.get());
-        replies.log("the log filter is " + configured.get());
-      }
-    }
+  void reset(Replies replies) throws IOException {
+    Logging.set(configured.get());
+    replies.log("the log filter is " + configured.get());
   }
 
   /// Differs from upstream, which reports what is invalid before it applies the rest: its clients
   /// stop reading there.
-  private static void set(LogFilter filter, Replies replies) throws IOException {
+  void set(LogFilter filter, Replies replies) throws IOException {
     if (filter.text().isEmpty()) {
       throw new IllegalArgumentException(
           "nothing has changed: "

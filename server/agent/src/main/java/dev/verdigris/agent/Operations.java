@@ -2,68 +2,89 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler;
-import dev.verdigris.config.Effective;
-import dev.verdigris.live.LiveQueries;
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.config.EffectiveSetting;
+import dev.verdigris.logs.LogFilter;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.schema.Permission;
 import dev.verdigris.store.Store;
+import java.io.IOException;
+import java.time.Instant;
 import java.util.stream.Collectors;
 
-/// Gives each operator's command to the handler of its area; `docs/admin.md` describes them.
-final class Operations implements AdminHandler {
+/// Dispatches the server's own admin commands to the class for their area.
+final class Operations implements AdminHandler<AdminCommand> {
+  private final Store store;
+  private final ConfigReloader reloader;
   private final ClusterOperations cluster;
   private final SyncOperations sync;
   private final SchemaOperations schema;
   private final LiveOperations live;
   private final StatsOperations stats;
   private final LogOperations log;
-  private final VersionOperations books;
-  private final LifecycleOperations life;
-  private final TemplateFiles templates;
-  private final ConfigReloader config;
-  private final Store store;
+  private final VersionOperations versions;
+  private final LifecycleOperations lifecycle;
 
-  Operations(
-      NodeContext node,
-      Backups backups,
-      TemplateFiles templates,
-      ConfigReloader config,
-      LifecycleOperations.Whereabouts where,
-      StopRequest stop) {
-    Store store = node.store();
-    LiveQueries live = node.liveQueries();
+  Operations(ComponentSet components, ConfigReloader reloader, StopRequest stopRequest) {
+    NodeContext node = components.node();
+    this.store = node.store();
+    this.reloader = reloader;
     this.cluster = new ClusterOperations(node);
     this.sync = new SyncOperations(node);
-    this.schema = new SchemaOperations(config, node.schema(), store);
-    this.live = new LiveOperations(live);
-    this.stats = new StatsOperations(node, store, backups);
-    this.log = new LogOperations(() -> config.config().log().filter());
-    this.books = new VersionOperations(node, store);
-    this.templates = templates;
-    this.config = config;
-    this.store = store;
-    this.life = new LifecycleOperations(node, store, live, where, stop);
+    this.schema = new SchemaOperations(reloader, node.schema(), store);
+    this.live = new LiveOperations(node.liveQueries());
+    this.stats = new StatsOperations(node, store, components.all());
+    this.log = new LogOperations(() -> reloader.config().log().filter());
+    this.versions = new VersionOperations(node, store);
+    this.lifecycle = new LifecycleOperations(components, Instant.now(), stopRequest);
   }
 
   @Override
-  public void handle(AdminCommand command, Replies replies) throws Exception {
+  public void handle(AdminCommand command, Replies replies)
+      throws IOException, InterruptedException {
     switch (command) {
-      case AdminCommand.Ping _ -> {}
-      case AdminCommand.Stats _ -> replies.json(stats.all());
-      case AdminCommand.Digest _ -> replies.json(stats.digest());
-      case AdminCommand.Conflicts _ -> ConflictReport.reply(store, replies);
-      case AdminCommand.Configuration _ ->
+      case BasicCommand.PING -> {}
+      case BasicCommand.STATUS -> replies.json(lifecycle.status().toJson());
+      case BasicCommand.HEALTH -> lifecycle.checkHealth(replies);
+      case BasicCommand.VERSION -> lifecycle.reportVersion(replies);
+      case BasicCommand.CHECKPOINT -> lifecycle.checkpoint(replies);
+      case BasicCommand.SHUTDOWN -> lifecycle.shutDown(replies);
+      case AdminCommand.Vacuum(var maxWait) -> VacuumOperation.run(store.vacuum(maxWait), replies);
+      case BasicCommand.STATS -> replies.json(stats.all());
+      case BasicCommand.DIGEST -> replies.json(stats.digest().toJson());
+      case BasicCommand.CONFLICTS -> ConflictReport.reply(store, replies);
+      case BasicCommand.CONFIG ->
           replies.json(
-              config.inForce().stream()
-                  .map(Effective::toml)
+              reloader.inForce().stream()
+                  .map(EffectiveSetting::toml)
                   .collect(Collectors.joining("\n", "", "\n")));
-      case AdminCommand.TemplatesStatus _ -> replies.json(templates.status());
-      case AdminCommand.Cluster about -> cluster.handle(about, replies);
-      case AdminCommand.Sync about -> sync.handle(about, replies);
-      case AdminCommand.Schema about -> schema.handle(about, replies);
-      case AdminCommand.Subs about -> live.handle(about, replies);
-      case AdminCommand.Log about -> log.handle(about, replies);
-      case AdminCommand.Books about -> books.handle(about, replies);
-      case AdminCommand.Life about -> life.handle(about, replies);
+      case BasicCommand.RELOAD_DICTS ->
+          replies.log("nothing to reload: this node compresses without dictionaries");
+      case BasicCommand.PLUMTREE_STATS ->
+          throw new IllegalStateException(
+              "this node does not broadcast by plumtree: see `cluster stats`");
+      case BasicCommand.MEMBERS -> cluster.listMembers(replies);
+      case BasicCommand.MEMBERSHIP_STATES -> cluster.listMembershipStates(replies);
+      case BasicCommand.CLUSTER_LAG -> cluster.reportLag(replies);
+      case BasicCommand.UNREACHABLE_PEERS -> cluster.listUnreachablePeers(replies);
+      case BasicCommand.REJOIN -> cluster.rejoin(replies);
+      case AdminCommand.SetClusterId(var id) -> cluster.moveTo(id, replies);
+      case BasicCommand.SYNC_STATE -> sync.reportState(replies);
+      case BasicCommand.SYNC_LAG -> sync.reportLag(replies);
+      case BasicCommand.CHECK_VERSIONS -> versions.check(replies);
+      case BasicCommand.RECONCILE_GAPS -> versions.reconcile(replies);
+      case AdminCommand.DescribeVersion(var target) ->
+          versions.describe(target.actor(), target.version(), replies);
+      case AdminCommand.MergeParkedVersion(var target) ->
+          versions.mergeParked(target.actor(), target.version(), replies);
+      case AdminCommand.Reload(var allowDestructive) ->
+          schema.reload(allowDestructive ? Permission.DESTRUCTIVE : Permission.ADDITIVE, replies);
+      case BasicCommand.SCHEMA_STATE -> schema.reportState(replies);
+      case BasicCommand.SCHEMA_SQL -> schema.reportSql(replies);
+      case BasicCommand.LIST_LIVE_QUERIES -> replies.json(live.list());
+      case AdminCommand.DescribeLiveQuery(var hash, var id) -> replies.json(live.info(hash, id));
+      case AdminCommand.SetLogFilter(var filter) -> log.set(LogFilter.parse(filter), replies);
+      case BasicCommand.RESET_LOG_FILTER -> log.reset(replies);
     }
   }
 }

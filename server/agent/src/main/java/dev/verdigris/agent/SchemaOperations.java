@@ -1,6 +1,5 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
@@ -10,17 +9,15 @@ import java.io.IOException;
 
 /// What the schema is, and reading its files and the configuration again.
 record SchemaOperations(ConfigReloader config, SchemaReconciler schema, Store store) {
-  void handle(AdminCommand.Schema command, Replies replies) throws IOException {
-    switch (command) {
-      case AdminCommand.Reload(var allowDestructive) ->
-          reload(allowDestructive ? Permission.DESTRUCTIVE : Permission.ADDITIVE, replies);
-      case AdminCommand.SchemaState _ ->
-          replies.json(SchemaReport.of(schema, store.schemaStock(), store.schemaView()));
-      case AdminCommand.SchemaSql _ -> replies.json(SchemaReport.sql(schema, store.schemaView()));
-    }
+  void reportState(Replies replies) throws IOException {
+    replies.json(SchemaReport.of(schema, store.schemaStock(), store.schemaView()));
   }
 
-  private void reload(Permission permission, Replies replies) throws IOException {
+  void reportSql(Replies replies) throws IOException {
+    replies.json(SchemaReport.sql(schema, store.schemaView()));
+  }
+
+  void reload(Permission permission, Replies replies) throws IOException {
     ConfigReloader.Outcome outcome = config.read();
     for (String line : outcome.lines()) {
       replies.log(line);

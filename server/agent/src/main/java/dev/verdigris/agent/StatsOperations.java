@@ -1,6 +1,8 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.admin.DigestReply;
 import dev.verdigris.broadcast.BroadcastStats;
+import dev.verdigris.component.Component;
 import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
 import dev.verdigris.net.TransportStats;
@@ -19,12 +21,13 @@ import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Figures of all parts of the node.
-record StatsOperations(NodeContext node, Store store, Backups backups) {
+record StatsOperations(NodeContext node, Store store, List<Component<?>> components) {
   Map<String, Object> all() throws InterruptedException {
     ProtocolStats node = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();
@@ -37,10 +40,7 @@ record StatsOperations(NodeContext node, Store store, Backups backups) {
     json.put("sync", sync(node.sync()));
     json.put("transport", transport(this.node.transportStats()));
     json.put("store", store(store.stats()));
-    Map<String, @Nullable Object> backup = backups.stats();
-    if (backup != null) {
-      json.put("backup", backup);
-    }
+    components.forEach(component -> json.putAll(component.stats()));
     json.put(
         "deletions",
         this.node.inspect(
@@ -191,12 +191,11 @@ record StatsOperations(NodeContext node, Store store, Backups backups) {
     return json;
   }
 
-  Map<String, Object> digest() {
+  DigestReply digest() {
     ContentDigest digest = store.digest();
-    var json = new LinkedHashMap<String, Object>();
-    json.put("row_count", digest.rowCount());
-    json.put("rows", "%016x".formatted(digest.rows()));
-    json.put("clocks", "%016x".formatted(digest.clocks() + digest.tombstones()));
-    return json;
+    return new DigestReply(
+        digest.rowCount(),
+        "%016x".formatted(digest.rows()),
+        "%016x".formatted(digest.clocks() + digest.tombstones()));
   }
 }

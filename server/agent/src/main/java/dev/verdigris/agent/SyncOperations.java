@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.SyncStateReply;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
@@ -20,19 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /// What the node holds of every actor, and what it misses.
 record SyncOperations(NodeContext node) {
-  void handle(AdminCommand.Sync command, Replies replies) throws IOException, InterruptedException {
-    switch (command) {
-      case AdminCommand.SyncState _ -> {
-        replies.log("generating the sync state");
-        replies.json(syncState(node.actor(), node.inspect(NodeStateMachine::syncState)));
-      }
-      case AdminCommand.Lag _ -> {
-        LagView lag = node.lag();
-        replies.json(lag(lag, node.protocolStats().peers()));
-        for (LagView.OfActor actor : lag.actors()) {
-          replies.json(lagOf(actor));
-        }
-      }
+  void reportState(Replies replies) throws IOException, InterruptedException {
+    replies.log("generating the sync state");
+    replies.json(syncState(node.actor(), node.inspect(NodeStateMachine::syncState)).toJson());
+  }
+
+  /// Replies with the total lag, followed by the lag for each actor.
+  void reportLag(Replies replies) throws IOException, InterruptedException {
+    LagView lag = node.lag();
+    replies.json(lag(lag, node.protocolStats().peers()));
+    for (LagView.OfActor actor : lag.actors()) {
+      replies.json(lagOf(actor));
     }
   }
 
@@ -58,10 +56,10 @@ record SyncOperations(NodeContext node) {
     return duration.toMillis() / 1e3;
   }
 
-  private static Map<String, @Nullable Object> syncState(ActorId self, SyncState state) {
-    var heads = new LinkedHashMap<String, Object>();
-    var need = new LinkedHashMap<String, Object>();
-    var partialNeed = new LinkedHashMap<String, Object>();
+  private static SyncStateReply syncState(ActorId self, SyncState state) {
+    var heads = new LinkedHashMap<String, Long>();
+    var need = new LinkedHashMap<String, @Nullable Object>();
+    var partialNeed = new LinkedHashMap<String, @Nullable Object>();
     for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
       String actor = entry.getKey().toUuidString();
       ActorVersions book = entry.getValue();
@@ -77,13 +75,7 @@ record SyncOperations(NodeContext node) {
         partialNeed.put(actor, versions);
       }
     }
-    var json = new TreeMap<String, @Nullable Object>();
-    json.put("actor_id", self.toUuidString());
-    json.put("heads", heads);
-    json.put("last_cleared_ts", null);
-    json.put("need", need);
-    json.put("partial_need", partialNeed);
-    return json;
+    return new SyncStateReply(self.toUuidString(), heads, need, partialNeed);
   }
 
   private static List<Map<String, Long>> ranges(RangeSet set) {

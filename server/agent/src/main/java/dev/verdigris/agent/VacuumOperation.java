@@ -1,9 +1,9 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.VacuumProgress;
 import dev.verdigris.store.Vacuum;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -83,10 +83,10 @@ final class VacuumOperation {
   }
 
   private static Map<String, Object> json(Vacuum.Progress progress) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("stage", progress.stage().name().toLowerCase(Locale.ROOT));
-    json.put("done_bytes", progress.doneBytes());
-    json.put("all_bytes", progress.allBytes());
-    return json;
+    return new VacuumProgress(
+            progress.stage().name().toLowerCase(Locale.ROOT),
+            progress.doneBytes(),
+            progress.allBytes())
+        .toJson();
   }
 }

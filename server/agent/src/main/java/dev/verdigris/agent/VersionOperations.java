@@ -1,6 +1,5 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.crr.merge.ParkedVersion;
 import dev.verdigris.model.ActorId;
@@ -29,15 +28,9 @@ record VersionOperations(NodeContext node, Store store) {
   /// How often what moves while it is compared is read again.
   private static final int READINGS_MAX = 20;
 
-  void handle(AdminCommand.Books command, Replies replies)
+  void describe(ActorId actor, DbVersion version, Replies replies)
       throws IOException, InterruptedException {
-    switch (command) {
-      case AdminCommand.CheckBooks _ -> check(replies);
-      case AdminCommand.ReconcileGaps _ -> reconcile(replies);
-      case AdminCommand.ProcessBuffered(var actor, var version) -> process(actor, version, replies);
-      case AdminCommand.ActorVersion(var actor, var version) ->
-          replies.json(state(known(actor), actor, version));
-    }
+    replies.json(state(known(actor), actor, version));
   }
 
   /// What the protocols know, what the database has, and the actors of whom that differs.
@@ -78,7 +71,7 @@ record VersionOperations(NodeContext node, Store store) {
     return books.getOrDefault(actor, ActorVersions.EMPTY);
   }
 
-  private void check(Replies replies) throws IOException, InterruptedException {
+  void check(Replies replies) throws IOException, InterruptedException {
     Comparison found = compare();
     List<ActorId> onlyKnown =
         found.different().stream().filter(actor -> !found.stored().containsKey(actor)).toList();
@@ -109,7 +102,7 @@ record VersionOperations(NodeContext node, Store store) {
     return actors.stream().map(ActorId::toUuidString).toList();
   }
 
-  private void reconcile(Replies replies) throws IOException, InterruptedException {
+  void reconcile(Replies replies) throws IOException, InterruptedException {
     int different = compare().different().size();
     if (different > 0) {
       node.reloadVersionVectors();
@@ -127,7 +120,7 @@ record VersionOperations(NodeContext node, Store store) {
     return book;
   }
 
-  private void process(ActorId actor, DbVersion version, Replies replies)
+  void mergeParked(ActorId actor, DbVersion version, Replies replies)
       throws IOException, InterruptedException {
     ActorVersions book = known(actor);
     Partial partial = book.partials().get(version);

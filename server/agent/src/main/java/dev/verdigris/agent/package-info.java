@@ -1,11 +1,8 @@
-/// The running node: the loop that drives `Node`, and everything wired together.
+/// The server: a node, its components, configuration reloading and the built-in admin commands.
 ///
-/// - Not here: decisions (`core`); SQL (`store`); sockets (`net`); routes (`verdigris.http`).
-/// - Imports: config, consul, logs, core, store, backup, net, http, postgres, admin, templates.
-///   Imported by: cli.
-/// - Thread: `Loop` is a guest on one of the transport's; see the table in `ARCHITECTURE.md`.
-/// - Start at: `Agent.start`, then `Loop.run`.
-/// - Sources: `ARCHITECTURE.md`.
+/// Start with [Agent], then read `ServerHooks`, which starts the components for each actor of the
+/// node. The components are listed in `dev.verdigris.config.Components` and implemented in their
+/// own modules. `ARCHITECTURE.md` lists the threads.
 @NullMarked
 package dev.verdigris.agent;
 

@@ -1,74 +1,32 @@
 package dev.verdigris.config;
 
+import static dev.verdigris.component.config.AccessKeys.BEARER_TOKEN;
+import static dev.verdigris.component.config.AccessKeys.CERTIFICATES;
+import static dev.verdigris.component.config.AccessKeys.PASSWORDS;
+import static dev.verdigris.component.config.AccessKeys.TOKENS;
+import static dev.verdigris.component.config.AccessKeys.USERS;
+import static dev.verdigris.component.config.AccessKeys.credentials;
+
 import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
 import java.util.HashSet;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// `[[access.users]]`: who may ask, and what they may do.
 final class AccessSection implements Section<AccessConfig> {
   private static final String SECTION = "access";
-  private static final String USERS = SECTION + ".users";
 
   private static final Key<String> NAME = Key.of(USERS + ".*.name", Types.TEXT).required().live();
   private static final Key<Role> ROLE =
       Key.of(USERS + ".*.role", Types.choice(Role.class)).required().live();
-  private static final Key<List<PasswordHash>> PASSWORDS =
-      Key.of(
-              USERS + ".*.passwords",
-              Types.listOf(hash(PasswordHash::parse, "`verdigris access password`")))
-          .secret()
-          .live();
-  private static final Key<List<TokenHash>> TOKENS =
-      Key.of(USERS + ".*.tokens", Types.listOf(hash(TokenHash::parse, "`verdigris access token`")))
-          .secret()
-          .live();
-  private static final Key<List<String>> CERTIFICATES =
-      Key.of(USERS + ".*.certificates", Types.listOf(Types.TEXT)).live();
-
-  /// @param command that makes one
-  private static <T> Type<T> hash(Function<String, T> parser, String command) {
-    return setting -> {
-      try {
-        return parser.apply(String.valueOf(setting.value()));
-      } catch (IllegalArgumentException _) {
-        throw new InvalidValueException(
-            setting,
-            "what "
-                + command
-                + " prints: secrets do not stand here"
-                + " themselves, only their hashes");
-      }
-    };
-  }
-
-  /// Whether anybody has what a PostgreSQL listener asks for.
-  ///
-  /// @param withCertificate whether a certificate is enough there
-  static boolean canLogIn(Values values, boolean withCertificate) {
-    return values.names(USERS).stream()
-        .anyMatch(
-            user ->
-                !all(PASSWORDS, values, user).isEmpty()
-                    || withCertificate && !all(CERTIFICATES, values, user).isEmpty());
-  }
-
-  private static <T> List<T> all(Key<List<T>> key, Values values, String user) {
-    return values.find(key, user).orElse(List.of());
-  }
-
-  static boolean hasUsers(Values values) {
-    return values.has(USERS);
-  }
-
-  /// Whether the HTTP API asks for one of the users' tokens.
-  static boolean haveTokens(Values values) {
-    return values.names(USERS).stream().anyMatch(user -> !all(TOKENS, values, user).isEmpty());
-  }
 
   @Override
   public Class<AccessConfig> type() {
@@ -84,21 +42,19 @@ final class AccessSection implements Section<AccessConfig> {
   public void check(Values values) {
     refuseMisspelled(values);
     var names = new HashSet<String>();
-    values
-        .find(ApiSection.BEARER_TOKEN)
-        .ifPresent(token -> names.add(User.ofBearerToken(token).name()));
+    values.find(BEARER_TOKEN).ifPresent(token -> names.add(User.ofBearerToken(token).name()));
     var tokens = new HashSet<TokenHash>();
     for (String user : values.names(USERS)) {
       String name = values.find(NAME, user).orElse("");
       if (!name.isEmpty() && !names.add(name)) {
-        values.refuse(
+        values.reject(
             NAME,
             user,
             "two of " + USERS + " are called " + name + ": put what proves to be them into one");
       }
-      List<PasswordHash> passwords = all(PASSWORDS, values, user);
+      List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
       if (passwords.stream().anyMatch(password -> !password.isAlike(passwords.getFirst()))) {
-        values.refuse(
+        values.reject(
             PASSWORDS,
             user,
             "the passwords of "
@@ -109,14 +65,14 @@ final class AccessSection implements Section<AccessConfig> {
                 + name
                 + "`");
       }
-      for (TokenHash token : all(TOKENS, values, user)) {
+      for (TokenHash token : credentials(TOKENS, values, user)) {
         if (!tokens.add(token)) {
-          values.refuse(TOKENS, user, "a token of " + name + " is there twice");
+          values.reject(TOKENS, user, "a token of " + name + " is there twice");
         }
       }
       if (passwords.isEmpty()
-          && all(TOKENS, values, user).isEmpty()
-          && all(CERTIFICATES, values, user).isEmpty()) {
+          && credentials(TOKENS, values, user).isEmpty()
+          && credentials(CERTIFICATES, values, user).isEmpty()) {
         values.warn(
             "the user "
                 + name
@@ -128,22 +84,17 @@ final class AccessSection implements Section<AccessConfig> {
 
   /// Users whose key is misspelled would leave the API open to all.
   private static void refuseMisspelled(Values values) {
-    for (Setting unknown : values.unknown()) {
-      if (Keys.isIn(SECTION, unknown.name())
-          || Keys.meantBy(unknown.name())
-              .filter(key -> key.startsWith(TOKENS.path()))
-              .isPresent()) {
-        values.refuse(
-            unknown,
-            unknown.name()
-                + " ("
-                + unknown.origin()
-                + ") is no key, and"
-                + " may leave the API open to all: those of [["
-                + USERS
-                + "]] are name,"
-                + " role, passwords, tokens and certificates");
-      }
+    for (Setting unknown : values.misspellings(TOKENS, SECTION)) {
+      values.reject(
+          unknown,
+          unknown.name()
+              + " ("
+              + unknown.origin()
+              + ") is no key, and"
+              + " may leave the API open to all: those of [["
+              + USERS
+              + "]] are name,"
+              + " role, passwords, tokens and certificates");
     }
   }
 
@@ -156,11 +107,10 @@ final class AccessSection implements Section<AccessConfig> {
                     new User(
                         values.get(NAME, user),
                         values.get(ROLE, user),
-                        all(PASSWORDS, values, user),
-                        all(TOKENS, values, user),
-                        all(CERTIFICATES, values, user)));
+                        credentials(PASSWORDS, values, user),
+                        credentials(TOKENS, values, user),
+                        credentials(CERTIFICATES, values, user)));
     return new AccessConfig(
-        Stream.concat(users, values.find(ApiSection.BEARER_TOKEN).map(User::ofBearerToken).stream())
-            .toList());
+        Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList());
   }
 }

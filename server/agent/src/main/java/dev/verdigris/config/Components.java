@@ -1,13 +1,19 @@
 package dev.verdigris.config;
 
+import dev.verdigris.backup.component.BackupSection;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.consul.component.ConsulSection;
+import dev.verdigris.http.component.ApiSection;
+import dev.verdigris.metrics.component.TelemetrySection;
+import dev.verdigris.postgres.component.PostgresSection;
+import dev.verdigris.templates.component.TemplatesSection;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// The sections there are.
+/// The list of everything that a server consists of.
 final class Components {
-  /// In the order in which they are shown.
+  /// The sections of the configuration, in the order in which they are printed. Each one that is a
+  /// [ComponentType] also runs a component; components start in this order and stop in reverse. The
+  /// other sections configure the node or the process.
   static final List<Section<?>> ALL =
       List.of(
           new DbSection(),
@@ -24,20 +30,6 @@ final class Components {
           new TemplatesSection(),
           new ConsulSection(),
           new PathsSection());
-
-  /// The keys of secrets, each by the path of the key that names a file with it.
-  static final Map<String, Key<?>> SECRETS =
-      ALL.stream()
-          .flatMap(section -> section.keys().stream())
-          .filter(key -> key.is(Key.Trait.SECRET))
-          .collect(Collectors.toUnmodifiableMap(key -> key.inFile().path(), key -> key));
-
-  static final List<Key<?>> KEYS =
-      ALL.stream()
-          .flatMap(section -> section.keys().stream())
-          .<Key<?>>flatMap(
-              key -> key.is(Key.Trait.SECRET) ? Stream.of(key, key.inFile()) : Stream.of(key))
-          .toList();
 
   private Components() {}
 }

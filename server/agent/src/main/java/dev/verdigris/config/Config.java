@@ -1,5 +1,7 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Section;
+import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.node.settings.GossipSettings;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -165,25 +168,31 @@ public final class Config {
   /// @param colors null for those of a terminal
   public record Log(boolean json, @Nullable Boolean colors, LogFilter filter) {}
 
-  private final Map<Class<?>, Object> sections;
-  private final List<Effective> keys;
+  private final Map<Class<?>, Object> sections = new HashMap<>();
+  private final ConfigSchema schema;
+  private final List<EffectiveSetting> settings;
   private final List<String> warnings;
   private final ConfigSource source;
   private final List<Path> files;
 
   /// @param secrets files that hold secrets
   /// @throws ConfigException if `values` do not make a configuration
-  Config(Values values, ConfigSource source, List<Path> secrets) {
+  Config(ConfigSchema schema, ParsedValues values, ConfigSource source, List<Path> secrets) {
     if (!values.problems().isEmpty()) {
       throw new ConfigException(
           Stream.concat(
                   values.problems().stream(), values.warnings().stream().map("warning: "::concat))
               .collect(Collectors.joining("\n")));
     }
-    sections =
-        Sections.ALL.stream()
-            .collect(Collectors.toUnmodifiableMap(Section::type, section -> section.read(values)));
-    keys = Effective.of(values);
+    this.schema = schema;
+    for (Section<?> section : schema.sections()) {
+      sections.put(section.type(), section.read(values));
+    }
+    if (sections.get(ApiSettings.class) instanceof ApiSettings api) {
+      // The HTTP module cannot refer to the released record, which is nested in this class.
+      sections.put(Api.class, new Api(api.bindAddresses(), api.endpointName(), api.bearerToken()));
+    }
+    settings = EffectiveSetting.of(schema, values);
     warnings = List.copyOf(values.warnings());
     this.source = source;
     files = Stream.concat(Stream.ofNullable(source.file()), secrets.stream()).toList();
@@ -197,7 +206,8 @@ public final class Config {
   /// @param text that is in no file
   /// @param fileName for messages
   public static Config parse(String text, String fileName, Map<String, String> environment) {
-    return new ConfigSource(null, text, List.of(), environment, List.of()).parse(text, fileName);
+    return new ConfigSource(null, text, List.of(), environment, List.of())
+        .parse(ConfigSchema.DEFAULT, text, fileName);
   }
 
   /// The values of one section.
@@ -240,9 +250,27 @@ public final class Config {
     return warnings;
   }
 
-  /// Every key with its value and where that comes from.
+  /// Returns every key with its effective value and the origin of that value.
+  public List<EffectiveSetting> settings() {
+    return settings;
+  }
+
+  /// Returns the same information as [#settings].
+  ///
+  /// @deprecated use [#settings]
+  @Deprecated
   public List<Effective> keys() {
-    return keys;
+    return settings.stream()
+        .map(
+            each ->
+                new Effective(
+                    each.key(), each.value(), each.origin(), each.isSecret(), each.isReloadable()))
+        .toList();
+  }
+
+  /// Returns the sections and components that this configuration was read for.
+  public ConfigSchema schema() {
+    return schema;
   }
 
   /// Where it can be read again.

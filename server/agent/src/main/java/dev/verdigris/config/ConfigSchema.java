@@ -1,15 +1,21 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the key that is meant by a path as somebody wrote it.
-final class ConfigSchema {
+/// The sections and keys that a configuration may have. Also finds the key that a path refers to,
+/// allowing for aliases, case and misspellings. Immutable.
+public final class ConfigSchema {
   /// A key, and which one of those that its path stands for.
   ///
   /// @param name what stands in the place of the `*`; empty if there is none
@@ -48,17 +54,52 @@ final class ConfigSchema {
 
   private static final String ANY = "*";
   private static final int LETTERS_WRONG_MAX = 2;
-  private static final List<Pattern> PATTERNS = patterns();
 
-  private ConfigSchema() {}
+  /// The schema of the standard server.
+  public static final ConfigSchema DEFAULT = new ConfigSchema(Components.ALL);
 
-  private static List<Pattern> patterns() {
-    var patterns = new ArrayList<Pattern>();
-    for (Key<?> key : Sections.KEYS) {
+  private final List<Section<?>> sections;
+  private final List<Key<?>> keys = new ArrayList<>();
+  private final Map<String, Key<?>> secretsByFileKey = new HashMap<>();
+  private final List<Pattern> patterns = new ArrayList<>();
+
+  public ConfigSchema(List<Section<?>> sections) {
+    this.sections = List.copyOf(sections);
+    for (Section<?> section : sections) {
+      keys.addAll(keysOf(section));
+    }
+    for (Key<?> key : keys) {
+      if (key.is(Key.Trait.SECRET)) {
+        secretsByFileKey.put(key.inFile().path(), key);
+      }
       patterns.add(new Pattern(parts(key.path()), key));
       key.aliases().forEach(alias -> patterns.add(new Pattern(parts(alias), key)));
     }
-    return patterns;
+  }
+
+  public List<Section<?>> sections() {
+    return sections;
+  }
+
+  /// Returns the keys of a section, including the `-file` variant of each secret.
+  public static List<Key<?>> keysOf(Section<?> section) {
+    var all = new ArrayList<Key<?>>();
+    for (Key<?> key : section.keys()) {
+      all.add(key);
+      if (key.is(Key.Trait.SECRET)) {
+        all.add(key.inFile());
+      }
+    }
+    return all;
+  }
+
+  List<Key<?>> keys() {
+    return Collections.unmodifiableList(keys);
+  }
+
+  /// Returns the secret whose file is specified by `fileKey`, or null if it is another kind of key.
+  @Nullable Key<?> secretOf(Key<?> fileKey) {
+    return secretsByFileKey.get(fileKey.path());
   }
 
   static List<String> parts(String path) {
@@ -70,8 +111,8 @@ final class ConfigSchema {
   }
 
   /// The key at `written`, whatever its capitals, hyphens and aliases.
-  static Optional<Place> at(List<String> written) {
-    return PATTERNS.stream()
+  Optional<Place> at(List<String> written) {
+    return patterns.stream()
         .filter(
             pattern -> pattern.parts().size() == written.size() && begins(written, pattern.parts()))
         .map(pattern -> new Place(pattern.key(), name(pattern, written)))
@@ -87,8 +128,8 @@ final class ConfigSchema {
   }
 
   /// Whether `written` is a section, or a table in one.
-  static boolean isTable(List<String> written) {
-    return PATTERNS.stream()
+  boolean isTable(List<String> written) {
+    return patterns.stream()
         .anyMatch(
             pattern ->
                 pattern.parts().size() > written.size()
@@ -96,8 +137,8 @@ final class ConfigSchema {
   }
 
   /// Whether `written` is a table whose name users do not choose.
-  static boolean isNamedByUs(List<String> written) {
-    return PATTERNS.stream()
+  boolean isNamedByUs(List<String> written) {
+    return patterns.stream()
         .anyMatch(
             pattern ->
                 pattern.parts().size() > written.size()
@@ -123,15 +164,15 @@ final class ConfigSchema {
 
   /// The key that was probably meant by one that is none: the same in another section, or one
   /// that differs in a letter or two.
-  static Optional<String> meantBy(String unknown) {
+  Optional<String> meantBy(String unknown) {
     String written = normal(unknown);
     String name = lastPart(written);
     List<Key<?>> namesakes =
-        Sections.KEYS.stream().filter(key -> normal(lastPart(key.path())).equals(name)).toList();
+        keys.stream().filter(key -> normal(lastPart(key.path())).equals(name)).toList();
     if (namesakes.size() == 1) {
       return Optional.of(namesakes.getFirst().path());
     }
-    return Sections.KEYS.stream()
+    return keys.stream()
         .map(Key::path)
         .filter(path -> distance(path, written) <= LETTERS_WRONG_MAX)
         .min(Comparator.comparingInt(path -> distance(path, written)));

@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Setting;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;
@@ -50,11 +51,16 @@ public record ConfigSource(
   /// @throws ConfigException if it does not make a configuration; the message names all that is
   ///     wrong, a line each
   public Config read() {
+    return read(ConfigSchema.DEFAULT);
+  }
+
+  /// Does the same as [#read()] for a server with other components than the standard ones.
+  public Config read(ConfigSchema schema) {
     if (file == null) {
-      return parse(text, "the configuration");
+      return parse(schema, text, "the configuration");
     }
     try {
-      return parse(TextFile.readUtf8(file), file.toString());
+      return parse(schema, TextFile.readUtf8(file), file.toString());
     } catch (TextFileException failure) {
       throw new ConfigException(
           "cannot read the configuration: "
@@ -64,8 +70,8 @@ public record ConfigSource(
   }
 
   /// With `contents` in the place of what is in the file.
-  Config parse(String contents, String fileName) {
-    var settings = new Settings(fileName);
+  Config parse(ConfigSchema schema, String contents, String fileName) {
+    var settings = new Settings(schema, fileName);
     if (!contents.isEmpty()) { // a node for development need not wait for the parser
       settings.addFile(toml(contents, fileName));
     }
@@ -76,9 +82,9 @@ public record ConfigSource(
     }
     options.forEach(option -> set(settings, option));
     List<Path> secrets = new SecretFiles(settings).read();
-    var values = new Values(settings);
+    var values = new ParsedValues(settings);
     warnings.forEach(values::warn);
-    return new Config(values, this, secrets);
+    return new Config(schema, values, this, secrets);
   }
 
   private static void set(Settings settings, Option option) {

@@ -3,6 +3,10 @@ package dev.verdigris.config;
 import static dev.verdigris.component.config.Types.FLAG;
 import static dev.verdigris.component.config.Types.PATH;
 
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
 import dev.verdigris.config.Config.Db;
 import dev.verdigris.schema.Ddl;
 import java.nio.file.Path;

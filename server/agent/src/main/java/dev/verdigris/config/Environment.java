@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Setting;
 import dev.verdigris.config.ConfigSchema.Place;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,7 +104,7 @@ final class Environment {
     var setting = new Setting(value, String.join(".", path), origin, 0);
     boolean isList =
         !variable.equals(name) // As Corrosion reads it, the value is never a list.
-            && Keys.at(path).filter(place -> place.key().type().isList()).isPresent();
+            && settings.schema().at(path).filter(place -> place.key().type().isList()).isPresent();
     settings.override(isList ? list(setting, value) : setting, path);
   }
 
@@ -135,7 +136,7 @@ final class Environment {
 
   /// `GOSSIP__BOOTSTRAP[0]`, which shells refuse and `env` allows.
   private void setElement(List<String> path, String index, Setting value) {
-    Place place = Keys.at(path).orElse(null);
+    Place place = settings.schema().at(path).orElse(null);
     Setting before = place == null ? null : settings.at(place);
     var list = new ArrayList<Setting>(before == null ? List.of() : before.elements());
     int at = index.matches("\\d{1,4}") ? Integer.parseInt(index) : -1;

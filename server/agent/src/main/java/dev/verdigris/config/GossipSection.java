@@ -5,6 +5,10 @@ import static dev.verdigris.component.config.Types.FLAG;
 import static dev.verdigris.component.config.Types.PATH;
 import static dev.verdigris.component.config.Types.number;
 
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
 import dev.verdigris.config.Config.Gossip;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
@@ -112,7 +116,7 @@ final class GossipSection implements Section<Gossip> {
       return;
     }
     if (!values.has(TLS)) {
-      values.refuse(
+      values.reject(
           "gossip.tls is missing: name certificates made with"
               + " `verdigris tls`, or set gossip.plaintext = true for a cluster whose members"
               + " do not check each other");
@@ -124,12 +128,12 @@ final class GossipSection implements Section<Gossip> {
       values.require(CLIENT_CERT_FILE);
       values.require(CLIENT_KEY_FILE);
       if (!values.isSet(CA_FILE)) {
-        values.refuse(
+        values.reject(
             "gossip.tls.client needs gossip.tls.ca_file, against which peers'"
                 + " client certificates are checked");
       }
     } else if (!values.isSet(CA_FILE) && !values.get(INSECURE)) {
-      values.refuse(
+      values.reject(
           "gossip.tls.ca_file is missing: without it peers cannot be"
               + " checked; set gossip.tls.insecure = true to accept any certificate");
     }
@@ -141,7 +145,7 @@ final class GossipSection implements Section<Gossip> {
               + " gossip.tls.ca_file: certificates of peers are checked");
     }
     if (values.isSet(CRL_FILE) && !values.isSet(CA_FILE)) {
-      values.refuse(
+      values.reject(
           "gossip.tls.crl_file needs gossip.tls.ca_file: without an authority any"
               + " certificate is accepted, also one that is revoked");
     }

@@ -55,7 +55,7 @@ record IgnoredCorrosionKeys(List<String> keys, String why) {
 
   static Optional<String> why(String path) {
     return ALL.stream()
-        .filter(unused -> unused.keys().stream().anyMatch(key -> Keys.isIn(key, path)))
+        .filter(unused -> unused.keys().stream().anyMatch(key -> ConfigSchema.isIn(key, path)))
         .map(IgnoredCorrosionKeys::why)
         .findFirst();
   }

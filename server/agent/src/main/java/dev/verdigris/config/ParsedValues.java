@@ -1,13 +1,18 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Values;
 import dev.verdigris.config.ConfigSchema.Place;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What the settings mean: the value of every key, and all that is wrong with them.
-final class ParsedValues {
+final class ParsedValues implements Values {
   /// The origin of what nobody has set.
   static final String DEFAULT = "default";
 
@@ -29,14 +34,16 @@ final class ParsedValues {
                   .orElseGet(
                       () ->
                           "is no key of this version and has no effect"
-                              + Keys.meantBy(unknown.name())
+                              + settings
+                                  .schema()
+                                  .meantBy(unknown.name())
                                   .map(key -> "; is " + key + " meant?")
                                   .orElse("")));
     }
-    for (Key<?> key : Sections.KEYS) {
+    for (Key<?> key : settings.schema().keys()) {
       places(key).forEach(this::check);
     }
-    Sections.ALL.forEach(section -> section.check(this));
+    settings.schema().sections().forEach(section -> section.check(this));
   }
 
   /// Everywhere that a key stands, or might stand.
@@ -59,7 +66,7 @@ final class ParsedValues {
       place.key().type().read(setting);
     } catch (InvalidValueException unfit) {
       Setting wrong = unfit.setting();
-      refuse(
+      reject(
           wrong,
           place.path()
               + " ("
@@ -72,7 +79,7 @@ final class ParsedValues {
 
   private void refuseAbsence(Place place) {
     String path = place.path();
-    refuse(
+    reject(
         path
             + " is missing: "
             + writtenInstead(place.key())
@@ -92,28 +99,15 @@ final class ParsedValues {
 
   /// What may be a misspelled `key`.
   private Optional<Setting> writtenInstead(Key<?> key) {
-    return unknown().stream()
-        .filter(setting -> Keys.meantBy(setting.name()).filter(key.path()::equals).isPresent())
+    return settings.unknown().stream()
+        .filter(
+            setting ->
+                settings.schema().meantBy(setting.name()).filter(key.path()::equals).isPresent())
         .findFirst();
   }
 
-  /// The value of a key that has one: because it is required, or by default.
-  <T> T get(Key<T> key) {
-    return get(key, "");
-  }
-
-  /// @param name which of those that the key's `*` stands for
-  <T> T get(Key<T> key, String name) {
-    return find(key, name)
-        .orElseThrow(() -> new IllegalStateException(key.named(name) + " has no value"));
-  }
-
-  /// The value of a key that may have none.
-  <T> Optional<T> find(Key<T> key) {
-    return find(key, "");
-  }
-
-  <T> Optional<T> find(Key<T> key, String name) {
+  @Override
+  public <T> Optional<T> find(Key<T> key, String name) {
     Setting setting = settings.at(new Place(key, name));
     try {
       return Optional.ofNullable(setting == null ? key.fallback() : key.type().read(setting));
@@ -122,7 +116,8 @@ final class ParsedValues {
     }
   }
 
-  String origin(Key<?> key) {
+  @Override
+  public String origin(Key<?> key) {
     return origin(new Place(key, ""));
   }
 
@@ -132,51 +127,54 @@ final class ParsedValues {
     return setting == null ? DEFAULT : setting.origin();
   }
 
-  /// Whether somebody has set a key, be it to nonsense.
-  boolean isSet(Key<?> key) {
+  @Override
+  public boolean isSet(Key<?> key) {
     return settings.at(new Place(key, "")) != null;
   }
 
-  /// Whether a table is there, or any key in it.
-  boolean has(String table) {
+  @Override
+  public boolean has(String table) {
     return settings.has(table);
   }
 
-  /// The names that stand for the `*` in `table.*`, in the order of the file.
-  List<String> names(String table) {
+  @Override
+  public List<String> names(String table) {
     return settings.names(table);
   }
 
-  /// What was set and is no key.
-  List<Setting> unknown() {
-    return settings.unknown();
+  @Override
+  public List<Setting> misspellings(Key<?> key, String... tables) {
+    return settings.unknown().stream()
+        .filter(
+            unknown ->
+                Stream.of(tables).anyMatch(table -> ConfigSchema.isIn(table, unknown.name()))
+                    || settings
+                        .schema()
+                        .meantBy(unknown.name())
+                        .filter(meant -> meant.startsWith(key.path()))
+                        .isPresent())
+        .toList();
   }
 
-  /// Asks for a key that is only needed because of others.
-  void require(Key<?> key) {
-    require(key, "");
-  }
-
-  /// @param name which of those that the key's `*` stands for
-  void require(Key<?> key, String name) {
+  @Override
+  public void require(Key<?> key, String name) {
     if (settings.at(new Place(key, name)) == null) {
       refuseAbsence(new Place(key, name));
     }
   }
 
-  /// A problem that the node does not start with.
-  void refuse(String problem) {
+  @Override
+  public void reject(String problem) {
     problems.add(new Problem(0, problem));
   }
 
-  void refuse(Setting setting, String problem) {
+  @Override
+  public void reject(Setting setting, String problem) {
     problems.add(new Problem(setting.line(), problem));
   }
 
-  /// Refuses a value that is right by itself.
-  ///
-  /// @param name which of those that the key's `*` stands for
-  void refuse(Key<?> key, String name, String problem) {
+  @Override
+  public void reject(Key<?> key, String name, String problem) {
     Setting setting = settings.at(new Place(key, name));
     problems.add(
         setting == null
@@ -184,8 +182,8 @@ final class ParsedValues {
             : new Problem(setting.line(), setting.origin() + ": " + problem));
   }
 
-  /// Something that is odd, and that the node starts with.
-  void warn(String oddity) {
+  @Override
+  public void warn(String oddity) {
     warnings.add(oddity);
   }
 

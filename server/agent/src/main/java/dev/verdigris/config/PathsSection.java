@@ -1,5 +1,9 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
 import dev.verdigris.config.PathsConfig.RelativeTo;
 import java.util.List;
 

@@ -2,6 +2,9 @@ package dev.verdigris.config;
 
 import static dev.verdigris.component.config.Types.number;
 
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.component.config.Values;
 import java.util.List;
 
 /// `[perf]`: limits of resources.

@@ -2,6 +2,12 @@ package dev.verdigris.config;
 
 import static dev.verdigris.component.config.Types.number;
 
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
 import dev.verdigris.config.Config.Reaper;
 import java.math.BigInteger;
 import java.time.Duration;

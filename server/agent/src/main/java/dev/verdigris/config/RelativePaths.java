@@ -1,5 +1,8 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
 import dev.verdigris.config.ConfigSchema.Place;
 import dev.verdigris.config.PathsConfig.RelativeTo;
 import java.io.IOException;

@@ -1,5 +1,9 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
 import dev.verdigris.config.ConfigSchema.Place;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
@@ -25,7 +29,7 @@ final class SecretFiles {
   /// @return the files that are named
   List<Path> read() {
     for (Place place : settings.places()) {
-      Key<?> secret = Sections.SECRETS.get(place.key().path());
+      Key<?> secret = settings.schema().secretOf(place.key());
       if (secret != null) {
         read(new Place(secret, place.name()), settings.get(place));
       }

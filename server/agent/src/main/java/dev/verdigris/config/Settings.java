@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Setting;
 import dev.verdigris.config.ConfigSchema.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,11 +20,17 @@ final class Settings {
   private final Set<List<String>> tables = new LinkedHashSet<>();
   private final List<Setting> unknown = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();
+  private final ConfigSchema schema;
   private final String fileName;
 
   /// @param fileName of the configuration file, for messages
-  Settings(String fileName) {
+  Settings(ConfigSchema schema, String fileName) {
+    this.schema = schema;
     this.fileName = fileName;
+  }
+
+  ConfigSchema schema() {
+    return schema;
   }
 
   String fileName() {
@@ -105,8 +112,8 @@ final class Settings {
 
   /// Notes what is no key.
   private @Nullable Place placeOf(Setting setting, List<String> path) {
-    Place place = Keys.at(path).orElse(null);
-    if (place == null && Keys.isTable(path)) {
+    Place place = schema.at(path).orElse(null);
+    if (place == null && schema.isTable(path)) {
       refuse(
           setting,
           setting.name()
@@ -156,14 +163,14 @@ final class Settings {
   /// Whether a table is there, or any key in it.
   boolean has(String table) {
     return tables.stream().anyMatch(path -> isBelow(path, table, 0))
-        || byPlace.keySet().stream().anyMatch(place -> Keys.isIn(table, place.path()));
+        || byPlace.keySet().stream().anyMatch(place -> ConfigSchema.isIn(table, place.path()));
   }
 
   /// What users have named in a table: the names that stand for the `*` of `table.*`.
   List<String> names(String table) {
     var names = new LinkedHashSet<String>();
     tables.stream()
-        .filter(path -> isBelow(path, table, 1) && !Keys.isNamedByUs(path))
+        .filter(path -> isBelow(path, table, 1) && !schema.isNamedByUs(path))
         .forEach(path -> names.add(path.getLast()));
     byPlace.keySet().stream()
         .filter(place -> place.key().path().startsWith(table + ".*"))
@@ -172,7 +179,7 @@ final class Settings {
   }
 
   private static boolean isBelow(List<String> path, String table, int depth) {
-    return path.size() == Keys.parts(table).size() + depth
-        && Keys.isIn(table, String.join(".", path));
+    return path.size() == ConfigSchema.parts(table).size() + depth
+        && ConfigSchema.isIn(table, String.join(".", path));
   }
 }

@@ -1,10 +1,10 @@
-/// The configuration: a file, the environment and options, read into a record for each section.
+/// Reads the configuration from a TOML file, the environment and command-line options into one
+/// record for each section.
 ///
-/// - Not here: what a key does; each record is handed to the part that it configures.
-/// - Imports: access, logs. Imported by: agent, cli.
-/// - Thread: every type is an immutable value.
-/// - Start at: `Section`, which says how to add one; `PerfSection` is the smallest.
-/// - Sources: `docs/configuration.md`, which lists every key; TOML 1.0.
+/// Start with [Config] and [ConfigSource]. `Components` lists all sections and components.
+/// `docs/reference/configuration.md` describes every key. All public types are immutable.
+///
+/// The released records of some components are in this package too, but in the components' modules.
 @NullMarked
 package dev.verdigris.config;
 

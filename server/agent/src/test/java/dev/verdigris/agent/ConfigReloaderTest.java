@@ -1,20 +1,31 @@
 package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.access.Identities;
 import dev.verdigris.access.TokenHash;
+import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.broadcast.BroadcastConfig;
+import dev.verdigris.client.AdminClient;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.config.Effective;
+import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.settings.GossipSettings;
+import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,10 +36,15 @@ import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +107,7 @@ class ConfigReloaderTest {
       assertThat(outcome.left()).containsExactly("gossip.client_addr");
       assertThat(outcome.oddities()).singleElement().asString().contains("log.level meant");
       assertThat(levels).containsExactly("debug");
-      assertThat(reloading.inForce().stream().map(Effective::toml))
+      assertThat(reloading.inForce().stream().map(EffectiveSetting::toml))
           .anyMatch(line -> line.startsWith("log.level = \"debug\" "))
           .anyMatch(line -> line.equals("# gossip.client_addr is not set"));
 
@@ -263,18 +279,13 @@ class ConfigReloaderTest {
   }
 
   @Test
-  void aRunningNodeBeginsAndEndsToMakeBackupsAndToShowMetrics() throws Exception {
+  void reloadStartsBackupsAndStartsAndStopsTheMetricsEndpoint() throws Exception {
     write("");
     try (Agent agent = Agent.start(Config.load(file, Map.of()))) {
       assertThat(agent.metricsAddress()).isNull();
       Path backups = folder.resolve("backups");
       write(
           """
-          gossip.broadcast = 'gossip'
-          gossip.compression = true
-          gossip.max_mtu = 1300
-          gossip.idle_timeout_secs = 9
-          reaper.retention = '30d'
           telemetry.prometheus.addr = '127.0.0.1:0'
           backup.folder = '%s'
           """
@@ -292,6 +303,73 @@ class ConfigReloaderTest {
       write("");
       agent.reload();
       assertThat(agent.metricsAddress()).isNull();
+    }
+  }
+
+  @Test
+  void changedNodeKeysReachTheNodeWithTheirNewValues() throws IOException {
+    var applied = new EnumMap<ReloadableSettings, NodeSettings>(ReloadableSettings.class);
+    var node =
+        (NodeContext)
+            Proxy.newProxyInstance(
+                NodeContext.class.getClassLoader(),
+                new Class<?>[] {NodeContext.class},
+                (_, method, arguments) -> {
+                  assertThat(method.getName()).isEqualTo("reconfigure");
+                  return applied.put(
+                      (ReloadableSettings) arguments[0], (NodeSettings) arguments[1]);
+                });
+    try (Store store = store()) {
+      ConfigReloader reloader = reloading(store);
+      ReloadBindings.bind(reloader, node, new Identities(List.of()));
+      var lines = new StringBuilder("log.level = 'warn'");
+      Function<String, Set<ReloadableSettings>> add =
+          line -> {
+            applied.clear();
+            assertThatCode(() -> write(lines.append('\n').append(line).toString()))
+                .doesNotThrowAnyException();
+            reloader.read();
+            return applied.keySet();
+          };
+
+      assertThat(add.apply("gossip.broadcast = 'gossip'"))
+          .containsExactly(ReloadableSettings.PROTOCOL);
+      assertThat(add.apply("gossip.compression = true"))
+          .containsExactly(ReloadableSettings.COMPRESSION);
+      assertThat(add.apply("gossip.max_mtu = 1300")).containsExactly(ReloadableSettings.TRANSPORT);
+      assertThat(add.apply("gossip.idle_timeout_secs = 9"))
+          .containsExactly(ReloadableSettings.TRANSPORT);
+      assertThat(add.apply("reaper.retention = '30d'"))
+          .containsExactly(ReloadableSettings.STORAGE, ReloadableSettings.PROTOCOL);
+
+      NodeSettings last = Objects.requireNonNull(applied.get(ReloadableSettings.PROTOCOL));
+      assertThat(last.gossip().broadcast()).isEqualTo(BroadcastConfig.Mode.GOSSIP);
+      assertThat(last.gossip().link())
+          .isEqualTo(new GossipSettings.Link(1300, Duration.ofSeconds(9), true));
+      assertThat(last.tombstoneGc().others()).isEqualTo(Duration.ofDays(30));
+    }
+  }
+
+  @Test
+  void runningNodeAcceptsChangedNodeKeys() throws Exception {
+    write("");
+    try (Agent agent = Agent.start(Config.load(file, Map.of()));
+        AdminClient admin = AdminClient.connect(folder.resolve("admin.sock"))) {
+      write(
+          "gossip.broadcast = 'gossip'\n"
+              + "gossip.compression = true\n"
+              + "gossip.max_mtu = 1300\n"
+              + "gossip.idle_timeout_secs = 9\n"
+              + "reaper.retention = '30d'");
+      new AdminCommand.Reload(false).send(admin); // fails if the node rejects a key
+      assertThat(BasicCommand.CONFIG.send(admin).toString())
+          .contains(
+              "\ngossip.broadcast = \"gossip\"",
+              "\ngossip.compression = true",
+              "\ngossip.max_mtu = 1300",
+              "\ngossip.idle_timeout_secs = 9",
+              "\nreaper.retention = 2592000");
+      assertThat(agent.statusLine()).startsWith("serving");
     }
   }
 

@@ -9,6 +9,8 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.consul.component.ConsulRows;
+import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;

@@ -70,7 +70,9 @@ class AccessTest {
                 List.of(TokenHash.of("t")),
                 List.of("app.example")));
     assertThat(config.warnings()).isEmpty();
-    assertThat(config.keys() + config.keys().stream().map(Effective::toml).toList().toString())
+    assertThat(
+            config.settings()
+                + config.settings().stream().map(EffectiveSetting::toml).toList().toString())
         .contains("access.users.0.name = \"app\"", "# access.users.0.passwords is set and")
         .doesNotContain(OLD.storedKey())
         .doesNotContain(TokenHash.of("t").hex());

@@ -2,6 +2,7 @@ package dev.verdigris.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.component.config.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,8 @@ class DocsTest {
             .map(row -> row.group(1))
             .toList();
     assertThat(described)
-        .containsExactlyInAnyOrderElementsOf(Sections.KEYS.stream().map(Key::path).toList());
+        .containsExactlyInAnyOrderElementsOf(
+            ConfigSchema.DEFAULT.keys().stream().map(Key::path).toList());
   }
 
   @Test
@@ -43,11 +45,14 @@ class DocsTest {
             .map(match -> match.group(1))
             .toList();
     assertThat(
-            Sections.KEYS.stream()
+            ConfigSchema.DEFAULT.keys().stream()
                 .map(Key::path)
-                .filter(key -> named.stream().anyMatch(name -> Keys.isIn(name, key))))
+                .filter(key -> named.stream().anyMatch(name -> ConfigSchema.isIn(name, key))))
         .containsExactlyElementsOf(
-            Sections.KEYS.stream().filter(key -> !key.is(Key.Trait.LIVE)).map(Key::path).toList());
+            ConfigSchema.DEFAULT.keys().stream()
+                .filter(key -> !key.is(Key.Trait.LIVE))
+                .map(Key::path)
+                .toList());
   }
 
   @Test
@@ -61,6 +66,9 @@ class DocsTest {
     assertThat(page).contains("\n|---|---|\n" + rows);
     assertThat(IgnoredCorrosionKeys.ALL)
         .flatExtracting(IgnoredCorrosionKeys::keys)
-        .noneMatch(key -> Sections.KEYS.stream().anyMatch(read -> Keys.isIn(key, read.path())));
+        .noneMatch(
+            key ->
+                ConfigSchema.DEFAULT.keys().stream()
+                    .anyMatch(read -> ConfigSchema.isIn(key, read.path())));
   }
 }

@@ -92,6 +92,7 @@ class RelativePathsTest {
     var here = new ConfigSource(Path.of("config.toml"), Map.of(), List.of());
     assertThat(
             here.parse(
+                    ConfigSchema.DEFAULT,
                     "db.path = 'a.db'\napi.addr = '127.0.0.1:1'\n"
                         + "gossip = {addr = '127.0.0.1:2', plaintext = true}",
                     "config.toml")

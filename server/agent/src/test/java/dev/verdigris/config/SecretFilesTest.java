@@ -40,11 +40,11 @@ class SecretFilesTest {
     Config config = with(key + " = '" + file("s3cret\n") + "'", Map.of());
     assertThat(config.api().bearerToken()).isEqualTo("s3cret");
     assertThat(config.files()).containsExactly(folder.resolve("token"));
-    assertThat(config.keys())
-        .extracting(Effective::toml)
+    assertThat(config.settings())
+        .extracting(EffectiveSetting::toml)
         .noneMatch(line -> line.contains("s3cret"))
         .anyMatch(line -> line.contains("is set and not shown # " + folder));
-    assertThat(config.keys().toString()).doesNotContain("s3cret");
+    assertThat(config.settings().toString()).doesNotContain("s3cret");
   }
 
   @Test

@@ -11,11 +11,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /// The authorities of a file, for servers that we talk to over HTTPS.
-final class TrustedAuthorities {
+public final class TrustedAuthorities {
   private TrustedAuthorities() {}
 
   /// Trusts them, and none that Java knows besides.
-  static TrustManager[] of(Path file) throws TlsException, GeneralSecurityException, IOException {
+  public static TrustManager[] of(Path file)
+      throws TlsException, GeneralSecurityException, IOException {
     KeyStore store = emptyStore();
     for (X509Certificate each : CertificateFiles.readCertificates(file)) {
       store.setCertificateEntry("authority " + store.size(), each);
@@ -25,7 +26,7 @@ final class TrustedAuthorities {
     return managers.getTrustManagers();
   }
 
-  static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+  public static KeyStore emptyStore() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     return store;

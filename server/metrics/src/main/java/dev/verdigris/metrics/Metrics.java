@@ -1,8 +1,10 @@
 package dev.verdigris.metrics;
 
+import dev.verdigris.component.Metric;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -13,6 +15,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
@@ -65,8 +68,23 @@ public final class Metrics implements AutoCloseable {
     }
   }
 
+  /// Adds the metric of a component.
+  public synchronized void add(Metric metric) {
+    Tags labels = Tags.empty();
+    for (Map.Entry<String, String> label : metric.labels().entrySet()) {
+      labels = labels.and(label.getKey(), label.getValue());
+    }
+    register(
+        new PolledMetric(
+            metric.kind(),
+            metric.name(),
+            labels,
+            metric.help(),
+            _ -> metric.value().getAsDouble()));
+  }
+
   private void register(PolledMetric reading) {
-    boolean isCounter = reading.kind() == PolledMetric.Kind.COUNTER;
+    boolean isCounter = reading.kind() == Metric.Kind.COUNTER;
     ToDoubleFunction<Metrics> value = metrics -> reading.value().applyAsDouble(metrics.figures());
     if (isCounter && reading.name().endsWith("_total")) {
       FunctionCounter.builder(reading.name(), this, value)

@@ -22,8 +22,6 @@ public record MetricsSnapshot(
     StoreStats store,
     TransportStats transport,
     List<LiveInfo> live,
-    Templates templates,
-    Backups backups,
     Edges edges,
     long conflicts) {
   public MetricsSnapshot {
@@ -37,33 +35,13 @@ public record MetricsSnapshot(
   /// @param ageMax for how long one of them has been seen behind
   public record PeersBehind(long count, long versionsMax, Duration ageMax) {}
 
-  /// Files that the node keeps as the rows are.
-  ///
-  /// @param failing how many are not, as the template or its command failed
-  /// @param written how often one got another content
-  public record Templates(long count, long failing, long written) {}
-
-  /// Backups that the node makes by itself.
-  ///
-  /// @param isFailing whether the last one failed
-  /// @param ageSeconds of the latest that was made; NaN if there is none or it is not known
-  public record Backups(boolean isFailing, double ageSeconds) {}
-
   /// What is counted at the node's edges.
   ///
   /// @param databaseBytes size of the database's file
   /// @param freePages of it that hold nothing
   /// @param inboxDropped messages of peers that were dropped before the node saw them
   /// @param commitsSkipped commits of our own that were left to sync instead of being broadcast
-  /// @param connections of clients to the HTTP API that are open
-  /// @param results of queries that are on their way to clients
-  public record Edges(
-      long databaseBytes,
-      long freePages,
-      long inboxDropped,
-      long commitsSkipped,
-      int connections,
-      int results) {}
+  public record Edges(long databaseBytes, long freePages, long inboxDropped, long commitsSkipped) {}
 
   /// Who knows them.
   @FunctionalInterface

@@ -1,5 +1,6 @@
 package dev.verdigris.metrics;
 
+import dev.verdigris.component.Metric;
 import io.micrometer.core.instrument.Tags;
 import java.util.function.ToDoubleFunction;
 
@@ -9,18 +10,18 @@ import java.util.function.ToDoubleFunction;
 /// @param labels all there will ever be: none has a value that users choose
 /// @param help what it counts, in words that `docs/metrics.md` repeats
 record PolledMetric(
-    Kind kind, String name, Tags labels, String help, ToDoubleFunction<MetricsSnapshot> value) {
-  enum Kind {
-    COUNTER,
-    GAUGE
-  }
+    Metric.Kind kind,
+    String name,
+    Tags labels,
+    String help,
+    ToDoubleFunction<MetricsSnapshot> value) {
 
   static PolledMetric counter(String name, String help, ToDoubleFunction<MetricsSnapshot> value) {
-    return new PolledMetric(Kind.COUNTER, name, Tags.empty(), help, value);
+    return new PolledMetric(Metric.Kind.COUNTER, name, Tags.empty(), help, value);
   }
 
   static PolledMetric gauge(String name, String help, ToDoubleFunction<MetricsSnapshot> value) {
-    return new PolledMetric(Kind.GAUGE, name, Tags.empty(), help, value);
+    return new PolledMetric(Metric.Kind.GAUGE, name, Tags.empty(), help, value);
   }
 
   /// @param labels names and values in turn

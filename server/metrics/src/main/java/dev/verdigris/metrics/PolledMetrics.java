@@ -3,6 +3,7 @@ package dev.verdigris.metrics;
 import static dev.verdigris.metrics.PolledMetric.counter;
 import static dev.verdigris.metrics.PolledMetric.gauge;
 
+import dev.verdigris.component.ClientObserver;
 import dev.verdigris.live.LiveInfo;
 import dev.verdigris.store.Health;
 import java.util.List;
@@ -14,10 +15,6 @@ final class PolledMetrics {
   private static final String NOTIFICATIONS =
       "Events of the membership, by `type`:"
           + " `memberup`, `memberdown`, and `rejoin` for new identities of this node.";
-  private static final String STREAMS =
-      "Answers under way, by `source`: `queries` for results,"
-          + " `subscriptions` for followers of live queries; `postgres` for sessions of"
-          + " PostgreSQL's clients.";
   private static final String CONNECTIONS =
       "Transactions that clients asked for over HTTP,"
           + " refused ones included, and logins of PostgreSQL's clients, by `protocol`.";
@@ -25,8 +22,7 @@ final class PolledMetrics {
   private PolledMetrics() {}
 
   static List<PolledMetric> all(Timings timings) {
-    return Stream.of(
-            changes(), membership(), transport(), sync(), api(timings), store(), templates())
+    return Stream.of(changes(), membership(), transport(), sync(), api(timings), store())
         .flatMap(List::stream)
         .toList();
   }
@@ -218,17 +214,14 @@ final class PolledMetrics {
         counter("corro_api_connection_count", CONNECTIONS, _ -> timings.sessionCount())
             .with("protocol", "pg"),
         gauge(
-            "verdigris_api_connections",
-            "Connections of clients to the HTTP API.",
-            f -> f.edges().connections()),
-        gauge("corro_api_active_streams", STREAMS, f -> f.edges().results())
-            .with("source", "queries", "protocol", "http"),
-        gauge(
                 "corro_api_active_streams",
-                STREAMS,
+                ClientObserver.ACTIVE_STREAMS_HELP,
                 f -> f.live().stream().mapToInt(LiveInfo::followers).sum())
             .with("source", "subscriptions", "protocol", "http"),
-        gauge("corro_api_active_streams", STREAMS, _ -> timings.openSessions())
+        gauge(
+                "corro_api_active_streams",
+                ClientObserver.ACTIVE_STREAMS_HELP,
+                _ -> timings.openSessions())
             .with("source", "postgres", "protocol", "pg"),
         gauge(
             "verdigris_live_queries",
@@ -240,32 +233,8 @@ final class PolledMetrics {
             f -> f.live().stream().mapToDouble(LiveInfo::costMillisPerSecond).sum() / 1e3));
   }
 
-  private static List<PolledMetric> templates() {
-    return List.of(
-        gauge(
-            "verdigris_templates",
-            "Templates that the configuration names.",
-            f -> f.templates().count()),
-        gauge(
-            "verdigris_templates_failing",
-            "Templates that failed the last time, or whose command did.",
-            f -> f.templates().failing()),
-        counter(
-            "verdigris_template_files_written_total",
-            "How often the file of a template got another content.",
-            f -> f.templates().written()));
-  }
-
   private static List<PolledMetric> store() {
     return List.of(
-        gauge(
-            "verdigris_backup_age_seconds",
-            "Since the latest backup was made; NaN if none is known.",
-            f -> f.backups().ageSeconds()),
-        gauge(
-            "verdigris_backup_failing",
-            "1 if the last backup failed, else 0.",
-            f -> f.backups().isFailing() ? 1 : 0),
         gauge(
             "verdigris_healthy",
             "1 while the disk takes what is written, else 0.",

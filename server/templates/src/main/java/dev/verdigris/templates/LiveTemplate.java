@@ -1,6 +1,5 @@
 package dev.verdigris.templates;
 
-import dev.verdigris.client.VerdigrisClient;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,15 +29,15 @@ public final class LiveTemplate implements AutoCloseable {
   /// @param commandLimit after which the command of the template is ended
   public LiveTemplate(
       Template template,
-      VerdigrisClient api,
+      QuerySource node,
       Delays delays,
       Duration commandLimit,
       TemplateListener listener) {
     this.template = template;
     this.listener = listener;
     this.renderer =
-        new Renderer(template, api, commandLimit, line -> listener.printed(template, line));
-    this.followed = new TemplateSubscriptions(api, news::release);
+        new Renderer(template, node, commandLimit, line -> listener.printed(template, line));
+    this.followed = new TemplateSubscriptions(node, news::release);
     this.source = new SourceChanges(template.source());
     this.pace = new RenderDebouncer(delays, RandomGenerator.getDefault());
   }

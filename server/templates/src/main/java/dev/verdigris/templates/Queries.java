@@ -1,9 +1,7 @@
 package dev.verdigris.templates;
 
-import dev.verdigris.client.ClientException;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
-import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.script.Functions;
 import dev.verdigris.script.Invocation;
 import dev.verdigris.script.Value;
@@ -20,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// query that is asked twice has one answer.
 final class Queries implements Functions {
   private static final int CELLS_MAX = 5_000_000;
-  private static final int BAD_REQUEST = 400;
 
-  private final VerdigrisClient api;
+  private final QuerySource node;
   private final String hostname;
   private final Consumer<Statement> before;
   private final Set<Statement> asked = new LinkedHashSet<>();
@@ -30,8 +27,8 @@ final class Queries implements Functions {
   private int cells;
 
   /// @param before is told of each query before it is sent
-  Queries(VerdigrisClient api, String hostname, Consumer<Statement> before) {
-    this.api = api;
+  Queries(QuerySource node, String hostname, Consumer<Statement> before) {
+    this.node = node;
     this.hostname = hostname;
     this.before = before;
   }
@@ -92,9 +89,9 @@ final class Queries implements Functions {
     var rows = new Rows(call);
     before.accept(query);
     try {
-      api.query(query, null, rows);
-    } catch (ClientException refusal) {
-      if (refusal.status() == BAD_REQUEST) {
+      node.query(query, rows);
+    } catch (QueryException refusal) {
+      if (refusal.isInvalidQuery()) {
         throw call.failure("sql: " + refusal.getMessage());
       }
       throw refusal;

@@ -1,8 +1,6 @@
 package dev.verdigris.templates;
 
-import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
-import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.script.Limits;
 import dev.verdigris.script.Script;
 import dev.verdigris.script.ScriptException;
@@ -16,7 +14,7 @@ import java.util.function.Consumer;
 /// Makes the file of one template, as often as it is asked to.
 public final class Renderer {
   private final Template template;
-  private final VerdigrisClient api;
+  private final QuerySource node;
   private final Duration commandLimit;
   private final Consumer<String> printed;
   private final OutputFile output;
@@ -26,9 +24,9 @@ public final class Renderer {
   /// @param commandLimit after which the command is ended
   /// @param printed is given what the template prints with `print`
   public Renderer(
-      Template template, VerdigrisClient api, Duration commandLimit, Consumer<String> printed) {
+      Template template, QuerySource node, Duration commandLimit, Consumer<String> printed) {
     this.template = template;
-    this.api = api;
+    this.node = node;
     this.commandLimit = commandLimit;
     this.printed = printed;
     this.output = new OutputFile(template.target());
@@ -46,7 +44,7 @@ public final class Renderer {
   /// @param before is told of each query before it is sent
   Rendering render(Consumer<Statement> before) throws TemplateException, InterruptedException {
     Path source = template.source();
-    var queries = new Queries(api, hostname, before);
+    var queries = new Queries(node, hostname, before);
     byte[] content;
     try {
       content =
@@ -55,7 +53,7 @@ public final class Renderer {
               .getBytes(StandardCharsets.UTF_8);
     } catch (ScriptException failure) {
       throw new TemplateException(source, failure);
-    } catch (ClientException failure) {
+    } catch (QueryException failure) {
       throw new TemplateException(source, failure);
     } catch (IOException failure) {
       throw new TemplateException(source, failure);

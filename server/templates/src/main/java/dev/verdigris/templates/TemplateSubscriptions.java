@@ -1,11 +1,6 @@
 package dev.verdigris.templates;
 
-import dev.verdigris.client.ClientException;
-import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.Statement;
-import dev.verdigris.client.StreamOptions;
-import dev.verdigris.client.Subscription;
-import dev.verdigris.client.VerdigrisClient;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,17 +13,15 @@ final class TemplateSubscriptions implements AutoCloseable {
   /// A connection each. A template with a query in a loop may have more.
   static final int QUERIES_MAX = 200;
 
-  private static final int BAD_REQUEST = 400;
-
-  private final VerdigrisClient api;
+  private final QuerySource node;
   private final Runnable changed;
-  private final Map<Statement, Subscription> queries = new ConcurrentHashMap<>();
+  private final Map<Statement, QuerySource.Watch> queries = new ConcurrentHashMap<>();
   private volatile boolean hasLost;
   private boolean isIncomplete;
 
   /// @param changed is called by any thread
-  TemplateSubscriptions(VerdigrisClient api, Runnable changed) {
-    this.api = api;
+  TemplateSubscriptions(QuerySource node, Runnable changed) {
+    this.node = node;
     this.changed = changed;
   }
 
@@ -40,7 +33,7 @@ final class TemplateSubscriptions implements AutoCloseable {
   /// Tells from now on when the result of `query` changes. To be called before its rows are asked
   /// for, so that no change comes between.
   ///
-  /// @throws ClientException if the node does not answer
+  /// @throws QueryException if the node does not answer
   void follow(Statement query) {
     if (queries.containsKey(query)) {
       return;
@@ -49,40 +42,25 @@ final class TemplateSubscriptions implements AutoCloseable {
       isIncomplete = true;
       return;
     }
-    Subscription events;
+    QuerySource.Watch watch;
     try {
-      events =
-          api.subscribe(
-              query, new StreamOptions(true, null, StreamOptions.DEFAULT.patience(), _ -> {}));
-    } catch (ClientException refusal) {
-      if (refusal.status() != BAD_REQUEST) {
+      watch = node.watch(query);
+    } catch (QueryException refusal) {
+      if (!refusal.isInvalidQuery()) {
         throw refusal;
       }
       isIncomplete = true; // it can be asked, but not followed
       return;
     }
-    queries.put(query, events);
-    Thread.ofVirtual().name("followed-query").start(() -> listen(events));
+    queries.put(query, watch);
+    Thread.ofVirtual().name("followed-query").start(() -> listen(watch));
   }
 
-  private void listen(Subscription events) {
-    boolean hasBegun = false;
+  private void listen(QuerySource.Watch watch) {
     try {
-      for (LiveEvent event : events) {
-        boolean isNews =
-            switch (event) {
-              // It begins anew when changes may have been missed.
-              case LiveEvent.Start _ -> hasBegun;
-              case LiveEvent.Change _ -> true;
-              case LiveEvent.Row _, LiveEvent.Complete _ -> false;
-            };
-        hasBegun = true;
-        if (isNews) {
-          changed.run();
-        }
-      }
-    } catch (ClientException _) {
-      queries.values().remove(events);
+      watch.listen(changed);
+    } catch (QueryException _) {
+      queries.values().remove(watch);
       hasLost = true;
       changed.run();
     }
@@ -121,7 +99,7 @@ final class TemplateSubscriptions implements AutoCloseable {
 
   @Override
   public void close() {
-    queries.values().forEach(Subscription::close);
+    queries.values().forEach(QuerySource.Watch::close);
     queries.clear();
   }
 }

@@ -23,7 +23,7 @@ class RendererTest {
     var renderer =
         new Renderer(
             new Template(source, target, List.of("test", "-f", allowed.toString())),
-            new VerdigrisClient(URI.create("http://127.0.0.1"), null),
+            new HttpQuerySource(new VerdigrisClient(URI.create("http://127.0.0.1"), null)),
             Duration.ofMinutes(1),
             _ -> {});
     renderer.render();
@@ -48,7 +48,7 @@ class RendererTest {
     Path target = folder.resolve("nginx.conf");
     new Renderer(
             new Template(source, target, List.of()),
-            new VerdigrisClient(URI.create("http://127.0.0.1"), null),
+            new HttpQuerySource(new VerdigrisClient(URI.create("http://127.0.0.1"), null)),
             Duration.ofMinutes(1),
             _ -> {})
         .render();

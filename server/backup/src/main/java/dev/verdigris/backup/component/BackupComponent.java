@@ -1,55 +1,74 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.component.Component;
+import dev.verdigris.component.Metric;
 import dev.verdigris.config.BackupConfig;
-import dev.verdigris.config.Config;
-import dev.verdigris.metrics.MetricsSnapshot;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The schedule of backups that is in force, if there is one. Any thread.
-final class BackupComponent implements AutoCloseable {
+/// Runs the configured backup schedule, if there is one.
+final class BackupComponent implements Component<BackupConfig> {
   private final Path database;
-  private volatile @Nullable ScheduledBackups current; // changed under the lock of this
+  private final BackupConfig initial;
+  private volatile @Nullable ScheduledBackups schedule; // written while holding this object's lock
 
-  private BackupComponent(Path database) {
-    this.database = database;
-  }
-
-  /// @param config what the node was started with: its database stays the one that is backed up,
-  ///     as another one in a later configuration waits for a restart
-  static BackupComponent of(Config config) {
-    var backups = new BackupComponent(config.db().path().toAbsolutePath());
-    backups.use(config);
-    return backups;
-  }
-
-  /// Goes on with another schedule, or with none. A backup that is under way is given up.
-  synchronized void use(Config config) {
-    close();
-    current = ScheduledBackups.start(config.get(BackupConfig.class), database);
-  }
-
-  /// As `stats` shows them; null if there is no schedule.
-  @Nullable Map<String, @Nullable Object> stats() {
-    ScheduledBackups now = current;
-    return now == null ? null : now.stats();
-  }
-
-  MetricsSnapshot.BackupComponent figures() {
-    ScheduledBackups now = current;
-    Duration age = now == null ? null : now.age();
-    return new MetricsSnapshot.BackupComponent(
-        now != null && now.isFailing(), age == null ? Double.NaN : age.toNanos() / 1e9);
+  /// @param database the open database; a reloaded `db.path` takes effect only after a restart
+  BackupComponent(Path database, BackupConfig initial) {
+    this.database = database.toAbsolutePath();
+    this.initial = initial;
   }
 
   @Override
-  public synchronized void close() {
-    ScheduledBackups former = current;
-    if (former != null) {
-      former.close();
-      current = null;
+  public void start() {
+    reload(initial);
+  }
+
+  /// Replaces the schedule, which cancels a backup that is in progress.
+  @Override
+  public synchronized void reload(BackupConfig config) {
+    stop();
+    schedule = ScheduledBackups.start(config, database);
+  }
+
+  @Override
+  public synchronized void stop() {
+    ScheduledBackups previous = schedule;
+    if (previous != null) {
+      previous.close();
+      schedule = null;
     }
+  }
+
+  @Override
+  public Map<String, Object> stats() {
+    ScheduledBackups current = schedule;
+    return current == null ? Map.of() : Map.of("backup", current.stats());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return List.of(
+        Metric.gauge(
+            "verdigris_backup_age_seconds",
+            "Since the latest backup was made; NaN if none is known.",
+            this::ageSeconds),
+        Metric.gauge(
+            "verdigris_backup_failing",
+            "1 if the last backup failed, else 0.",
+            () -> isFailing() ? 1 : 0));
+  }
+
+  private double ageSeconds() {
+    ScheduledBackups current = schedule;
+    Duration age = current == null ? null : current.age();
+    return age == null ? Double.NaN : age.toNanos() / 1e9;
+  }
+
+  private boolean isFailing() {
+    ScheduledBackups current = schedule;
+    return current != null && current.isFailing();
   }
 }

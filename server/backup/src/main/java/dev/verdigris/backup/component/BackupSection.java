@@ -1,5 +1,14 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.config.BackupConfig;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -7,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// `[backup]`: snapshots that the node makes by itself.
-final class BackupSection implements Section<BackupConfig> {
+public final class BackupSection implements ComponentType<BackupConfig> {
   private static final long YEAR_SECONDS = 31_536_000;
 
   private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).live();
@@ -49,6 +58,11 @@ final class BackupSection implements Section<BackupConfig> {
   }
 
   @Override
+  public Component<BackupConfig> create(ComponentContext context, BackupConfig config) {
+    return new BackupComponent(context.node().settings().storage().database(), config);
+  }
+
+  @Override
   public List<Key<?>> keys() {
     return List.of(
         FOLDER, INTERVAL, KEEP, BUCKET, PREFIX, ENDPOINT, CA_FILE, REGION, ACCESS_KEY, SECRET);
@@ -59,7 +73,7 @@ final class BackupSection implements Section<BackupConfig> {
     if (values.has("backup.s3")) {
       List.of(BUCKET, ACCESS_KEY, SECRET).forEach(values::require);
       if (values.isSet(FOLDER)) {
-        values.refuse(
+        values.reject(
             "backup.folder and backup.s3 are both set: backups are kept in one" + " place");
       }
     } else if (values.has("backup")) {

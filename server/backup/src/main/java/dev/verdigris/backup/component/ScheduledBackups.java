@@ -4,6 +4,8 @@ import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotFolder;
 import dev.verdigris.backup.SnapshotSeries;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.TrustedAuthorities;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// The time goes on from the latest that is there, so that a restart neither skips nor adds one.
 /// What fails is tried again after a minute, then twice as long each time, up to an hour.
 final class ScheduledBackups implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(ScheduledBackups.class.getName());
+  private static final System.Logger LOG = Component.logger(ScheduledBackups.class);
   private static final Duration RETRY_MIN = Duration.ofMinutes(1);
   private static final Duration RETRY_MAX = Duration.ofHours(1);
 

@@ -8,12 +8,12 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.verdigris.backup.SnapshotFolder;
 import dev.verdigris.backup.SnapshotSeries;
+import dev.verdigris.component.TrustedAuthorities;
 import dev.verdigris.config.BackupConfig;
-import dev.verdigris.config.Config;
-import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
+import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.Replica;
@@ -27,12 +27,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,6 +165,17 @@ class ScheduledBackupsTest {
         .names();
   }
 
+  private static SSLContext serverContext(KeyFiles files) throws Exception {
+    Credentials own = Credentials.load(files);
+    KeyStore keys = TrustedAuthorities.emptyStore();
+    keys.setKeyEntry("own", own.key(), new char[0], own.chain().toArray(new X509Certificate[0]));
+    var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    managers.init(keys, new char[0]);
+    var context = SSLContext.getInstance("TLS");
+    context.init(managers.getKeyManagers(), null, null);
+    return context;
+  }
+
   /// Lists one backup to whoever trusts the authority, which it writes into a file.
   private HttpsServer store(Path authorityFile) throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
@@ -172,9 +186,7 @@ class ScheduledBackupsTest {
         .save(own.certificate(), own.key(), Existing.REFUSE);
     HttpsServer store =
         HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    store.setHttpsConfigurator(
-        new HttpsConfigurator(
-            Objects.requireNonNull(ConsulSetup.tls(new ConsulConfig.Tls(null, own)))));
+    store.setHttpsConfigurator(new HttpsConfigurator(serverContext(own)));
     store.createContext(
         "/",
         exchange -> {
@@ -193,75 +205,21 @@ class ScheduledBackupsTest {
   @Test
   void aStoreThatDoesNotAnswerHoldsUpNeitherTheEndNorAReload() throws IOException {
     try (var store = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-      Backups backups =
-          Backups.of(
-              Config.parse(
-                  """
-                  db.path = "%s/state.db"
-                  api.bind_addr = "127.0.0.1:0"
-                  gossip.bind_addr = "127.0.0.1:0"
-                  gossip.plaintext = true
-                  [backup.s3]
-                  endpoint = "http://127.0.0.1:%d"
-                  bucket = "b"
-                  access_key_id = "me"
-                  secret_access_key = "hidden"
-                  """
-                      .formatted(folder, store.getLocalPort()),
-                  "c.toml",
-                  Map.of()));
+      var bucket =
+          new BackupConfig.Bucket(
+              URI.create("http://127.0.0.1:" + store.getLocalPort()),
+              null,
+              "us-east-1",
+              "b",
+              "",
+              "me",
+              "hidden");
+      var backups =
+          new BackupComponent(folder.resolve("state.db"), new BackupConfig(null, bucket, DAY, 7));
+      backups.start();
       store.accept(); // and no word
-      assertTimeoutPreemptively(Duration.ofSeconds(30), backups::close);
-      assertThat(backups.stats()).isNull();
+      assertTimeoutPreemptively(Duration.ofSeconds(30), backups::stop);
+      assertThat(backups.stats()).isEmpty();
     }
-  }
-
-  @Test
-  void aFolderOrABucketHasToBeConfigured() throws IOException {
-    String node =
-        """
-        db.path = "state.db"
-        api.bind_addr = "127.0.0.1:0"
-        gossip.bind_addr = "127.0.0.1:0"
-        gossip.plaintext = true
-        """;
-    assertThat(
-            Config.parse(node + "backup.folder = \"kept\"", "c.toml", Map.of())
-                .get(BackupConfig.class))
-        .isEqualTo(new BackupConfig(Path.of("kept"), null, DAY, 7));
-    assertThat(Config.parse(node, "c.toml", Map.of()).get(BackupConfig.class).folder()).isNull();
-    Path secret = Files.writeString(folder.resolve("secret"), "hidden\n");
-    assertThat(
-            Config.parse(
-                    node
-                        + """
-                        [backup.s3]
-                        endpoint = "http://127.0.0.1:9000"
-                        bucket = "b"
-                        access_key_id = "me"
-                        secret_access_key-file = "%s"
-                        """
-                            .formatted(secret),
-                    "c.toml",
-                    Map.of())
-                .get(BackupConfig.class)
-                .bucket())
-        .isEqualTo(
-            new BackupConfig.Bucket(
-                URI.create("http://127.0.0.1:9000"), null, "us-east-1", "b", "", "me", "hidden"));
-    assertThatThrownBy(
-            () ->
-                Config.parse(
-                    node
-                        + """
-                        [backup]
-                        folder = "kept"
-                        s3 = { bucket = "b", endpoint = "here" }
-                        """,
-                    "c.toml",
-                    Map.of()))
-        .hasMessageContaining("access_key_id is missing")
-        .hasMessageContaining("are both set")
-        .hasMessageContaining("must be a URL");
   }
 }

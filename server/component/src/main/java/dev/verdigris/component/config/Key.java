@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// @param aliases other paths at which it may be written. One without the `*` stands for the first
 ///     of a list
 /// @param fallback what it is if it is not set; null if there is nothing to say before the start
-record Key<T>(
+public record Key<T>(
     String path, Type<T> type, List<String> aliases, @Nullable T fallback, Set<Trait> traits) {
-  enum Trait {
+  public enum Trait {
     /// The node does not start without it.
     REQUIRED,
     /// Never shown. May stand in a file of its own, which the same key with `-file` names.
@@ -31,22 +31,22 @@ record Key<T>(
   private static final String IN_FILE = "-file";
 
   /// A key that need not be set, and that a running node does not take up.
-  static <T> Key<T> of(String path, Type<T> type) {
+  public static <T> Key<T> of(String path, Type<T> type) {
     return new Key<>(path, type, List.of(), null, Set.of());
   }
 
-  Key<T> orElse(T value) {
+  public Key<T> orElse(T value) {
     return new Key<>(path, type, aliases, value, traits);
   }
 
-  Key<T> or(String... others) {
+  public Key<T> or(String... others) {
     var all = new ArrayList<>(aliases);
     all.addAll(List.of(others));
     return new Key<>(path, type, List.copyOf(all), fallback, traits);
   }
 
   /// The key that names a file with the value of this one, which is a secret.
-  Key<Path> inFile() {
+  public Key<Path> inFile() {
     return new Key<>(
         path + IN_FILE,
         Types.PATH,
@@ -55,16 +55,17 @@ record Key<T>(
         is(Trait.LIVE) ? Set.of(Trait.LIVE) : Set.of());
   }
 
-  Key<T> required() {
+  public Key<T> required() {
     return with(Trait.REQUIRED);
   }
 
-  Key<T> secret() {
+  public Key<T> secret() {
     return with(Trait.SECRET);
   }
 
-  /// Say so only of a key whose change some part of the node takes up; see `Reloading`.
-  Key<T> live() {
+  /// Marks the key as reloadable. A component must then apply changes in its `reload` method; any
+  /// other key needs an entry in the server's `ReloadBindings`.
+  public Key<T> live() {
     return with(Trait.LIVE);
   }
 
@@ -74,12 +75,20 @@ record Key<T>(
     return new Key<>(path, type, aliases, fallback, Set.copyOf(all));
   }
 
-  boolean is(Trait trait) {
+  public boolean is(Trait trait) {
     return traits.contains(trait);
   }
 
   /// The path with the name that users chose, if it has one.
-  String named(String name) {
+  public String named(String name) {
     return path.replace("*", name);
+  }
+
+  /// Returns whether `fullPath` is this key's path, with any name in place of its `*`.
+  public boolean matches(String fullPath) {
+    int any = path.indexOf('*');
+    return any < 0
+        ? path.equals(fullPath)
+        : fullPath.startsWith(path.substring(0, any)) && fullPath.endsWith(path.substring(any + 1));
   }
 }

@@ -2,22 +2,21 @@ package dev.verdigris.component.config;
 
 import java.util.List;
 
-/// One section of the file: its keys, and the record that is made of them.
+/// A section of the configuration: its keys, and the record that is built from their values.
 ///
-/// To add one: write a record of its values and a class that implements this, as `PerfSection` is;
-/// name the class in [Sections#ALL]; give each key a row in `docs/configuration.md`. The rest of
-/// the node reads it with `config.get(TheRecord.class)`.
-interface Section<T> {
-  /// The record that holds its values.
+/// To add a key, declare a [Key], return it from [#keys], read it in [#read], and describe it in
+/// the manual's configuration reference.
+public interface Section<T> {
+  /// Returns the class of the record, by which `Config.get` finds the section.
   Class<T> type();
 
-  /// Each is checked by itself before [#check] and [#read].
+  /// Returns the keys. Each is validated separately before [#check] and [#read] are called.
   List<Key<?>> keys();
 
-  /// Says what is wrong with several keys together, by `values.refuse`, or only odd, by
-  /// `values.warn`. Values that are wrong by themselves count as not set here.
+  /// Validates the keys in combination, and reports errors and warnings to `values`. A value that
+  /// is invalid by itself counts as not set here.
   default void check(Values values) {}
 
-  /// Makes the record. Only called if nothing is wrong.
+  /// Builds the record. Called only if the configuration has no errors.
   T read(Values values);
 }

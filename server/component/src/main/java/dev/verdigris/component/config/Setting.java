@@ -9,21 +9,21 @@ import java.util.List;
 /// @param name the key as it was written, for messages
 /// @param origin where it stands, for messages: `verdigris.toml line 3`, `environment DB__PATH`
 /// @param line in the file, from 1; 0 if it is not from there
-record Setting(Object value, String name, String origin, int line) {
+public record Setting(Object value, String name, String origin, int line) {
   /// The elements of a list, or the one value that stands for a list of one.
-  List<Setting> elements() {
+  public List<Setting> elements() {
     if (!(value instanceof List<?> list)) {
       return List.of(this);
     }
     return list.stream().map(Setting.class::cast).toList();
   }
 
-  boolean isInFile() {
+  public boolean isInFile() {
     return line > 0;
   }
 
   /// As it is shown to people.
-  String shown() {
+  public String shown() {
     return switch (value) {
       case String text -> '"' + text + '"';
       case List<?> _ -> elements().stream().map(Setting::shown).toList().toString();

@@ -1,7 +1,7 @@
 package dev.verdigris.component.config;
 
 /// How the value of a key is read; [Types] has those there are.
-interface Type<T> {
+public interface Type<T> {
   /// @throws InvalidValueException if `setting` is no such value
   T read(Setting setting) throws InvalidValueException;
 

@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 
 /// The kinds of values. They convert as leniently as upstream does, numbers and booleans may be
 /// written as strings, but nothing is rounded, cut or wrapped.
-final class Types {
+public final class Types {
   /// Text that is not blank.
-  static final Type<String> TEXT = Types::text;
+  public static final Type<String> TEXT = Types::text;
 
-  static final Type<Boolean> FLAG = Types::flag;
+  public static final Type<Boolean> FLAG = Types::flag;
 
   /// `~/` is the home folder, as shells have it, unless there is a folder of that name.
-  static final Type<Path> PATH =
+  public static final Type<Path> PATH =
       new Type<>() {
         @Override
         public Path read(Setting setting) throws InvalidValueException {
@@ -35,12 +35,12 @@ final class Types {
       };
 
   /// `IP:PORT`, or a name instead of the IP address: see [HostName].
-  static final Type<InetSocketAddress> ADDRESS = Types::address;
+  public static final Type<InetSocketAddress> ADDRESS = Types::address;
 
   private Types() {}
 
   /// A whole number from `least` to `most`.
-  static Type<Long> number(long least, long most) {
+  public static Type<Long> number(long least, long most) {
     return setting -> {
       long number = whole(setting);
       if (number < least || number > most) {
@@ -51,13 +51,13 @@ final class Types {
   }
 
   /// A whole number of seconds.
-  static Type<Duration> seconds(long least, long most) {
+  public static Type<Duration> seconds(long least, long most) {
     Type<Long> number = number(least, most);
     return setting -> Duration.ofSeconds(number.read(setting));
   }
 
   /// One of `choices`, written as its name in small letters.
-  static <E extends Enum<E>> Type<E> choice(Class<E> choices) {
+  public static <E extends Enum<E>> Type<E> choice(Class<E> choices) {
     List<E> all = Arrays.asList(choices.getEnumConstants());
     return setting -> {
       for (E choice : all) {
@@ -70,17 +70,23 @@ final class Types {
     };
   }
 
-  static String written(Enum<?> choice) {
+  /// Returns an address as the TOML string that [#ADDRESS] reads.
+  public static String quoted(InetSocketAddress address) {
+    String ip = address.getAddress().getHostAddress();
+    return '"' + (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + address.getPort() + '"';
+  }
+
+  public static String written(Enum<?> choice) {
     return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /// One value or a list of them, which may be empty.
-  static <T> Type<List<T>> listOf(Type<T> element) {
+  public static <T> Type<List<T>> listOf(Type<T> element) {
     return new ListType<>(element, 0);
   }
 
   /// One value or a list of them, at least one.
-  static <T> Type<List<T>> someOf(Type<T> element) {
+  public static <T> Type<List<T>> someOf(Type<T> element) {
     return new ListType<>(element, 1);
   }
 

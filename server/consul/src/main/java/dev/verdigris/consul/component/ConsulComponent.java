@@ -1,6 +1,6 @@
 package dev.verdigris.consul.component;
 
-import dev.verdigris.config.Config;
+import dev.verdigris.component.Component;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.net.tls.TlsException;
@@ -9,36 +9,39 @@ import dev.verdigris.store.Store;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Has services and checks taken from the Consul that the configuration in force names, if it does.
-/// Without one nothing of it is loaded. Any thread.
-final class ConsulComponent implements AutoCloseable {
+/// Copies services and checks from the configured Consul agent into tables. Without a `[consul]`
+/// section, no Consul class is loaded.
+final class ConsulComponent implements Component<ConsulConfig> {
   private final Store store;
-  private @Nullable ConsulSync sync; // guarded by this, as the next
-  private @Nullable Thread thread;
+  private final ConsulConfig initial;
+  private @Nullable ConsulSync sync; // guarded by this
+  private @Nullable Thread thread; // guarded by this
 
-  private ConsulComponent(Store store) {
+  ConsulComponent(Store store, ConsulConfig initial) {
     this.store = store;
+    this.initial = initial;
   }
 
-  static ConsulComponent of(Config config, Store store) throws IOException, TlsException {
-    var consul = new ConsulComponent(store);
-    consul.begin(config.get(ConsulConfig.class));
-    return consul;
+  @Override
+  public void start() throws IOException, TlsException {
+    replaceSync(initial);
   }
 
-  /// Goes on with another, or with none. If that cannot be, with the former.
-  synchronized void use(ConsulConfig next) throws ReloadFailedException {
+  @Override
+  public void reload(ConsulConfig config) throws ReloadFailedException {
     try {
-      begin(next);
+      replaceSync(config);
     } catch (IOException | TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
-          "services and checks are taken from Consul as before: " + problem.getMessage(), problem);
+          "cannot apply [consul], the previous settings remain in effect: " + problem.getMessage(),
+          problem);
     }
   }
 
-  private synchronized void begin(ConsulConfig config) throws IOException, TlsException {
-    ConsulSync next = config.isWanted() ? ConsulSetup.sync(config, new ConsulRows(store)) : null;
-    close();
+  /// Creates the new sync first, so that the previous one continues if that fails.
+  private synchronized void replaceSync(ConsulConfig config) throws IOException, TlsException {
+    ConsulSync next = config.isWanted() ? ConsulSetup.inProcess(config, store) : null;
+    stop();
     if (next != null) {
       sync = next;
       thread = Thread.ofVirtual().name("consul").start(next::run);
@@ -46,7 +49,7 @@ final class ConsulComponent implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
+  public synchronized void stop() {
     if (thread == null || sync == null) {
       return;
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The node's tables for what comes from Consul. Its writes are those of any client.
-record ConsulRows(Store store) implements Rows {
+public record ConsulRows(Store store) implements Rows {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override

@@ -1,5 +1,14 @@
 package dev.verdigris.consul.component;
 
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.net.tls.KeyFiles;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -8,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `[consul]`: services and checks that come from there.
-final class ConsulSection implements Section<ConsulConfig> {
+public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final String TLS = "consul.client.tls";
 
   private static final Key<String> ADDRESS =
@@ -63,6 +72,11 @@ final class ConsulSection implements Section<ConsulConfig> {
   }
 
   @Override
+  public Component<ConsulConfig> create(ComponentContext context, ConsulConfig config) {
+    return new ConsulComponent(context.node().store(), config);
+  }
+
+  @Override
   public List<Key<?>> keys() {
     return List.of(
         ADDRESS,
@@ -86,7 +100,7 @@ final class ConsulSection implements Section<ConsulConfig> {
       values.require(KEY_FILE);
     }
     if (values.has(TLS) && values.get(ADDRESS).startsWith(ConsulConfig.UNIX)) {
-      values.refuse(
+      values.reject(
           TLS
               + " is for a host and a port, and consul.client.address is a socket:"
               + " remove one of them");

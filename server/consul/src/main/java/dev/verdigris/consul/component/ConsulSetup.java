@@ -1,5 +1,6 @@
 package dev.verdigris.consul.component;
 
+import dev.verdigris.component.TrustedAuthorities;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulSync;
@@ -7,6 +8,7 @@ import dev.verdigris.consul.Rows;
 import dev.verdigris.consul.SyncOptions;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -39,6 +41,11 @@ public final class ConsulSetup {
         new SyncOptions(node, Set.copyOf(config.services()), Set.copyOf(config.tags())));
   }
 
+  /// Returns a sync that writes directly to the node's store.
+  static ConsulSync inProcess(ConsulConfig config, Store store) throws TlsException, IOException {
+    return sync(config, new ConsulRows(store));
+  }
+
   /// As `hostname` prints it. Only systems that do not have it in a file look it up.
   private static String hostName() throws IOException {
     return Files.exists(HOST_NAME)
@@ -46,7 +53,7 @@ public final class ConsulSetup {
         : InetAddress.getLocalHost().getHostName();
   }
 
-  static @Nullable SSLContext tls(ConsulConfig.@Nullable Tls files) throws TlsException {
+  public static @Nullable SSLContext tls(ConsulConfig.@Nullable Tls files) throws TlsException {
     if (files == null) {
       return null;
     }

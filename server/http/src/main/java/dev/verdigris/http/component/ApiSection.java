@@ -1,22 +1,32 @@
 package dev.verdigris.http.component;
 
+import static dev.verdigris.component.config.AccessKeys.BEARER_TOKEN;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.AccessKeys;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
 import java.net.InetSocketAddress;
 import java.util.List;
 
 /// `[api]`: the HTTP API.
-final class ApiSection implements Section<Config.Api> {
+public final class ApiSection implements ComponentType<ApiSettings> {
   private static final Key<List<InetSocketAddress>> BIND_ADDR =
       Key.of("api.bind_addr", Types.someOf(Types.ADDRESS)).or("api.addr").required();
   private static final Key<String> ENDPOINT_NAME = Key.of("api.endpoint_name", Types.TEXT).live();
-  static final Key<String> BEARER_TOKEN =
-      Key.of("api.authorization.bearer-token", Types.TEXT)
-          .or("api.authorization.bearer", "api.authz.bearer-token", "api.authz.bearer")
-          .secret()
-          .live();
 
   @Override
-  public Class<Config.Api> type() {
-    return Config.Api.class;
+  public Class<ApiSettings> type() {
+    return ApiSettings.class;
+  }
+
+  @Override
+  public Component<ApiSettings> create(ComponentContext context, ApiSettings config) {
+    return new HttpComponent(context, config);
   }
 
   @Override
@@ -27,26 +37,22 @@ final class ApiSection implements Section<Config.Api> {
   /// A secret whose key is misspelled would leave the API open to all.
   @Override
   public void check(Values values) {
-    for (Setting unknown : values.unknown()) {
-      if (Keys.isIn("api.authorization", unknown.name())
-          || Keys.isIn("api.authz", unknown.name())
-          || Keys.meantBy(unknown.name())
-              .filter(key -> key.startsWith(BEARER_TOKEN.path()))
-              .isPresent()) {
-        values.refuse(
-            unknown,
-            unknown.name()
-                + " ("
-                + unknown.origin()
-                + ") is no key,"
-                + " and the API would be open to all: write "
-                + BEARER_TOKEN.path());
-      }
+    for (Setting unknown : values.misspellings(BEARER_TOKEN, "api.authorization", "api.authz")) {
+      values.reject(
+          unknown,
+          unknown.name()
+              + " ("
+              + unknown.origin()
+              + ") is no key,"
+              + " and the API would be open to all: write "
+              + BEARER_TOKEN.path());
     }
     boolean isLocal =
         values.find(BIND_ADDR).orElse(List.of()).stream()
             .allMatch(address -> address.getAddress().isLoopbackAddress());
-    if (!isLocal && !values.isSet(BEARER_TOKEN) && !AccessSection.haveTokens(values)) {
+    if (!isLocal
+        && !values.isSet(BEARER_TOKEN)
+        && !AccessKeys.anyUserHas(AccessKeys.TOKENS, values)) {
       values.warn(
           "whoever reaches "
               + BIND_ADDR.path()
@@ -58,8 +64,8 @@ final class ApiSection implements Section<Config.Api> {
   }
 
   @Override
-  public Config.Api read(Values values) {
-    return new Config.Api(
+  public ApiSettings read(Values values) {
+    return new ApiSettings(
         values.get(BIND_ADDR),
         values.find(ENDPOINT_NAME).orElse(null),
         values.find(BEARER_TOKEN).orElse(null));

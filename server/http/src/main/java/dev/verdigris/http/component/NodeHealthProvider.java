@@ -1,5 +1,6 @@
 package dev.verdigris.http.component;
 
+import dev.verdigris.component.ComponentContext;
 import dev.verdigris.http.HealthStatus;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -13,18 +14,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the store whether it can write, and the node how it does among the others.
-record NodeHealthProvider(NodeContext node) implements HealthStatus.Source {
+record NodeHealthProvider(ComponentContext context) implements HealthStatus.Source {
   /// Of those that are behind us, so many are named.
   private static final int PEERS_MAX = 100;
 
   @Override
   public @Nullable HealthStatus take() throws InterruptedException {
+    NodeContext node = context.node();
     try {
       LagView behind = node.lag();
       ProtocolStats stats = node.protocolStats();
       List<PeerBehind> peers = node.peersBehind();
       return new HealthStatus(
-          node.store().health(),
+          context.health(),
           node.store().room(),
           behind.versions(),
           behind.age(),

@@ -1,20 +1,28 @@
 package dev.verdigris.metrics.component;
 
-import dev.verdigris.http.HttpServer;
+import dev.verdigris.metrics.Metrics;
+import dev.verdigris.metrics.MetricsServer;
 import dev.verdigris.metrics.MetricsSnapshot;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Asks all parts of the node for their figures.
-record MetricsCollector(NodeContext node, HttpServer http, TemplateFiles templates, Backups backups)
-    implements MetricsSnapshot.Source {
+/// Collects the node's statistics for a scrape.
+record MetricsCollector(NodeContext node) implements MetricsSnapshot.Source {
+  /// Opens the Prometheus endpoint.
+  static MetricsServer serve(InetSocketAddress address, Metrics metrics, NodeContext node)
+      throws IOException {
+    return new MetricsServer(address, metrics, new MetricsCollector(node));
+  }
+
   @Override
   public @Nullable MetricsSnapshot take() throws InterruptedException {
     try {
@@ -26,8 +34,6 @@ record MetricsCollector(NodeContext node, HttpServer http, TemplateFiles templat
           node.store().stats(),
           node.transportStats(),
           node.liveQueries().list(),
-          templates.figures(),
-          backups.figures(),
           edges(),
           node.store().conflictCount());
     } catch (NodeStoppingException _) {
@@ -52,8 +58,6 @@ record MetricsCollector(NodeContext node, HttpServer http, TemplateFiles templat
         node.settings().storage().database().toFile().length(),
         node.store().freePages().count(),
         node.droppedMessages(),
-        node.skippedBroadcasts(),
-        http.openConnections(),
-        http.openResults());
+        node.skippedBroadcasts());
   }
 }

@@ -1,220 +1,135 @@
 package dev.verdigris.metrics.component;
 
-import dev.verdigris.config.Config;
+import dev.verdigris.component.ClientObserver;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
 import dev.verdigris.config.Telemetry;
-import dev.verdigris.http.RequestListener;
 import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
-import dev.verdigris.metrics.MetricsSnapshot;
-import dev.verdigris.metrics.Timings;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.MergeListener;
-import dev.verdigris.postgres.SessionListener;
-import dev.verdigris.store.Commit;
 import dev.verdigris.traces.Traces;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Those who watch the node from outside, as far as the configuration wants any. Without them none
-/// of their libraries is loaded, and what they would be told goes nowhere. Any thread.
-final class TelemetryComponent implements RequestListener, MergeListener, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(TelemetryComponent.class.getName());
+/// Exports Prometheus metrics and OpenTelemetry traces. The library for each is loaded only if it
+/// is configured; otherwise the events are discarded.
+final class TelemetryComponent implements Component<Telemetry>, ClientObserver, MergeListener {
+  private static final System.Logger LOG = Component.logger(TelemetryComponent.class);
 
-  private final ActorId self;
-  private Telemetry config; // guarded by this, as is what follows
-  private MetricsSnapshot.@Nullable Source figures;
+  private final ComponentContext context;
+  private Telemetry config; // guarded by this, as are the next three fields
   private @Nullable MetricsServer server;
+  private boolean hasComponentMetrics;
   private int openSessions;
-  private volatile @Nullable Metrics metrics; // once there, to the end: counters go on
+
+  /// Once created, it is kept until the actor ends, so that counters do not reset on a reload.
+  private volatile @Nullable Metrics metrics;
+
   private volatile @Nullable Traces traces;
 
-  /// @throws IllegalArgumentException if traces are wanted as the environment says, and it says
-  ///     nothing that can be done
-  private TelemetryComponent(Telemetry config, ActorId self) {
-    this.self = self;
+  /// @throws IllegalArgumentException if traces are to be configured from `OTEL_` variables, and
+  ///     those are invalid
+  private TelemetryComponent(ComponentContext context, Telemetry config) {
+    this.context = context;
     this.config = config;
-    metrics = config.prometheusAddr() == null ? null : new Metrics(LifecycleOperations.version());
-    traces = traces(config);
+    metrics = config.prometheusAddr() == null ? null : new Metrics(context.version());
+    traces = createTraces(context, config);
   }
 
-  static TelemetryComponent of(Config config, ActorId self) {
-    return new TelemetryComponent(config.get(Telemetry.class), self);
+  static TelemetryComponent create(ComponentContext context, Telemetry config) {
+    var component = new TelemetryComponent(context, config);
+    context.observeClients(component);
+    context.node().addMergeListener(component);
+    return component;
   }
 
-  private @Nullable Traces traces(Telemetry wanted) {
-    return wanted.traces() == null
+  private static @Nullable Traces createTraces(ComponentContext context, Telemetry config) {
+    Telemetry.Traces wanted = config.traces();
+    return wanted == null
         ? null
-        : new Traces(wanted.traces().collector(), self, LifecycleOperations.version());
-  }
-
-  SessionListener sessions() {
-    return new Sessions();
+        : new Traces(wanted.collector(), context.node().actor(), context.version());
   }
 
   @Override
-  public void queried(long nanos, boolean hasSucceeded) {
-    Metrics told = metrics;
-    if (told != null) {
-      told.timings().queried(nanos, hasSucceeded);
-    }
-  }
-
-  @Override
-  public void transacted(long nanos, boolean isCommitted) {
-    Metrics told = metrics;
-    if (told != null) {
-      told.timings().transacted(nanos, isCommitted);
-    }
-  }
-
-  @Override
-  public void committed(Commit commit, @Nullable String traceparent, long nanos) {
-    Traces told = traces;
-    if (told != null) {
-      told.committed(commit.version(), traceparent, nanos);
-    }
-  }
-
-  @Override
-  public void merged(long nanos) {
-    Metrics told = metrics;
-    if (told != null) {
-      told.timings().merged(nanos);
-    }
-  }
-
-  /// Of a large transaction, which comes in pieces, the last has the span.
-  @Override
-  public void merged(Changeset.Full changeset, Duration lag, long nanos) {
-    Metrics told = metrics;
-    if (told != null) {
-      told.timings().lagged(lag);
-    }
-    Traces asWell = traces;
-    if (asWell != null && changeset.seqs().last().equals(changeset.lastSeq())) {
-      asWell.merged(changeset.actor(), changeset.version(), lag, nanos);
-    }
-  }
-
-  /// What there is to hear of PostgreSQL's clients.
-  private final class Sessions implements SessionListener {
-    @Override
-    public void began() {
-      count(1);
-    }
-
-    @Override
-    public void ended() {
-      count(-1);
-    }
-
-    @Override
-    public void queried(long nanos, boolean hasSucceeded) {
-      TelemetryComponent.this.queried(nanos, hasSucceeded);
-    }
-
-    @Override
-    public void transacted(long nanos, boolean hasSucceeded) {
-      Metrics told = metrics;
-      if (told != null && hasSucceeded) {
-        told.timings().committed(nanos);
-      }
-    }
-
-    @Override
-    public void committed(Commit commit, long nanos) {
-      Traces told = traces;
-      if (told != null) {
-        told.committed(commit.version(), nanos);
-      }
-    }
-  }
-
-  private synchronized void count(int session) {
-    openSessions += session;
-    if (metrics != null) {
-      tell(metrics.timings(), session);
-    }
-  }
-
-  private static void tell(Timings timings, int sessions) {
-    for (int i = 0; i < sessions; i++) {
-      timings.sessionBegan();
-    }
-    if (sessions < 0) {
-      timings.sessionEnded();
-    }
-  }
-
-  /// Lets them ask.
-  ///
-  /// @return ends that; to be closed before what the figures are of
-  /// @throws IOException if their address cannot be had
-  synchronized AutoCloseable serve(MetricsSnapshot.Source source) throws IOException {
-    figures = source;
+  public synchronized void start() throws IOException {
     listen(config.prometheusAddr());
-    return this::endServing;
   }
 
-  /// Takes up another configuration.
-  synchronized void use(Telemetry next) throws ReloadFailedException {
+  @Override
+  public synchronized void reload(Telemetry next) throws ReloadFailedException {
     if (!Objects.equals(next.traces(), config.traces())) {
       try {
-        Traces former = traces;
-        traces = traces(next);
-        if (former != null) {
-          former.close();
+        Traces previous = traces;
+        traces = createTraces(context, next);
+        if (previous != null) {
+          previous.close();
         }
-      } catch (IllegalArgumentException wrong) {
-        throw new ReloadFailedException("traces stay as they were: " + wrong.getMessage(), wrong);
+      } catch (IllegalArgumentException invalid) {
+        throw new ReloadFailedException(
+            "cannot apply the trace settings, the previous ones remain in effect: "
+                + invalid.getMessage(),
+            invalid);
       }
     }
     if (!Objects.equals(next.prometheusAddr(), config.prometheusAddr())) {
       try {
         listen(next.prometheusAddr());
-      } catch (IOException taken) {
+      } catch (IOException unavailable) {
         throw new ReloadFailedException(
-            "the address for Prometheus stays as it was: " + taken.getMessage(), taken);
+            "cannot change the Prometheus address, the previous one remains in effect: "
+                + unavailable.getMessage(),
+            unavailable);
       }
     }
     config = next;
   }
 
+  /// Opens the new endpoint first, so that the previous one stays open if that fails.
   private void listen(@Nullable InetSocketAddress address) throws IOException {
-    MetricsServer former = server;
-    if (address == null || figures == null) {
-      server = null;
-    } else {
-      if (metrics == null) {
-        var begun = new Metrics(LifecycleOperations.version());
-        tell(begun.timings(), openSessions);
-        metrics = begun;
+    MetricsServer opened =
+        address == null ? null : MetricsCollector.serve(address, completeMetrics(), context.node());
+    stop();
+    server = opened;
+    if (opened != null) {
+      LOG.log(Level.INFO, "metrics for Prometheus address={0}", opened.address());
+    }
+  }
+
+  private Metrics completeMetrics() {
+    Metrics current = metrics;
+    if (current == null) {
+      current = new Metrics(context.version());
+      for (int i = 0; i < openSessions; i++) {
+        current.timings().sessionBegan();
       }
-      server = new MetricsServer(address, Objects.requireNonNull(metrics), figures);
-      LOG.log(Level.INFO, "metrics for Prometheus address={0}", server.address());
+      metrics = current;
     }
-    if (former != null) {
-      former.close();
+    if (!hasComponentMetrics) {
+      context.componentMetrics().forEach(current::add);
+      hasComponentMetrics = true;
     }
+    return current;
   }
 
-  /// With the port that was taken, if 0 was asked for; null while they cannot be asked for.
-  synchronized @Nullable InetSocketAddress metricsAddress() {
-    return server == null ? null : server.address();
+  @Override
+  public synchronized List<InetSocketAddress> addresses() {
+    return server == null ? List.of() : List.of(server.address());
   }
 
-  private synchronized void endServing() {
+  @Override
+  public synchronized void stop() {
     if (server != null) {
       server.close();
       server = null;
     }
-    figures = null;
   }
 
   @Override
@@ -224,6 +139,83 @@ final class TelemetryComponent implements RequestListener, MergeListener, AutoCl
     }
     if (metrics != null) {
       metrics.close();
+    }
+  }
+
+  @Override
+  public void onQuery(long nanos, boolean succeeded) {
+    Metrics current = metrics;
+    if (current != null) {
+      current.timings().queried(nanos, succeeded);
+    }
+  }
+
+  @Override
+  public void onHttpTransaction(long nanos, boolean committed) {
+    Metrics current = metrics;
+    if (current != null) {
+      current.timings().transacted(nanos, committed);
+    }
+  }
+
+  @Override
+  public void onHttpCommit(DbVersion version, @Nullable String traceparent, long nanos) {
+    Traces current = traces;
+    if (current != null) {
+      current.committed(version, traceparent, nanos);
+    }
+  }
+
+  @Override
+  public synchronized void onPostgresLogin() {
+    openSessions++;
+    if (metrics != null) {
+      metrics.timings().sessionBegan();
+    }
+  }
+
+  @Override
+  public synchronized void onPostgresLogout() {
+    openSessions--;
+    if (metrics != null) {
+      metrics.timings().sessionEnded();
+    }
+  }
+
+  @Override
+  public void onPostgresTransaction(long nanos, boolean committed) {
+    Metrics current = metrics;
+    if (current != null && committed) {
+      current.timings().committed(nanos);
+    }
+  }
+
+  @Override
+  public void onPostgresCommit(DbVersion version, long nanos) {
+    Traces current = traces;
+    if (current != null) {
+      current.committed(version, nanos);
+    }
+  }
+
+  @Override
+  public void merged(long nanos) {
+    Metrics current = metrics;
+    if (current != null) {
+      current.timings().merged(nanos);
+    }
+  }
+
+  /// A large transaction arrives in several changesets; only the last one gets a span.
+  @Override
+  public void merged(Changeset.Full changeset, Duration lag, long nanos) {
+    Metrics currentMetrics = metrics;
+    if (currentMetrics != null) {
+      currentMetrics.timings().lagged(lag);
+    }
+    Traces currentTraces = traces;
+    if (currentTraces != null && changeset.seqs().last().equals(changeset.lastSeq())) {
+      currentTraces.merged(changeset.actor(), changeset.version(), lag, nanos);
     }
   }
 }

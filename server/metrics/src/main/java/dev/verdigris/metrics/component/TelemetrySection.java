@@ -1,12 +1,21 @@
 package dev.verdigris.metrics.component;
 
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.config.Telemetry;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `[telemetry]`: metrics for Prometheus and traces for OpenTelemetry.
-final class TelemetrySection implements Section<Telemetry> {
+public final class TelemetrySection implements ComponentType<Telemetry> {
   private enum Source {
     FROM_ENV
   }
@@ -29,6 +38,11 @@ final class TelemetrySection implements Section<Telemetry> {
   @Override
   public Class<Telemetry> type() {
     return Telemetry.class;
+  }
+
+  @Override
+  public Component<Telemetry> create(ComponentContext context, Telemetry config) {
+    return TelemetryComponent.create(context, config);
   }
 
   @Override

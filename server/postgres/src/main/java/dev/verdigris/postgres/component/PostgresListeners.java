@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.component;
 
-import dev.verdigris.access.Identities;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Tls;
 import dev.verdigris.net.LoggingTrustManager;
@@ -9,18 +10,14 @@ import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
-import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.transport.CertificateExpiryWarner;
 import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.postgres.ListenerConfig;
 import dev.verdigris.postgres.PostgresServer;
 import dev.verdigris.postgres.ServerTls;
-import dev.verdigris.postgres.SessionListener;
-import dev.verdigris.store.Store;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,52 +29,45 @@ import org.jspecify.annotations.Nullable;
 /// The addresses of `[api.pg]`, with their certificates, which are taken up when they are renewed
 /// on disk.
 final class PostgresListeners implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(PostgresListeners.class.getName());
+  private static final System.Logger LOG = Component.logger(PostgresListeners.class);
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
 
   private record Renewed(Tls files, ServerTls tls, FileWatcher changes) {}
 
-  private final @Nullable PostgresServer server;
+  private final PostgresServer server;
   private volatile List<Renewed> certificates;
   private @Nullable Thread thread;
 
-  private PostgresListeners(@Nullable PostgresServer server, List<Renewed> certificates) {
+  private PostgresListeners(PostgresServer server, List<Renewed> certificates) {
     this.server = server;
     this.certificates = certificates;
   }
 
-  /// Without any, nothing of the protocol is loaded.
-  static PostgresListeners start(
-      PostgresConfig config,
-      Store store,
-      Identities identities,
-      Path spillFolder,
-      SessionListener told,
-      ShutdownStack parts)
+  /// @param config has at least one listener
+  static PostgresListeners start(PostgresConfig config, ComponentContext context)
       throws IOException, TlsException {
-    if (config.listeners().isEmpty()) {
-      return new PostgresListeners(null, List.of());
-    }
     var certificates = new ArrayList<Renewed>();
     var server =
-        PostgresServer.start(rules(config, certificates), store, identities, spillFolder, told);
+        PostgresServer.start(
+            rules(config, certificates),
+            context.node().store(),
+            context.identities(),
+            context.spillDirectory(),
+            new ObserverAdapter(context.clientObserver()));
     LOG.log(Level.INFO, "clients of PostgreSQL can connect addresses={0}", server.addresses());
-    var listeners =
-        parts.add("PostgreSQL", new PostgresListeners(server, List.copyOf(certificates)));
+    var listeners = new PostgresListeners(server, List.copyOf(certificates));
     listeners.watch();
     return listeners;
   }
 
   /// Where they are.
   List<InetSocketAddress> addresses() {
-    return server == null ? List.of() : server.addresses();
+    return server.addresses();
   }
 
   /// Has clients that connect from now on follow other rules, at the addresses there are.
   void use(PostgresConfig config) throws ReloadFailedException {
-    if (server == null) {
-      return;
-    }
+
     try {
       var next = new ArrayList<Renewed>();
       server.use(rules(config, next));
@@ -198,8 +188,6 @@ final class PostgresListeners implements AutoCloseable {
     if (thread != null) {
       thread.interrupt();
     }
-    if (server != null) {
-      server.close();
-    }
+    server.close();
   }
 }

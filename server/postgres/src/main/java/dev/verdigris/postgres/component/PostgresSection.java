@@ -1,5 +1,14 @@
 package dev.verdigris.postgres.component;
 
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.AccessKeys;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Type;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Listener;
 import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
@@ -9,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `[api.pg]`, or `[[api.pg]]` for each of several listeners.
-final class PostgresSection implements Section<PostgresConfig> {
+public final class PostgresSection implements ComponentType<PostgresConfig> {
   private static final String TABLE = "api.pg";
   private static final int BYTES_PER_MIB = 1 << 20;
 
@@ -46,6 +55,11 @@ final class PostgresSection implements Section<PostgresConfig> {
   @Override
   public Class<PostgresConfig> type() {
     return PostgresConfig.class;
+  }
+
+  @Override
+  public Component<PostgresConfig> create(ComponentContext context, PostgresConfig config) {
+    return new PostgresComponent(context, config);
   }
 
   @Override
@@ -90,10 +104,10 @@ final class PostgresSection implements Section<PostgresConfig> {
   }
 
   private static void checkAccess(Values values, String name, InetSocketAddress address) {
-    String listener = "the PostgreSQL listener at " + Effective.written(address);
+    String listener = "the PostgreSQL listener at " + Types.quoted(address);
     boolean isLocal = address.getAddress().isLoopbackAddress();
     if (!isLocal && values.get(TRUST, name)) {
-      values.refuse(
+      values.reject(
           BIND_ADDR,
           name,
           listener
@@ -110,8 +124,11 @@ final class PostgresSection implements Section<PostgresConfig> {
               + TABLE
               + ".tls");
     }
-    if (!values.get(TRUST, name)
-        && !AccessSection.canLogIn(values, values.find(CA_FILE, name).isPresent())) {
+    boolean anyUserCanLogIn =
+        AccessKeys.anyUserHas(AccessKeys.PASSWORDS, values)
+            || (values.find(CA_FILE, name).isPresent()
+                && AccessKeys.anyUserHas(AccessKeys.CERTIFICATES, values));
+    if (!values.get(TRUST, name) && !anyUserCanLogIn) {
       values.warn(
           listener
               + " lets nobody in, as there is no user with a password: make one"

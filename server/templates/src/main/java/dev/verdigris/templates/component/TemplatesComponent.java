@@ -1,10 +1,12 @@
 package dev.verdigris.templates.component;
 
-import dev.verdigris.client.VerdigrisClient;
-import dev.verdigris.config.Config;
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.Metric;
 import dev.verdigris.config.TemplatesConfig;
-import dev.verdigris.http.HttpServer;
-import dev.verdigris.metrics.MetricsSnapshot;
+import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.LiveTemplates;
@@ -12,12 +14,8 @@ import dev.verdigris.templates.Rendering;
 import dev.verdigris.templates.Template;
 import dev.verdigris.templates.TemplateListener;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,11 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the templates that the configuration names, and knows how each is.
-///
-/// They ask through the HTTP API, as others do, so what they cost is limited and counted there.
-final class TemplatesComponent implements TemplateListener, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(TemplatesComponent.class.getName());
+/// Renders the configured templates whenever their rows change, and tracks the state of each.
+public final class TemplatesComponent implements Component<TemplatesConfig>, TemplateListener {
+  /// The admin request for the state of all templates.
+  public static final AdminRequest STATUS = AdminRequest.named("Templates", "Status");
+
+  private static final System.Logger LOG = Component.logger(TemplatesComponent.class);
 
   /// @param shownAt when the file was last known to show the rows there are
   /// @param problem what is wrong now; null if nothing is
@@ -47,49 +46,36 @@ final class TemplatesComponent implements TemplateListener, AutoCloseable {
     static final State NEW = new State(0, null, null, 0, 0, null, null);
   }
 
-  private final VerdigrisClient api;
-  private final InstantSource clock;
+  private final ComponentContext context;
+  private final TemplatesConfig initial;
   private final Map<Template, State> states = new ConcurrentHashMap<>();
   private final AtomicLong written = new AtomicLong();
   private List<Template> templates = List.of(); // guarded by this, as is what follows
   private @Nullable LiveTemplates live;
 
-  private TemplatesComponent(VerdigrisClient api, InstantSource clock) {
-    this.api = api;
-    this.clock = clock;
+  TemplatesComponent(ComponentContext context, TemplatesConfig initial) {
+    this.context = context;
+    this.initial = initial;
   }
 
-  /// Those of `config`, which run already.
-  static TemplatesComponent of(Config config, HttpServer http, InternalApiToken access) {
-    var files =
-        new TemplatesComponent(client(http.localAddresses().getFirst(), access), InstantSource.system());
-    files.use(config.get(TemplatesConfig.class));
-    return files;
-  }
-
-  /// Of the API that listens there.
-  private static VerdigrisClient client(InetSocketAddress bound, InternalApiToken access) {
-    InetAddress address =
-        bound.getAddress().isAnyLocalAddress()
-            ? InetAddress.getLoopbackAddress()
-            : bound.getAddress();
-    return new VerdigrisClient(
-        URI.create(
-            "http://"
-                + (address.getHostAddress().contains(":")
-                    ? "[" + address.getHostAddress() + "]"
-                    : address.getHostAddress())
-                + ":"
-                + bound.getPort()),
-        access.token());
+  @Override
+  public void start() {
+    reload(initial);
   }
 
   /// Runs these templates from now on, and no others.
-  synchronized void use(TemplatesConfig config) {
-    close();
+  @Override
+  public synchronized void reload(TemplatesConfig config) {
+    stop();
     templates = config.entries().stream().map(TemplatesComponent::template).toList();
     states.keySet().retainAll(templates);
     templates.forEach(template -> states.putIfAbsent(template, State.NEW));
+    if (templates.isEmpty()) {
+      return;
+    }
+    NodeContext node = context.node();
+    var source =
+        new InProcessQuerySource(node.store(), node.liveQueries(), context.clientObserver());
     live =
         LiveTemplates.start(
             config.entries().stream()
@@ -97,7 +83,7 @@ final class TemplatesComponent implements TemplateListener, AutoCloseable {
                     entry ->
                         new LiveTemplate(
                             template(entry),
-                            api,
+                            source,
                             new Delays(entry.delayLeast(), entry.delayMost()),
                             entry.commandTimeout(),
                             this))
@@ -110,7 +96,7 @@ final class TemplatesComponent implements TemplateListener, AutoCloseable {
 
   @Override
   public void rendered(Template template, Rendering rendering) {
-    Instant now = clock.instant();
+    Instant now = Instant.now();
     String problem =
         rendering.command().isWell() ? null : "the command " + rendering.command().described();
     State before = states.getOrDefault(template, State.NEW);
@@ -154,7 +140,7 @@ final class TemplatesComponent implements TemplateListener, AutoCloseable {
             before.bytes(),
             before.queries(),
             reason,
-            clock.instant().plus(retryIn)));
+            Instant.now().plus(retryIn)));
     if (!Objects.equals(before.problem(), reason)) {
       LOG.log(
           Level.ERROR,
@@ -170,7 +156,7 @@ final class TemplatesComponent implements TemplateListener, AutoCloseable {
   }
 
   /// How each is, in the order of the configuration.
-  synchronized List<Map<String, @Nullable Object>> status() {
+  private synchronized List<Map<String, @Nullable Object>> status() {
     return templates.stream()
         .map(template -> json(template, states.getOrDefault(template, State.NEW)))
         .toList();
@@ -197,14 +183,28 @@ final class TemplatesComponent implements TemplateListener, AutoCloseable {
     return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  MetricsSnapshot.Templates figures() {
-    List<State> now = List.copyOf(states.values());
-    return new MetricsSnapshot.Templates(
-        now.size(), now.stream().filter(state -> state.problem() != null).count(), written.get());
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(AdminRoute.of(STATUS, (_, replies) -> replies.json(status())));
   }
 
   @Override
-  public synchronized void close() {
+  public List<Metric> metrics() {
+    return List.of(
+        Metric.gauge(
+            "verdigris_templates", "Templates that the configuration names.", states::size),
+        Metric.gauge(
+            "verdigris_templates_failing",
+            "Templates that failed the last time, or whose command did.",
+            () -> states.values().stream().filter(state -> state.problem() != null).count()),
+        Metric.counter(
+            "verdigris_template_files_written_total",
+            "How often the file of a template got another content.",
+            written::get));
+  }
+
+  @Override
+  public synchronized void stop() {
     if (live != null) {
       live.close();
       live = null;

@@ -1,12 +1,20 @@
 package dev.verdigris.templates.component;
 
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Type;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.config.TemplatesConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 
 /// `[[templates]]`: files that the node keeps as the rows are.
-final class TemplatesSection implements Section<TemplatesConfig> {
+public final class TemplatesSection implements ComponentType<TemplatesConfig> {
   private static final String TABLE = "templates";
   private static final long DELAY_MILLIS_MAX = 3_600_000;
 
@@ -33,6 +41,11 @@ final class TemplatesSection implements Section<TemplatesConfig> {
   }
 
   @Override
+  public Component<TemplatesConfig> create(ComponentContext context, TemplatesConfig config) {
+    return new TemplatesComponent(context, config);
+  }
+
+  @Override
   public List<Key<?>> keys() {
     return List.of(SOURCE, TARGET, COMMAND, COMMAND_TIMEOUT, DELAY_LEAST, DELAY_MOST);
   }
@@ -46,9 +59,9 @@ final class TemplatesSection implements Section<TemplatesConfig> {
           .map(target -> target.toAbsolutePath().normalize())
           .filter(target -> !targets.add(target))
           .ifPresent(
-              target -> values.refuse(TARGET, name, "two of " + TABLE + " would write " + target));
+              target -> values.reject(TARGET, name, "two of " + TABLE + " would write " + target));
       if (values.get(DELAY_MOST, name) < values.get(DELAY_LEAST, name)) {
-        values.refuse(DELAY_MOST, name, "delay_most_ms is less than delay_least_ms");
+        values.reject(DELAY_MOST, name, "delay_most_ms is less than delay_least_ms");
       }
     }
   }

@@ -1,0 +1,83 @@
+package dev.verdigris.admin;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The reply to [BasicCommand#STATUS].
+///
+/// @param conflicts the number of unresolved conflicts; omitted from the JSON if it is 0
+/// @param health the fields of the reply to [BasicCommand#HEALTH], which come last
+public record StatusReply(
+    Instance instance,
+    Database database,
+    long liveQueries,
+    long conflicts,
+    Map<String, @Nullable Object> health) {
+  /// The identity and the addresses of the server.
+  ///
+  /// @param started when the current actor began to accept requests, in ISO 8601
+  /// @param api the addresses of the HTTP API, each as `IP:PORT`
+  public record Instance(
+      String version,
+      String actorId,
+      long pid,
+      String started,
+      long clusterId,
+      List<String> api,
+      String gossip) {}
+
+  /// The database file and its sizes in bytes.
+  public record Database(String path, long bytes, long freeBytes, long walBytes) {}
+
+  public Map<String, @Nullable Object> toJson() {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("version", instance.version());
+    json.put("actor_id", instance.actorId());
+    json.put("pid", instance.pid());
+    json.put("started", instance.started());
+    json.put("cluster_id", instance.clusterId());
+    json.put("api", instance.api());
+    json.put("gossip", instance.gossip());
+    json.put("database", database.path());
+    json.put("database_bytes", database.bytes());
+    json.put("database_free_bytes", database.freeBytes());
+    json.put("wal_bytes", database.walBytes());
+    json.put("live_queries", liveQueries);
+    if (conflicts > 0) {
+      json.put("conflicts", conflicts);
+    }
+    json.putAll(health);
+    return json;
+  }
+
+  public static StatusReply fromJson(@Nullable Object json) {
+    var instance =
+        new Instance(
+            JsonFields.text(json, "version"),
+            JsonFields.text(json, "actor_id"),
+            JsonFields.number(json, "pid"),
+            JsonFields.text(json, "started"),
+            JsonFields.number(json, "cluster_id"),
+            JsonFields.texts(json, "api"),
+            JsonFields.text(json, "gossip"));
+    var database =
+        new Database(
+            JsonFields.text(json, "database"),
+            JsonFields.number(json, "database_bytes"),
+            JsonFields.number(json, "database_free_bytes"),
+            JsonFields.number(json, "wal_bytes"));
+    long liveQueries = JsonFields.number(json, "live_queries");
+    long conflicts = JsonFields.number(json, "conflicts");
+    // The health fields are all that remain.
+    Map<String, @Nullable Object> health = JsonFields.entries(json);
+    health
+        .keySet()
+        .removeAll(
+            new StatusReply(instance, database, liveQueries, conflicts, Map.of())
+                .toJson()
+                .keySet());
+    return new StatusReply(instance, database, liveQueries, conflicts, health);
+  }
+}

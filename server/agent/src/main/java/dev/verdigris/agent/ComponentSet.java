@@ -1,0 +1,158 @@
+package dev.verdigris.agent;
+
+import dev.verdigris.access.Identities;
+import dev.verdigris.component.ClientObserver;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.HealthProblem;
+import dev.verdigris.component.Metric;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Section;
+import dev.verdigris.config.AccessConfig;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.ConfigSchema;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.Health;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The components of one actor, and the context that they share.
+final class ComponentSet implements ComponentContext {
+  private record Entry<C>(ComponentType<C> type, Component<C> component) {
+    void reload(Config next) throws ReloadFailedException {
+      component.reload(next.get(type.type()));
+    }
+  }
+
+  private final NodeContext node;
+  private final Identities identities;
+  private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
+  private volatile Supplier<Config> latestConfig;
+  private volatile @Nullable ClientObserver clientObserver;
+
+  private ComponentSet(NodeContext node, Config latest) {
+    this.node = node;
+    this.identities = new Identities(latest.get(AccessConfig.class).users());
+    this.latestConfig = () -> latest;
+  }
+
+  /// Creates every component that the schema of `initial` lists.
+  ///
+  /// @param initial the configuration that the process started with
+  /// @param latest the configuration as it was last reloaded
+  static ComponentSet create(
+      NodeContext node, Config initial, Config latest, ShutdownStack resources) {
+    var set = new ComponentSet(node, latest);
+    for (Section<?> section : initial.schema().sections()) {
+      if (section instanceof ComponentType<?> type) {
+        set.add(type, initial, resources);
+      }
+    }
+    return set;
+  }
+
+  private <C> void add(ComponentType<C> type, Config initial, ShutdownStack resources) {
+    Component<C> component = type.create(this, initial.get(type.type()));
+    entries.add(new Entry<>(type, resources.add(name(component), component)));
+  }
+
+  private static String name(Component<?> component) {
+    return component.getClass().getName();
+  }
+
+  void start(ShutdownStack resources) throws IOException, TlsException {
+    for (Component<?> component : all()) {
+      component.start();
+      resources.add(name(component), component::stop);
+    }
+  }
+
+  /// Reloads each component whenever a key of its section changes.
+  void bindTo(ConfigReloader reloader) {
+    latestConfig = reloader::config;
+    for (Entry<?> entry : entries) {
+      List<Key<?>> keys = ConfigSchema.keysOf(entry.type());
+      reloader.on(path -> keys.stream().anyMatch(key -> key.matches(path)), entry::reload);
+    }
+  }
+
+  List<Component<?>> all() {
+    return entries.stream().<Component<?>>map(Entry::component).toList();
+  }
+
+  /// Returns the addresses of the component whose configuration is a `section`.
+  List<InetSocketAddress> addresses(Class<?> section) {
+    return entries.stream()
+        .filter(entry -> entry.type().type().equals(section))
+        .flatMap(entry -> entry.component().addresses().stream())
+        .toList();
+  }
+
+  @Override
+  public NodeContext node() {
+    return node;
+  }
+
+  @Override
+  public Identities identities() {
+    return identities;
+  }
+
+  @Override
+  public String version() {
+    return Objects.requireNonNullElse(
+        Agent.class.getPackage().getImplementationVersion(), "(not packaged)");
+  }
+
+  @Override
+  public <C> C latestConfig(Class<C> section) {
+    return latestConfig.get().get(section);
+  }
+
+  @Override
+  public Path spillDirectory() {
+    return node.settings().storage().database().toAbsolutePath().resolveSibling("spill");
+  }
+
+  @Override
+  public ClientObserver clientObserver() {
+    return Objects.requireNonNullElse(clientObserver, ClientObserver.NONE);
+  }
+
+  @Override
+  public synchronized void observeClients(ClientObserver observer) {
+    if (clientObserver != null) {
+      throw new IllegalStateException("another component already observes clients");
+    }
+    clientObserver = observer;
+  }
+
+  @Override
+  public List<Metric> componentMetrics() {
+    return all().stream().flatMap(component -> component.metrics().stream()).toList();
+  }
+
+  @Override
+  public Health health() {
+    Health database = node.store().health();
+    if (database instanceof Health.Well) {
+      for (Entry<?> entry : entries) {
+        List<HealthProblem> problems = entry.component().healthProblems();
+        if (!problems.isEmpty()) {
+          return new Health.Unwell(problems.getFirst().since(), problems.getFirst().reason());
+        }
+      }
+    }
+    return database;
+  }
+}

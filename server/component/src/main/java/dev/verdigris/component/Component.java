@@ -1,0 +1,68 @@
+package dev.verdigris.component;
+
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+
+/// A part of the server that uses the node, such as a listener or a background service.
+///
+/// A component lives as long as one actor. The server creates all components, starts the event
+/// loop, and starts the components in the order of its list. It then stops them in reverse order,
+/// stops the event loop, and closes them. The methods that report state may be called on any thread
+/// at any time after creation.
+///
+/// @param <C> the record that holds the component's configuration section
+public interface Component<C> extends AutoCloseable {
+  /// Starts the component. An exception prevents the server from starting.
+  void start() throws IOException, TlsException;
+
+  /// Applies a section in which at least one reloadable key has changed.
+  ///
+  /// @throws ReloadFailedException if the previous values remain in effect; the server tries again
+  ///     at the next reload
+  void reload(C config) throws ReloadFailedException;
+
+  /// Stops the component while the node is still usable. Called only if [#start] has succeeded.
+  void stop();
+
+  /// Releases what was acquired at creation.
+  @Override
+  default void close() {}
+
+  /// Returns the metrics of this component. Called only if metrics are enabled.
+  default List<Metric> metrics() {
+    return List.of();
+  }
+
+  /// Returns the problems that currently make the node unhealthy. Must not block.
+  default List<HealthProblem> healthProblems() {
+    return List.of();
+  }
+
+  /// Returns the admin commands of this component.
+  default List<AdminRoute<?>> adminRoutes() {
+    return List.of();
+  }
+
+  /// Returns entries to add to the reply to the `Stats` admin command, as JSON values.
+  default Map<String, Object> stats() {
+    return Map.of();
+  }
+
+  /// Returns the addresses that the component listens on, with their actual ports.
+  default List<InetSocketAddress> addresses() {
+    return List.of();
+  }
+
+  /// Returns when each thread that clients depend on has responded. The watchdog calls this.
+  default void awaitResponsive() throws InterruptedException {}
+
+  /// Returns a logger for a class of a component. The log filter target `agent` covers it.
+  static System.Logger logger(Class<?> owner) {
+    return System.getLogger("dev.verdigris.agent." + owner.getSimpleName());
+  }
+}

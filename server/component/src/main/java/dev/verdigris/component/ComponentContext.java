@@ -1,0 +1,40 @@
+package dev.verdigris.component;
+
+import dev.verdigris.access.Identities;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.Health;
+import java.nio.file.Path;
+import java.util.List;
+
+/// What the server offers to a component. Valid for the lifetime of one actor, and thread-safe.
+public interface ComponentContext {
+  NodeContext node();
+
+  /// Returns the users who may connect. The server updates them when the configuration changes.
+  Identities identities();
+
+  /// Returns the version of Verdigris.
+  String version();
+
+  /// Returns a section as it was last reloaded, for settings that must not revert even briefly
+  /// during a restart as a new actor.
+  <C> C latestConfig(Class<C> section);
+
+  /// Returns the directory for request and response data that does not fit in memory.
+  Path spillDirectory();
+
+  /// Returns the observer to which a component reports the activity of its clients. Call this in
+  /// [Component#start], when every component has had the chance to register one.
+  ClientObserver clientObserver();
+
+  /// Registers the observer of all client activity. Call this while the component is created.
+  ///
+  /// @throws IllegalStateException if another component has registered one
+  void observeClients(ClientObserver observer);
+
+  /// Returns the metrics of all components. Do not call this before [Component#start].
+  List<Metric> componentMetrics();
+
+  /// Returns the health of the database or, if that is healthy, the first problem of a component.
+  Health health();
+}

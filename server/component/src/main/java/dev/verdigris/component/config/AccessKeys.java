@@ -1,0 +1,57 @@
+package dev.verdigris.component.config;
+
+import dev.verdigris.access.PasswordHash;
+import dev.verdigris.access.TokenHash;
+import java.util.List;
+import java.util.function.Function;
+
+/// The keys that hold credentials. A listener's section consults them to warn if it would accept
+/// every client or none.
+public final class AccessKeys {
+  public static final String USERS = "access.users";
+
+  public static final Key<List<PasswordHash>> PASSWORDS =
+      Key.of(
+              USERS + ".*.passwords",
+              Types.listOf(hash(PasswordHash::parse, "`verdigris access password`")))
+          .secret()
+          .live();
+  public static final Key<List<TokenHash>> TOKENS =
+      Key.of(USERS + ".*.tokens", Types.listOf(hash(TokenHash::parse, "`verdigris access token`")))
+          .secret()
+          .live();
+  public static final Key<List<String>> CERTIFICATES =
+      Key.of(USERS + ".*.certificates", Types.listOf(Types.TEXT)).live();
+
+  /// Corrosion's single token, which defines one more user.
+  public static final Key<String> BEARER_TOKEN =
+      Key.of("api.authorization.bearer-token", Types.TEXT)
+          .or("api.authorization.bearer", "api.authz.bearer-token", "api.authz.bearer")
+          .secret()
+          .live();
+
+  private AccessKeys() {}
+
+  /// @param command the command that prints such a hash
+  private static <T> Type<T> hash(Function<String, T> parser, String command) {
+    return setting -> {
+      try {
+        return parser.apply(String.valueOf(setting.value()));
+      } catch (IllegalArgumentException _) {
+        throw new InvalidValueException(
+            setting,
+            "what " + command + " prints: the configuration holds only the hashes of secrets");
+      }
+    };
+  }
+
+  /// Returns the credentials of one kind that a user has.
+  public static <T> List<T> credentials(Key<List<T>> key, Values values, String user) {
+    return values.find(key, user).orElse(List.of());
+  }
+
+  /// Returns whether any user has a credential of the given kind.
+  public static <T> boolean anyUserHas(Key<List<T>> key, Values values) {
+    return values.names(USERS).stream().anyMatch(user -> !credentials(key, values, user).isEmpty());
+  }
+}

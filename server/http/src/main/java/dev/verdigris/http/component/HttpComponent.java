@@ -1,0 +1,115 @@
+package dev.verdigris.http.component;
+
+import dev.verdigris.component.ClientObserver;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.Metric;
+import dev.verdigris.http.HttpConfig;
+import dev.verdigris.http.HttpLimits;
+import dev.verdigris.http.HttpServer;
+import dev.verdigris.http.RequestListener;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.Commit;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the HTTP API.
+final class HttpComponent implements Component<ApiSettings> {
+  private final ComponentContext context;
+  private final ApiSettings settings;
+  private volatile @Nullable HttpServer server;
+
+  HttpComponent(ComponentContext context, ApiSettings settings) {
+    this.context = context;
+    this.settings = settings;
+  }
+
+  @Override
+  public void start() throws IOException {
+    var config =
+        new HttpConfig(
+            settings.bindAddresses(),
+            context.latestConfig(ApiSettings.class).endpointName(),
+            context.identities(),
+            context.spillDirectory(),
+            HttpLimits.DEFAULT);
+    NodeContext node = context.node();
+    server =
+        HttpServer.start(
+            config,
+            node.store(),
+            node.liveQueries(),
+            new NodeHealthProvider(context),
+            new ObserverAdapter(context.clientObserver()));
+  }
+
+  private HttpServer server() {
+    return Objects.requireNonNull(server);
+  }
+
+  @Override
+  public void reload(ApiSettings next) {
+    server().admit(next.endpointName());
+  }
+
+  @Override
+  public void stop() {
+    server().close();
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return List.of(
+        Metric.gauge(
+            "verdigris_api_connections",
+            "Connections of clients to the HTTP API.",
+            () -> read(HttpServer::openConnections)),
+        new Metric(
+            Metric.Kind.GAUGE,
+            "corro_api_active_streams",
+            ClientObserver.ACTIVE_STREAMS_HELP,
+            Map.of("source", "queries", "protocol", "http"),
+            () -> read(HttpServer::openResults)));
+  }
+
+  private double read(ToDoubleFunction<HttpServer> gauge) {
+    HttpServer started = server;
+    return started == null ? 0 : gauge.applyAsDouble(started);
+  }
+
+  @Override
+  public List<InetSocketAddress> addresses() {
+    HttpServer started = server;
+    return started == null ? List.of() : started.localAddresses();
+  }
+
+  @Override
+  public void awaitResponsive() throws InterruptedException {
+    HttpServer started = server;
+    if (started != null) {
+      started.awaitTurn();
+    }
+  }
+
+  private record ObserverAdapter(ClientObserver observer) implements RequestListener {
+    @Override
+    public void queried(long nanos, boolean succeeded) {
+      observer.onQuery(nanos, succeeded);
+    }
+
+    @Override
+    public void transacted(long nanos, boolean committed) {
+      observer.onHttpTransaction(nanos, committed);
+    }
+
+    @Override
+    public void committed(Commit commit, @Nullable String traceparent, long nanos) {
+      observer.onHttpCommit(commit.version(), traceparent, nanos);
+    }
+  }
+}

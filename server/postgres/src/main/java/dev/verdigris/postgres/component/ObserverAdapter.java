@@ -1,0 +1,33 @@
+package dev.verdigris.postgres.component;
+
+import dev.verdigris.component.ClientObserver;
+import dev.verdigris.postgres.SessionListener;
+import dev.verdigris.store.Commit;
+
+/// Reports the activity of PostgreSQL sessions to the server's [ClientObserver].
+record ObserverAdapter(ClientObserver observer) implements SessionListener {
+  @Override
+  public void began() {
+    observer.onPostgresLogin();
+  }
+
+  @Override
+  public void ended() {
+    observer.onPostgresLogout();
+  }
+
+  @Override
+  public void queried(long nanos, boolean succeeded) {
+    observer.onQuery(nanos, succeeded);
+  }
+
+  @Override
+  public void transacted(long nanos, boolean committed) {
+    observer.onPostgresTransaction(nanos, committed);
+  }
+
+  @Override
+  public void committed(Commit commit, long nanos) {
+    observer.onPostgresCommit(commit.version(), nanos);
+  }
+}
