@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
@@ -114,7 +115,7 @@ final class AotTrainingCommand implements Runnable {
             Target.client(second.apiAddresses().getFirst(), null),
             out);
         try (AdminClient admin = AdminClient.connect(config.admin().udsPath())) {
-          admin.ask("\"Stats\"", new AdminOutput(out, out, false));
+          admin.ask(BasicCommand.STATS.encode(), new AdminOutput(out, out, false));
         }
         runCommands(agent, config.admin().udsPath(), out);
       }

@@ -1,8 +1,10 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.DbVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,13 +23,13 @@ public final class ActorCommand extends CommandGroup {
           ActorId actor,
       @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.")
           long version) {
-    send("{\"Actor\":{\"Version\":" + json(actor, version) + "}}");
+    send(new AdminCommand.DescribeVersion(versionId(actor, version)));
   }
 
-  static String json(ActorId actor, long version) {
+  static AdminCommand.VersionId versionId(ActorId actor, long version) {
     if (version < 1) {
       throw new CommandFailedException("the version must be at least 1, not " + version);
     }
-    return "{\"actor_id\":\"" + actor.toUuidString() + "\",\"version\":" + version + "}";
+    return new AdminCommand.VersionId(actor, new DbVersion(version));
   }
 }

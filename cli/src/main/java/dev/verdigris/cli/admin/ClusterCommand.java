@@ -1,5 +1,7 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import picocli.CommandLine.Command;
@@ -13,7 +15,7 @@ public final class ClusterCommand extends CommandGroup {
   @Command(name = "members", description = "List the other nodes that are up.")
   void members() {
     sendAndPrintList(
-        "{\"Cluster\":\"Members\"}",
+        BasicCommand.MEMBERS,
         "no other node is up; if you expected one, run `verdigris doctor` to find out why it is"
             + " unreachable");
   }
@@ -22,7 +24,7 @@ public final class ClusterCommand extends CommandGroup {
       name = "membership-states",
       description = "List all known nodes, including those that are down.")
   void membershipStates() {
-    send("{\"Cluster\":\"MembershipStates\"}");
+    send(BasicCommand.MEMBERSHIP_STATES);
   }
 
   @Command(
@@ -32,12 +34,12 @@ public final class ClusterCommand extends CommandGroup {
             + " it."
       })
   void lag() {
-    send("{\"Cluster\":\"Lag\"}");
+    send(BasicCommand.CLUSTER_LAG);
   }
 
   @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
   void rejoin() {
-    send("{\"Cluster\":\"Rejoin\"}");
+    send(BasicCommand.REJOIN);
   }
 
   @Command(
@@ -47,11 +49,11 @@ public final class ClusterCommand extends CommandGroup {
     if (id < 0 || id > 0xffff) {
       throw new CommandFailedException("the cluster ID must be between 0 and 65535, not " + id);
     }
-    send("{\"Cluster\":{\"SetId\":" + id + "}}");
+    send(new AdminCommand.SetClusterId(id));
   }
 
   @Command(name = "stats", description = "Show broadcast, sync and transport statistics.")
   void stats() {
-    send("\"Stats\"");
+    send(BasicCommand.STATS);
   }
 }

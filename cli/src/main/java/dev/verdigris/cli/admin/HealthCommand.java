@@ -1,5 +1,6 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.AdminSocketCommand;
 import picocli.CommandLine.Command;
 
@@ -10,6 +11,6 @@ import picocli.CommandLine.Command;
         "Show a node's health and replication lag. Fails if the node cannot write to its disk.")
 public final class HealthCommand extends AdminSocketCommand {
   HealthCommand() {
-    super("\"Health\"");
+    super(BasicCommand.HEALTH);
   }
 }

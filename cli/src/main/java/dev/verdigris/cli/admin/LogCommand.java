@@ -1,6 +1,7 @@
 package dev.verdigris.cli.admin;
 
-import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,11 +17,11 @@ public final class LogCommand extends CommandGroup {
               paramLabel = "FILTER",
               description = "Log filter, such as debug or info,http=debug.")
           String filter) {
-    send("{\"Log\":{\"Set\":{\"filter\":" + PrettyJson.line(filter) + "}}}");
+    send(new AdminCommand.SetLogFilter(filter));
   }
 
   @Command(name = "reset", description = "Restore the configured log filter.")
   void reset() {
-    send("{\"Log\":\"Reset\"}");
+    send(BasicCommand.RESET_LOG_FILTER);
   }
 }

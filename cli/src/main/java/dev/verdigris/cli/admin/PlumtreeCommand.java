@@ -1,5 +1,6 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import picocli.CommandLine.Command;
 
@@ -14,6 +15,6 @@ public final class PlumtreeCommand extends CommandGroup {
       name = "stats",
       description = "Always fails because Verdigris does not use Corrosion's Plumtree broadcast.")
   void stats() {
-    send("{\"Plumtree\":\"Stats\"}");
+    send(BasicCommand.PLUMTREE_STATS);
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.AdminOutput;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,8 +26,7 @@ public final class ReloadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    AdminOutput.send(
-        spec, allowDestructive ? "{\"Reload\":{\"allow_destructive\":true}}" : "\"Reload\"");
+    AdminOutput.send(spec, new AdminCommand.Reload(allowDestructive));
     return ExitCode.OK;
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.AdminSocketCommand;
 import picocli.CommandLine.Command;
 
@@ -11,6 +12,6 @@ import picocli.CommandLine.Command;
             + " dictionaries.")
 public final class ReloadDictsCommand extends AdminSocketCommand {
   ReloadDictsCommand() {
-    super("\"ReloadDicts\"");
+    super(BasicCommand.RELOAD_DICTS);
   }
 }

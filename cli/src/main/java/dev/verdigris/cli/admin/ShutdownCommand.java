@@ -1,16 +1,16 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.StatusReply;
 import dev.verdigris.cli.support.AdminOutput;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.client.AdminClient;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,12 +31,14 @@ public final class ShutdownCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    var status = new PidReader();
+    Optional<ProcessHandle> process;
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask("\"Status\"", status);
+      process =
+          ProcessHandle.of(
+              StatusReply.fromJson(BasicCommand.STATUS.send(admin).getFirst()).instance().pid());
     }
-    AdminOutput.send(spec, "\"Shutdown\"");
-    awaitExit(status.process);
+    AdminOutput.send(spec, BasicCommand.SHUTDOWN);
+    awaitExit(process);
     return ExitCode.OK;
   }
 
@@ -52,21 +54,6 @@ public final class ShutdownCommand implements Callable<Integer> {
               + " s; check its log to see what it is waiting for");
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
-    }
-  }
-
-  /// Extracts the process ID from the node's status response.
-  private static final class PidReader implements AdminClient.Replies {
-    private Optional<ProcessHandle> process = Optional.empty();
-
-    @Override
-    public void log(String message) {}
-
-    @Override
-    public void json(@Nullable Object value) {
-      if (value instanceof Map<?, ?> status && status.get("pid") instanceof Long pid) {
-        process = ProcessHandle.of(pid);
-      }
     }
   }
 }

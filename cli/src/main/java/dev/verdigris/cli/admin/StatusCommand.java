@@ -1,5 +1,6 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.AdminSocketCommand;
 import picocli.CommandLine.Command;
 
@@ -7,6 +8,6 @@ import picocli.CommandLine.Command;
 @Command(name = "status", description = "Show a node's identity, addresses and state.")
 public final class StatusCommand extends AdminSocketCommand {
   StatusCommand() {
-    super("\"Status\"");
+    super(BasicCommand.STATUS);
   }
 }

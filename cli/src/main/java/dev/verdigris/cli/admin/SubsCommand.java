@@ -1,6 +1,7 @@
 package dev.verdigris.cli.admin;
 
-import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,7 +14,7 @@ public final class SubsCommand extends CommandGroup {
 
   @Command(name = "list", description = "List the live queries and their cost.")
   void list() {
-    send("{\"Subs\":\"List\"}");
+    send(BasicCommand.LIST_LIVE_QUERIES);
   }
 
   @Command(name = "info", description = "Show the details of one live query.")
@@ -28,11 +29,6 @@ public final class SubsCommand extends CommandGroup {
               paramLabel = "UUID",
               description = "ID of the live query. Ignored if --hash is given.")
           @Nullable String id) {
-    send(
-        "{\"Subs\":{\"Info\":{\"hash\":"
-            + PrettyJson.line(hash)
-            + ",\"id\":"
-            + PrettyJson.line(id)
-            + "}}}");
+    send(new AdminCommand.DescribeLiveQuery(hash, id));
   }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.model.ActorId;
 import picocli.CommandLine.Command;
@@ -17,7 +19,7 @@ public final class SyncCommand extends CommandGroup {
       description =
           "Print the sync state: the latest version of each actor, gaps and partial versions.")
   void generate() {
-    send("{\"Sync\":\"Generate\"}");
+    send(BasicCommand.SYNC_STATE);
   }
 
   @Command(
@@ -26,7 +28,7 @@ public final class SyncCommand extends CommandGroup {
         "Show how many known versions the node is missing and for how long, in total and per actor."
       })
   void lag() {
-    send("{\"Sync\":\"Lag\"}");
+    send(BasicCommand.SYNC_LAG);
   }
 
   @Command(
@@ -35,14 +37,14 @@ public final class SyncCommand extends CommandGroup {
         "Check that the node's in-memory version vector matches the one in its database."
       })
   void checkVersionVector() {
-    send("{\"Sync\":\"CheckBookieConsistency\"}");
+    send(BasicCommand.CHECK_VERSIONS);
   }
 
   @Command(
       name = "reconcile-gaps",
       description = {"Reload the in-memory version vector and its gaps from the database."})
   void reconcileGaps() {
-    send("{\"Sync\":\"ReconcileGaps\"}");
+    send(BasicCommand.RECONCILE_GAPS);
   }
 
   @Command(
@@ -62,6 +64,6 @@ public final class SyncCommand extends CommandGroup {
                   "Ignored (accepted for Corrosion compatibility). A version is applied in one"
                       + " step.")
           int size) {
-    send("{\"Sync\":{\"ProcessBufferedChanges\":" + ActorCommand.json(actor, version) + "}}");
+    send(new AdminCommand.MergeParkedVersion(ActorCommand.versionId(actor, version)));
   }
 }

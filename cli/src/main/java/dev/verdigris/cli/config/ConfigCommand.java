@@ -1,9 +1,10 @@
 package dev.verdigris.cli.config;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.doctor.CertificateChecks;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.config.Config;
-import dev.verdigris.config.Effective;
+import dev.verdigris.config.EffectiveSetting;
 import java.io.PrintWriter;
 import java.time.Instant;
 import picocli.CommandLine.Command;
@@ -34,7 +35,9 @@ public final class ConfigCommand extends CommandGroup {
         .forEach(finding -> err.println("warning: " + finding.problem()));
     err.flush();
     if (show) {
-      config.keys().stream().map(Effective::toml).forEach(line -> out().print(line + "\n"));
+      config.settings().stream()
+          .map(EffectiveSetting::toml)
+          .forEach(line -> out().print(line + "\n"));
     } else {
       out().print("the configuration is valid: " + config.files().getFirst() + "\n");
     }
@@ -47,6 +50,6 @@ public final class ConfigCommand extends CommandGroup {
           "Print the effective settings of the running node with their values and sources. Secrets"
               + " are hidden.")
   void show() {
-    sendAndPrintText("\"Config\"");
+    sendAndPrintText(BasicCommand.CONFIG);
   }
 }

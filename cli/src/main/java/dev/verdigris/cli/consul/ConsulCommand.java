@@ -1,12 +1,12 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.agent.ConsulSetup;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ApiRows;
 import dev.verdigris.consul.ConsulSync;
+import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.db;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +23,7 @@ public final class DbCommand extends CommandGroup {
       description =
           "Copy the running node's write-ahead log into the database file and truncate the log.")
   void checkpoint() {
-    send("\"Checkpoint\"");
+    send(BasicCommand.CHECKPOINT);
   }
 
   @Command(
@@ -31,7 +32,7 @@ public final class DbCommand extends CommandGroup {
           "List the rows that violate a schema constraint because of concurrent writes on several"
               + " nodes.")
   void conflicts() {
-    send("\"Conflicts\"");
+    send(BasicCommand.CONFLICTS);
   }
 
   @Command(
@@ -39,7 +40,7 @@ public final class DbCommand extends CommandGroup {
       description =
           "Print a digest of all replicated rows. Nodes that have converged have the same digest.")
   void digest() {
-    send("\"Digest\"");
+    send(BasicCommand.DIGEST);
   }
 
   @Command(
@@ -51,9 +52,9 @@ public final class DbCommand extends CommandGroup {
       @Option(names = "--sql", description = "Print the tables and indexes as a schema" + " file.")
           boolean asSql) {
     if (asSql) {
-      sendAndPrintText("{\"Schema\":\"Sql\"}");
+      sendAndPrintText(BasicCommand.SCHEMA_SQL);
     } else {
-      send("{\"Schema\":\"State\"}");
+      send(BasicCommand.SCHEMA_STATE);
     }
   }
 }

@@ -1,11 +1,13 @@
 package dev.verdigris.cli.db;
 
+import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.VacuumProgress;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.client.AdminClient;
 import java.io.PrintWriter;
-import java.util.Map;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,7 +50,7 @@ final class DbVacuumCommand implements Callable<Integer> {
     var progress = new StageProgress(spec.commandLine().getErr());
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask(
-          "{\"Vacuum\":{\"max_wait_seconds\":" + maxWait + "}}",
+          new AdminCommand.Vacuum(Duration.ofSeconds(maxWait)).encode(),
           new AdminClient.Replies() {
             @Override
             public void log(String message) {
@@ -58,7 +60,7 @@ final class DbVacuumCommand implements Callable<Integer> {
 
             @Override
             public void json(@Nullable Object value) {
-              showProgress(value, progress);
+              showProgress(VacuumProgress.fromJson(value), progress);
             }
           });
     } finally {
@@ -68,14 +70,13 @@ final class DbVacuumCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private static void showProgress(@Nullable Object value, StageProgress progress) {
-    if (value instanceof Map<?, ?> update
-        && update.get("done_bytes") instanceof Long done
-        && update.get("all_bytes") instanceof Long total) {
-      progress.update(
-          update.get("stage")
-              + (total == 0 ? "" : ": %,d of %,d MiB".formatted(done >> 20, total >> 20)),
-          0);
-    }
+  private static void showProgress(VacuumProgress update, StageProgress progress) {
+    long total = update.totalBytes();
+    progress.update(
+        update.stage()
+            + (total == 0
+                ? ""
+                : ": %,d of %,d MiB".formatted(update.doneBytes() >> 20, total >> 20)),
+        0);
   }
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.demo;
 
-import dev.verdigris.cli.nodes.ContentDigest;
+import dev.verdigris.admin.DigestReply;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ record Report(
   /// @param isCorrect whether running the query again gave the same result
   record Live(long changes, String result, boolean isCorrect) {}
 
-  record PerNode(String name, Traffic traffic, ContentDigest digest) {}
+  record PerNode(String name, Traffic traffic, DigestReply digest) {}
 
   boolean hasConverged() {
     return nodes.stream().map(PerNode::digest).distinct().count() == 1 && live.isCorrect();

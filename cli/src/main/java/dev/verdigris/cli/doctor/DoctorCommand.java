@@ -1,5 +1,7 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
@@ -14,6 +16,7 @@ import dev.verdigris.config.ConfigException;
 import dev.verdigris.crr.check.CheckReport;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
+import dev.verdigris.templates.component.TemplatesComponent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -109,19 +112,21 @@ public final class DoctorCommand implements Callable<Integer> {
   /// @return whether the node is reachable
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
-      AdminResponse stats = send(admin, "\"Stats\"").getFirst();
+      AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
       findings.addAll(
           PeerChecks.examine(
               stats,
-              send(admin, "{\"Cluster\":\"Lag\"}"),
-              send(admin, "{\"Cluster\":\"Unreached\"}")));
-      AdminResponse queries = send(admin, "{\"Subs\":\"List\"}").getFirst();
+              send(admin, BasicCommand.CLUSTER_LAG),
+              send(admin, BasicCommand.UNREACHABLE_PEERS)));
+      AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       findings.addAll(
           DataChecks.examine(
-              stats.at("store"), send(admin, "{\"Schema\":\"State\"}").getFirst(), queries.list()));
+              stats.at("store"),
+              send(admin, BasicCommand.SCHEMA_STATE).getFirst(),
+              queries.list()));
       findings.addAll(BackupChecks.examine(stats));
-      findings.addAll(TemplateChecks.examine(send(admin, "{\"Templates\":\"Status\"}").getFirst()));
-      AdminResponse status = send(admin, "\"Status\"").getFirst();
+      findings.addAll(TemplateChecks.examine(send(admin, TemplatesComponent.STATUS).getFirst()));
+      AdminResponse status = send(admin, BasicCommand.STATUS).getFirst();
       findings.addAll(DataChecks.conflicts(status));
       findings.addAll(DataChecks.unusedSpace(status));
       findings.addAll(OpenFileChecks.examine(status.number("pid")));
@@ -142,20 +147,8 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private static List<AdminResponse> send(AdminClient admin, String command) {
-    var responses = new ArrayList<AdminResponse>();
-    admin.ask(
-        command,
-        new AdminClient.Replies() {
-          @Override
-          public void log(String message) {}
-
-          @Override
-          public void json(@Nullable Object value) {
-            responses.add(new AdminResponse(value));
-          }
-        });
-    return responses;
+  private static List<AdminResponse> send(AdminClient admin, AdminRequest command) {
+    return command.send(admin).stream().map(AdminResponse::new).toList();
   }
 
   /// Checks that the node accepts writes, with a transaction that acquires the writer but changes

@@ -1,5 +1,9 @@
 package dev.verdigris.cli.nodes;
 
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.DigestReply;
+import dev.verdigris.admin.SyncStateReply;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.VerdigrisClient;
@@ -12,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A node that runs as a child process.
@@ -125,7 +128,7 @@ public final class NodeProcess {
 
   private boolean respondsToPing() {
     try {
-      sendAdminRequest("\"Ping\"");
+      sendAdminRequest(BasicCommand.PING);
       return true;
     } catch (ClientException _) {
       return false;
@@ -172,46 +175,29 @@ public final class NodeProcess {
   ///
   /// @return the values of the response, in order
   /// @throws ClientException if the node is unreachable or rejects the request
-  List<@Nullable Object> sendAdminRequest(String command) {
-    var values = new ArrayList<@Nullable Object>();
-    try (AdminClient admin = AdminClient.connect(files.adminSocket())) {
-      admin.ask(
-          command,
-          new AdminClient.Replies() {
-            @Override
-            public void log(String message) {
-              // Log messages are meant for operators and are not needed here.
-            }
+  List<@Nullable Object> sendAdminRequest(AdminRequest command) {
 
-            @Override
-            public void json(@Nullable Object value) {
-              values.add(value);
-            }
-          });
+    try (AdminClient admin = AdminClient.connect(files.adminSocket())) {
+      return command.send(admin);
     }
-    return values;
   }
 
   /// Fetches the node's statistics and sync state.
   public NodeStatus status() {
     return new NodeStatus(
-        NodeStatus.map(sendAdminRequest("\"Stats\"")),
-        NodeStatus.map(sendAdminRequest("{\"Sync\":\"Generate\"}")));
+        NodeStatus.map(sendAdminRequest(BasicCommand.STATS)),
+        SyncStateReply.fromJson(sendAdminRequest(BasicCommand.SYNC_STATE).getFirst()));
   }
 
-  public ContentDigest digest() {
-    Map<?, ?> digest = NodeStatus.map(sendAdminRequest("\"Digest\""));
-    return new ContentDigest(
-        NodeStatus.number(digest, "row_count"),
-        String.valueOf(digest.get("rows")),
-        String.valueOf(digest.get("clocks")));
+  public DigestReply digest() {
+    return DigestReply.fromJson(sendAdminRequest(BasicCommand.DIGEST).getFirst());
   }
 
   /// Returns the number of peers that the node considers up.
   ///
   /// @throws ClientException if the node is unreachable
   public int peers() {
-    return (int) NodeStatus.number(NodeStatus.map(sendAdminRequest("\"Stats\"")), "peers");
+    return (int) NodeStatus.number(NodeStatus.map(sendAdminRequest(BasicCommand.STATS)), "peers");
   }
 
   /// Kills the process with SIGKILL, so that it cannot clean up.
@@ -247,7 +233,7 @@ public final class NodeProcess {
     try {
       child.getOutputStream().close();
       if (!child.isAlive()) {
-        sendAdminRequest("\"Shutdown\""); // The user may have restarted it manually.
+        sendAdminRequest(BasicCommand.SHUTDOWN); // The user may have restarted it manually.
       }
     } catch (IOException | ClientException _) {
       // The node has already exited.

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.nodes;
 
-import java.util.LinkedHashMap;
+import dev.verdigris.admin.SyncStateReply;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stats the counters since the process started, by group
 /// @param sync the versions that the node has of each actor
-public record NodeStatus(Map<?, ?> stats, Map<?, ?> sync) {
+public record NodeStatus(Map<?, ?> stats, SyncStateReply sync) {
   /// Returns the number of changesets that the node received and forwarded.
   public long relayed() {
     return number(group("broadcast"), "relayed");
@@ -22,18 +22,12 @@ public record NodeStatus(Map<?, ?> stats, Map<?, ?> sync) {
 
   /// Returns the highest known version of each actor.
   public Map<String, Long> heads() {
-    var heads = new LinkedHashMap<String, Long>();
-    if (sync.get("heads") instanceof Map<?, ?> map) {
-      map.forEach(
-          (actor, head) ->
-              heads.put(String.valueOf(actor), head instanceof Long version ? version : 0L));
-    }
-    return heads;
+    return sync.heads();
   }
 
   /// Returns whether the node has no gaps and no partial versions.
   public boolean isComplete() {
-    return isEmpty("need") && isEmpty("partial_need");
+    return sync.isComplete();
   }
 
   /// Returns by how many versions this node is behind `other`, summed over all actors.
@@ -46,10 +40,6 @@ public record NodeStatus(Map<?, ?> stats, Map<?, ?> sync) {
 
   private Map<?, ?> group(String name) {
     return stats.get(name) instanceof Map<?, ?> group ? group : Map.of();
-  }
-
-  private boolean isEmpty(String name) {
-    return !(sync.get(name) instanceof Map<?, ?> map) || map.isEmpty();
   }
 
   static long number(Map<?, ?> group, String name) {

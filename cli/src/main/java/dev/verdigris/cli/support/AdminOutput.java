@@ -1,5 +1,6 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.client.AdminClient;
@@ -31,13 +32,13 @@ public final class AdminOutput implements AdminClient.Replies {
   /// Sends a command to the node and prints the response.
   ///
   /// @return whether the response contained any values
-  public static boolean send(CommandSpec spec, String command) {
+  public static boolean send(CommandSpec spec, AdminRequest command) {
     PrintWriter out = spec.commandLine().getOut();
     var output =
         new AdminOutput(
             out, spec.commandLine().getErr(), GlobalOptions.of(spec).isCorrosionCompat());
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask(command, output);
+      admin.ask(command.encode(), output);
     } finally {
       output.flushMessages();
     }
@@ -45,20 +46,10 @@ public final class AdminOutput implements AdminClient.Replies {
     return output.hasValues;
   }
 
-  static void sendAndPrintText(CommandSpec spec, String command) {
+  static void sendAndPrintText(CommandSpec spec, AdminRequest command) {
     PrintWriter out = spec.commandLine().getOut();
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask(
-          command,
-          new AdminClient.Replies() {
-            @Override
-            public void log(String message) {}
-
-            @Override
-            public void json(@Nullable Object value) {
-              out.print(value);
-            }
-          });
+      command.send(admin).forEach(out::print);
     }
     out.flush();
   }

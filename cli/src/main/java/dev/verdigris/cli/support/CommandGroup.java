@@ -1,5 +1,6 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.admin.AdminRequest;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -24,14 +25,14 @@ public abstract class CommandGroup implements Runnable {
   }
 
   /// Sends a request to the admin socket and prints the response.
-  protected final void send(String command) {
+  protected final void send(AdminRequest command) {
     AdminOutput.send(spec, command);
   }
 
   /// Like [#send], for a request that returns a list.
   ///
   /// @param emptyMessage the explanation to print to standard error if the list is empty
-  protected final void sendAndPrintList(String command, String emptyMessage) {
+  protected final void sendAndPrintList(AdminRequest command, String emptyMessage) {
     if (!AdminOutput.send(spec, command)) {
       PrintWriter err = spec.commandLine().getErr();
       err.println("verdigris: " + emptyMessage);
@@ -40,7 +41,7 @@ public abstract class CommandGroup implements Runnable {
   }
 
   /// Sends a request that returns a string, and prints the string without JSON formatting.
-  protected final void sendAndPrintText(String command) {
+  protected final void sendAndPrintText(AdminRequest command) {
     AdminOutput.sendAndPrintText(spec, command);
   }
 }

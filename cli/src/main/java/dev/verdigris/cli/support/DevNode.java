@@ -1,5 +1,7 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.StatusReply;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.Config;
@@ -16,7 +18,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The configuration of the node that `agent --dev` runs. It listens on the loopback interface and
 /// stores everything in one directory, where other commands find it without options.
@@ -53,22 +54,10 @@ public final class DevNode {
   ///
   /// @throws CommandFailedException if no node runs there
   static ApiAddress api(Path directory) {
-    var addresses = new ArrayList<String>();
-    try (AdminClient node = AdminClient.connect(adminSocket(directory))) {
-      node.ask(
-          "\"Status\"",
-          new AdminClient.Replies() {
-            @Override
-            public void log(String message) {}
 
-            @Override
-            public void json(@Nullable Object value) {
-              if (value instanceof Map<?, ?> status && status.get("api") instanceof List<?> api) {
-                api.forEach(address -> addresses.add(String.valueOf(address)));
-              }
-            }
-          });
-      return ApiAddress.parse(addresses.getFirst());
+    try (AdminClient node = AdminClient.connect(adminSocket(directory))) {
+      StatusReply status = StatusReply.fromJson(BasicCommand.STATUS.send(node).getFirst());
+      return ApiAddress.parse(status.instance().api().getFirst());
     } catch (ClientException _) {
       throw new CommandFailedException(
           "no node is running in this directory, or it belongs to another user; start one with"

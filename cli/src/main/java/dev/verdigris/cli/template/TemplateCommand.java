@@ -4,12 +4,14 @@ import dev.verdigris.cli.support.AdminOutput;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.templates.Delays;
+import dev.verdigris.templates.HttpQuerySource;
 import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.LiveTemplates;
 import dev.verdigris.templates.Renderer;
 import dev.verdigris.templates.Rendering;
 import dev.verdigris.templates.Template;
 import dev.verdigris.templates.TemplateException;
+import dev.verdigris.templates.component.TemplatesComponent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -88,7 +90,9 @@ public final class TemplateCommand implements Callable<Integer> {
           LiveTemplates.start(
               templates.stream()
                   .map(
-                      template -> new LiveTemplate(template, api, delays, commandTimeout, reporter))
+                      template ->
+                          new LiveTemplate(
+                              template, new HttpQuerySource(api), delays, commandTimeout, reporter))
                   .toList())) {
         live.await();
       }
@@ -104,7 +108,7 @@ public final class TemplateCommand implements Callable<Integer> {
       name = "status",
       description = "Show the status of the templates in the node's configuration.")
   void status() {
-    AdminOutput.send(spec, "{\"Templates\":\"Status\"}");
+    AdminOutput.send(spec, TemplatesComponent.STATUS);
   }
 
   private static boolean render(
@@ -112,7 +116,11 @@ public final class TemplateCommand implements Callable<Integer> {
       throws InterruptedException {
     try {
       Rendering rendering =
-          new Renderer(template, api, commandTimeout, line -> reporter.printed(template, line))
+          new Renderer(
+                  template,
+                  new HttpQuerySource(api),
+                  commandTimeout,
+                  line -> reporter.printed(template, line))
               .render();
       reporter.rendered(template, rendering);
       return rendering.command().isWell();

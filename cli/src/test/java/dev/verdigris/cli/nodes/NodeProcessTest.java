@@ -3,6 +3,7 @@ package dev.verdigris.cli.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.admin.DigestReply;
 import dev.verdigris.client.Statement;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -20,7 +21,7 @@ class NodeProcessTest {
       cluster.start();
       NodeProcess node = cluster.nodes().getFirst();
       node.client().transact(List.of(Statement.of("INSERT INTO t VALUES (1, 'a')")), null);
-      ContentDigest before = node.digest();
+      DigestReply before = node.digest();
       assertThat(before.rowCount()).isEqualTo(1);
       assertThat(node.stop()).isZero();
       assertThat(Files.readString(node.files().log())).contains("left the cluster");

@@ -10,6 +10,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
 import dev.verdigris.templates.Delays;
+import dev.verdigris.templates.HttpQuerySource;
 import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.Renderer;
 import dev.verdigris.templates.Rendering;
@@ -65,7 +66,11 @@ class LiveTemplateTest implements TemplateListener {
     target = directory.resolve("out");
     live =
         new LiveTemplate(
-            new Template(source, target, List.of()), api, Delays.DEFAULT, TIMEOUT, this);
+            new Template(source, target, List.of()),
+            new HttpQuerySource(api),
+            Delays.DEFAULT,
+            TIMEOUT,
+            this);
   }
 
   @AfterEach
@@ -210,7 +215,8 @@ class LiveTemplateTest implements TemplateListener {
 
   private String renderFromScratch() throws IOException, TemplateException, InterruptedException {
     Path other = directory.resolve("fresh");
-    new Renderer(new Template(source, other, List.of()), api, TIMEOUT, _ -> {}).render();
+    new Renderer(new Template(source, other, List.of()), new HttpQuerySource(api), TIMEOUT, _ -> {})
+        .render();
     return Files.readString(other);
   }
 

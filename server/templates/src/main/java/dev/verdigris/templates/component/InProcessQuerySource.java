@@ -1,6 +1,5 @@
 package dev.verdigris.templates.component;
 
-import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.component.ClientObserver;
@@ -8,6 +7,7 @@ import dev.verdigris.live.EventStream;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.ParameterExpander;
 import dev.verdigris.live.Start;
+import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
