@@ -1,5 +1,5 @@
 /// The `agent` command, which runs a node in the foreground and handles signals and service manager
-/// notifications. Start with `NodeStart`.
+/// notifications. Start with `NodeLauncher`.
 @NullMarked
 package dev.verdigris.cli.agent;
 

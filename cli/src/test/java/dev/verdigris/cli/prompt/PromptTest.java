@@ -101,7 +101,7 @@ class PromptTest {
             """
             INSERT INTO apps (id, name)
             VALUES (1, 'a;b!'), (2, NULL);
-            UPDATE apps SET name = 'c' WHERE id = 3 RETURNING 'nobody';
+            UPDATE apps SET name = 'c' WHERE id = 3 RETURNING 'unused';
             INSERT INTO hosts VALUES ('here') RETURNING address AS host;
             selct 1;
             BEGIN; DELETE FROM apps;
@@ -120,7 +120,7 @@ class PromptTest {
         .contains(
             api.node().getAuthority() + "> ",
             "2 rows changed in ",
-            "'nobody'\n--------\n0 rows changed in ",
+            "'unused'\n--------\n0 rows changed in ",
             "host\n----\nhere\n1 row changed in ",
             "Error: near \"selct\": syntax error\n",
             "Nothing was changed.\n",
