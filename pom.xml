@@ -40,6 +40,7 @@
     <module>testing/sim</module>
     <module>testing/sim/clusters</module>
     <module>testing/bench</module>
+    <module>testing/junit</module>
     <module>testing/documentation</module>
     <module>testing/architecture</module>
   </modules>

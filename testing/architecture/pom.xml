@@ -20,10 +20,16 @@
   </properties>
 
   <dependencies>
-    <!-- Makes Maven compile every other module first. -->
+    <!-- These make Maven compile every other module first. -->
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-bench</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-junit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

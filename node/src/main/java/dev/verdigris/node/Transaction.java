@@ -1,0 +1,58 @@
+package dev.verdigris.node;
+
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.LocalSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The statements of one transaction; see [VerdigrisNode#transaction]. It is valid only inside the
+/// callback that received it, and only on that callback's thread.
+public final class Transaction {
+  private final LocalSession session;
+  private volatile @Nullable Thread owner = Thread.currentThread();
+
+  Transaction(LocalSession session) {
+    this.session = session;
+  }
+
+  /// Runs one statement and returns the number of rows that it inserted, updated or deleted.
+  public long execute(String sql, @Nullable Object... parameters) {
+    return executeValues(sql, Statements.toSqlValues(parameters));
+  }
+
+  /// Runs one statement and returns its rows. A `SELECT` sees this transaction's earlier writes.
+  /// An `INSERT` with `RETURNING` is the way to read a generated key.
+  public List<Row> query(String sql, @Nullable Object... parameters) {
+    var rows = new ArrayList<Row>();
+    run(
+        sql,
+        Statements.toSqlValues(parameters),
+        statement -> Statements.forEachRow(statement, rows::add));
+    return rows;
+  }
+
+  long executeValues(String sql, List<SqlValue> parameters) {
+    run(sql, parameters, Statement::run);
+    return session.changes();
+  }
+
+  void invalidate() {
+    owner = null;
+  }
+
+  private void run(String sql, List<SqlValue> parameters, Consumer<Statement> action) {
+    if (!Thread.currentThread().equals(owner)) {
+      throw new IllegalStateException(
+          "a transaction can be used only inside its callback, on the callback's thread");
+    }
+    try (Statement statement = session.prepare(sql)) {
+      Statements.bind(statement, parameters);
+      action.accept(statement);
+    } catch (RuntimeException failure) {
+      throw Failures.translate(failure, session.refusal());
+    }
+  }
+}

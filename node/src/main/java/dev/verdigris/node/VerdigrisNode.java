@@ -1,0 +1,189 @@
+package dev.verdigris.node;
+
+import dev.verdigris.hash.SeaHash;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ContentDigest;
+import dev.verdigris.swim.MemberView;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A Verdigris node that runs inside the application. It stores all data of its cluster in a local
+/// SQLite database, and replicates with embedded and standalone nodes alike.
+///
+/// ```java
+/// try (VerdigrisNode node = VerdigrisNode.builder(Path.of("data")).start()) {
+///   node.execute("CREATE TABLE IF NOT EXISTS flags (name TEXT PRIMARY KEY, enabled INTEGER)");
+///   node.execute("INSERT OR REPLACE INTO flags VALUES (?, ?)", "dark-mode", true);
+///   List<Row> rows = node.query("SELECT name FROM flags WHERE enabled");
+/// }
+/// ```
+///
+/// Statements use SQLite's syntax with positional `?` parameters. A parameter is null, a `Boolean`,
+/// `Byte`, `Short`, `Integer`, `Long`, `Float`, `Double`, `String` or `byte[]`. Failures are
+/// reported as [VerdigrisException].
+///
+/// A node sometimes restarts internally with a new actor ID, for example after it has joined a large
+/// cluster from a snapshot. This object and its [LiveQuery] subscriptions stay valid; calls wait
+/// until the restart is complete.
+///
+/// All methods are thread-safe and may be called from virtual threads. One JVM can run several
+/// nodes, each with its own data directory.
+public final class VerdigrisNode implements AutoCloseable {
+  private final ActorGate gate;
+
+  VerdigrisNode(ActorGate gate) {
+    this.gate = gate;
+  }
+
+  /// Returns a builder for a node that stores its data in `dataDirectory`, which is created if it
+  /// does not exist.
+  public static NodeBuilder builder(Path dataDirectory) {
+    return new NodeBuilder(dataDirectory);
+  }
+
+  /// Runs one statement as its own transaction, and returns once it is committed locally.
+  /// Concurrent calls share a group commit.
+  ///
+  /// @return the number of rows that the statement inserted, updated or deleted
+  public long execute(String sql, @Nullable Object... parameters) {
+    List<SqlValue> values = Statements.toSqlValues(parameters);
+    return gate.call(
+        (actor, deadline) ->
+            actor
+                .store()
+                .transact(deadline, session -> new Transaction(session).executeValues(sql, values))
+                .value());
+  }
+
+  /// Runs `work` as one transaction, and returns its result once it is committed locally. Peers
+  /// apply the transaction atomically. If `work` throws, the transaction is rolled back and the
+  /// exception is rethrown.
+  ///
+  /// `work` runs at most once, possibly on another thread. All other writes of this node, including
+  /// replication, wait meanwhile, so it should not block. It must not call this node's methods.
+  public <T extends @Nullable Object> T transaction(Function<Transaction, T> work) {
+    return gate.call(
+        (actor, deadline) ->
+            actor
+                .store()
+                .transactAlone(
+                    deadline,
+                    session -> {
+                      var transaction = new Transaction(session);
+                      try {
+                        return gate.runCallback(() -> work.apply(transaction));
+                      } finally {
+                        transaction.invalidate();
+                      }
+                    })
+                .value());
+  }
+
+  /// Runs a read-only statement on the local database and returns all of its rows.
+  public List<Row> query(String sql, @Nullable Object... parameters) {
+    var rows = new ArrayList<Row>();
+    forEachRow(rows::add, sql, parameters);
+    return rows;
+  }
+
+  /// Like [#query], but passes each row to `action` instead of collecting the rows in memory.
+  /// `action` runs on one of the node's reader threads, and must not call this node's methods.
+  public void forEachRow(Consumer<Row> action, String sql, @Nullable Object... parameters) {
+    List<SqlValue> values = Statements.toSqlValues(parameters);
+    var _ =
+        gate.call(
+            (actor, deadline) ->
+                actor
+                    .store()
+                    .query(
+                        deadline,
+                        session -> {
+                          try (Statement statement = session.prepare(sql)) {
+                            Statements.bind(statement, values);
+                            return gate.runCallback(
+                                () -> {
+                                  Statements.forEachRow(statement, action);
+                                  return true;
+                                });
+                          } catch (RuntimeException failure) {
+                            throw Failures.translate(failure, session.refusal());
+                          }
+                        }));
+  }
+
+  /// Subscribes to a deterministic `SELECT` over replicated tables. The caller must close the
+  /// subscription.
+  public LiveQuery subscribe(String sql, @Nullable Object... parameters) {
+    return new LiveQuery(gate, sql, Statements.toSqlValues(parameters));
+  }
+
+  /// Returns the other nodes that this node knows, including those that recently went down.
+  public List<Member> members() {
+    return gate.call((actor, _) -> actor.members().stream().map(VerdigrisNode::toMember).toList());
+  }
+
+  /// Returns the ID under which this node writes, as 32 hexadecimal digits. It changes when the node
+  /// restarts as a new actor.
+  public String actorId() {
+    return gate.call((actor, _) -> actor.actor().toString());
+  }
+
+  /// Returns the address at which peers reach this node.
+  public InetSocketAddress gossipAddress() {
+    return gate.supervisor().current().gossipAddress();
+  }
+
+  /// Returns a digest of all replicated rows and of the set of transactions that this node has
+  /// applied. Nodes with equal digests have converged. It reads the whole database.
+  public String digest() {
+    return gate.call(
+        (actor, _) -> {
+          var versions = new StringBuilder();
+          actor
+              .store()
+              .books()
+              .forEach(
+                  (writer, applied) -> {
+                    if (applied.head().value() > 0) {
+                      versions.append(writer).append(applied.head()).append(applied.held());
+                    }
+                  });
+          ContentDigest content = actor.store().digest();
+          return "%016x-%016x"
+              .formatted(
+                  content.rows(), SeaHash.of(versions.toString().getBytes(StandardCharsets.UTF_8)));
+        });
+  }
+
+  /// Returns why the node has failed, for example because its database is corrupt, or empty if it
+  /// has not. A failed node rejects all operations, and the application must still close it.
+  public Optional<String> failure() {
+    return Optional.ofNullable(gate.supervisor().failure());
+  }
+
+  /// Cancels running statements, leaves the cluster and closes the database. Idempotent.
+  @Override
+  public void close() {
+    gate.close();
+  }
+
+  private static Member toMember(MemberView view) {
+    Member.State state =
+        switch (view.liveness()) {
+          case ALIVE -> Member.State.ALIVE;
+          case SUSPECT -> Member.State.SUSPECT;
+          case DOWN -> Member.State.DOWN;
+        };
+    return new Member(
+        view.identity().actor().toString(), Addresses.socket(view.identity().address()), state);
+  }
+}
