@@ -53,6 +53,16 @@ public interface Replication {
     read(List.of(new Need.Whole(actor(), VersionRange.single(version))), sink);
   }
 
+  /// Returns the error that permanently stopped the writer, or null if the writer has not failed.
+  @Nullable Throwable failure();
+
+  /// Returns the number of client transactions committed since the store was opened.
+  long clientWrites();
+
+  /// Returns the total size of the pages in use, whether in the database file or the write-ahead
+  /// log.
+  long usedBytes();
+
   /// Replaces the stored list of cluster members.
   void remember(List<RememberedMember> members);
 

@@ -3,7 +3,7 @@ package dev.verdigris.node.loop;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.store.Commit;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.Replication;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -22,7 +22,7 @@ public final class LocalChangePublisher {
 
   private static final System.Logger LOG = System.getLogger(LocalChangePublisher.class.getName());
 
-  private final AtomicReference<@Nullable Store> store;
+  private final AtomicReference<? extends @Nullable Replication> store;
   private final Inbox inbox;
   private final ArrayBlockingQueue<Job> waiting = new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
   private final LongAdder skipped = new LongAdder();
@@ -33,7 +33,7 @@ public final class LocalChangePublisher {
   private record Job(DbVersion version, boolean onlyEnd) {}
 
   /// @param store set before the first commit
-  public LocalChangePublisher(AtomicReference<@Nullable Store> store, Inbox inbox) {
+  public LocalChangePublisher(AtomicReference<? extends @Nullable Replication> store, Inbox inbox) {
     this.store = store;
     this.inbox = inbox;
     this.thread = Thread.ofVirtual().name("producer").unstarted(this::run);

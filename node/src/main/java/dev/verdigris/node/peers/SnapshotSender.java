@@ -8,7 +8,7 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.PeerSnapshot;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.Replication;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;
@@ -32,10 +32,10 @@ public final class SnapshotSender implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(SnapshotSender.class.getName());
 
   private final Path database;
-  private final Store store;
+  private final Replication store;
   private final Semaphore turn = new Semaphore(1);
 
-  public SnapshotSender(Path database, Store store) {
+  public SnapshotSender(Path database, Replication store) {
     this.database = database;
     this.store = store;
   }

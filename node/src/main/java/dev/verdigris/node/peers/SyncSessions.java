@@ -16,7 +16,7 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.Replication;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;
@@ -57,7 +57,7 @@ public final class SyncSessions implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(SyncSessions.class.getName());
 
   private final QuicTransport transport;
-  private final Store store;
+  private final Replication store;
   private final Inbox inbox;
   private final SnapshotSender giver;
   private final SnapshotReceiver taker;
@@ -66,7 +66,7 @@ public final class SyncSessions implements AutoCloseable {
 
   public SyncSessions(
       QuicTransport transport,
-      Store store,
+      Replication store,
       Inbox inbox,
       SnapshotSender giver,
       SnapshotReceiver taker) {

@@ -5,7 +5,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.RemoteResult;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.Replication;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class ChangeApplier {
   private static final System.Logger LOG = System.getLogger(ChangeApplier.class.getName());
 
-  private final Store store;
+  private final Replication store;
   private final Inbox inbox;
   private final Consumer<Throwable> onStoreFailure;
   private final RecentLag lag = new RecentLag(System::nanoTime);
   private volatile MergeListener listener = MergeListener.NONE;
 
   /// @param onStoreFailure called if the database can no longer be written
-  ChangeApplier(Store store, Inbox inbox, Consumer<Throwable> onStoreFailure) {
+  ChangeApplier(Replication store, Inbox inbox, Consumer<Throwable> onStoreFailure) {
     this.store = store;
     this.inbox = inbox;
     this.onStoreFailure = onStoreFailure;

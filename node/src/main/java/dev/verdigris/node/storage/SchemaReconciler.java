@@ -8,8 +8,8 @@ import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Replica;
+import dev.verdigris.store.SchemaAdministration;
 import dev.verdigris.store.SchemaResult;
-import dev.verdigris.store.Store;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,14 +26,14 @@ public final class SchemaReconciler {
 
   private static final System.Logger LOG = System.getLogger(SchemaReconciler.class.getName());
 
-  private final Store store;
+  private final SchemaAdministration store;
   private final boolean strict;
   private volatile List<Path> paths;
   private volatile Ddl ddl;
   private final AtomicReference<@Nullable SchemaRefused> refusal = new AtomicReference<>();
   private volatile Map<String, SourceLocation> places = Map.of();
 
-  public SchemaReconciler(Store store, SchemaSettings settings) {
+  public SchemaReconciler(SchemaAdministration store, SchemaSettings settings) {
     this.store = store;
     this.paths = settings.paths();
     this.ddl = settings.ddl();

@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.crr.conflicts.ListedConflict;
 import dev.verdigris.model.SqlValue;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.SchemaAdministration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -19,7 +19,7 @@ final class ConflictReport {
 
   private ConflictReport() {}
 
-  static void reply(Store store, Replies replies) throws IOException {
+  static void reply(SchemaAdministration store, Replies replies) throws IOException {
     List<ListedConflict> shown = store.conflicts(SHOWN_MAX);
     long all = store.conflictCount();
     if (all > shown.size()) {

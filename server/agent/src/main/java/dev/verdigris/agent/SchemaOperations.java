@@ -3,12 +3,13 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
+import dev.verdigris.store.SchemaAdministration;
 import dev.verdigris.store.SchemaResult;
-import dev.verdigris.store.Store;
 import java.io.IOException;
 
 /// What the schema is, and reading its files and the configuration again.
-record SchemaOperations(ConfigReloader config, SchemaReconciler schema, Store store) {
+record SchemaOperations(
+    ConfigReloader config, SchemaReconciler schema, SchemaAdministration store) {
   void reportState(Replies replies) throws IOException {
     replies.json(SchemaReport.of(schema, store.schemaStock(), store.schemaView()));
   }

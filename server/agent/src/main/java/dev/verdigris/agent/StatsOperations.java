@@ -15,7 +15,7 @@ import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.ReaperStats;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreMaintenance;
 import dev.verdigris.store.StoreStats;
 import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
@@ -27,7 +27,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Figures of all parts of the node.
-record StatsOperations(NodeContext node, Store store, List<Component<?>> components) {
+record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<?>> components) {
   Map<String, Object> all() throws InterruptedException {
     ProtocolStats node = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();

@@ -12,7 +12,7 @@ import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.RemoteResult;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.Replication;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The book of versions: whether the protocols know it as the database has it, and what is held or
 /// waits of a single version.
-record VersionOperations(NodeContext node, Store store) {
+record VersionOperations(NodeContext node, Replication store) {
   /// How often what moves while it is compared is read again.
   private static final int READINGS_MAX = 20;
 

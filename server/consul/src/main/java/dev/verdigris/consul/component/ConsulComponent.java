@@ -5,19 +5,19 @@ import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Copies services and checks from the configured Consul agent into tables. Without a `[consul]`
 /// section, no Consul class is loaded.
 final class ConsulComponent implements Component<ConsulConfig> {
-  private final Store store;
+  private final ClientSql store;
   private final ConsulConfig initial;
   private @Nullable ConsulSync sync; // guarded by this
   private @Nullable Thread thread; // guarded by this
 
-  ConsulComponent(Store store, ConsulConfig initial) {
+  ConsulComponent(ClientSql store, ConsulConfig initial) {
     this.store = store;
     this.initial = initial;
   }

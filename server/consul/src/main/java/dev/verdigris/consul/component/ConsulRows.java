@@ -3,8 +3,8 @@ package dev.verdigris.consul.component;
 import dev.verdigris.client.Statement;
 import dev.verdigris.consul.Rows;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The node's tables for what comes from Consul. Its writes are those of any client.
-public record ConsulRows(Store store) implements Rows {
+public record ConsulRows(ClientSql store) implements Rows {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override

@@ -8,7 +8,7 @@ import dev.verdigris.consul.Rows;
 import dev.verdigris.consul.SyncOptions;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -42,7 +42,8 @@ public final class ConsulSetup {
   }
 
   /// Returns a sync that writes directly to the node's store.
-  static ConsulSync inProcess(ConsulConfig config, Store store) throws TlsException, IOException {
+  static ConsulSync inProcess(ConsulConfig config, ClientSql store)
+      throws TlsException, IOException {
     return sync(config, new ConsulRows(store));
   }
 

@@ -12,8 +12,8 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.QuerySession;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.templates.QueryException;
 import dev.verdigris.templates.QuerySource;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the queries of templates directly on the node. The results equal those of the HTTP API, so
 /// that a template renders the same file in the server and in the `template` command.
-record InProcessQuerySource(Store store, LiveQueries liveQueries, ClientObserver observer)
+record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, ClientObserver observer)
     implements QuerySource {
   /// Equals the default timeout of the HTTP API.
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
