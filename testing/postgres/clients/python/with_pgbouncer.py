@@ -46,7 +46,7 @@ def main(mode: str) -> None:
                 sys.exit((folder / "log").read_text())
             os.environ.update(PGPORT=str(port), PGSSLMODE="disable", PGSSLROOTCERT="")
             client = Psycopg("unprepared" if mode == "transaction" else "server")
-            client.version = f"{_version()} before psycopg {client.version}"
+            client.version = f"{_version()} with psycopg {client.version}"
             cases.main(client, {"wrong-password": wrong_password})
         finally:
             bouncer.terminate()

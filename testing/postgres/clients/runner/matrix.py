@@ -37,7 +37,7 @@ def write(document: Path, results: Sequence[Result]) -> None:
     text = document.read_text()
     before, after = text.index(BEGIN) + len(BEGIN), text.index(END)
     rows = [
-        ["client", "version", "works", "what the client itself does not do", "does not work"],
+        ["Client", "Version", "Passed", "Not supported by the client", "Failed"],
         ["---"] * 5,
         *(_row(result) for result in results),
     ]
