@@ -57,6 +57,17 @@ class ShellBlocksTest {
     }
   }
 
+  /// Readers also paste commands from blocks that are not fenced as `sh`.
+  @Test
+  void noCommandLineHasATrailingComment() throws IOException {
+    for (Path page : Repository.files(Repository.ROOT, ".md")) {
+      assertThat(Files.readString(Repository.ROOT.resolve(page)))
+          .as("%s: interactive zsh treats a comment as arguments", page)
+          .doesNotContainPattern(
+              "(?m)^ *(\\./|mvn |verdigris |bench/|sudo |systemctl |curl ).* #(?: .*)?$");
+    }
+  }
+
   @Test
   void blocksOutsideTheSandboxAreOnPagesThatTheirRunnerReads() throws IOException {
     for (ShellBlock block : allBlocks()) {
