@@ -28,7 +28,8 @@ final class CommandReference {
 
   private static void appendCommand(StringBuilder page, CommandSpec command, String heading) {
     List<CommandSpec> subcommands = subcommands(command);
-    page.append("\n%s `%s`\n\n%s\n".formatted(heading, command.qualifiedName(), description(command)));
+    page.append(
+        "\n%s `%s`\n\n%s\n".formatted(heading, command.qualifiedName(), description(command)));
     appendArguments(
         page,
         Stream.concat(
@@ -50,7 +51,8 @@ final class CommandReference {
             .map(
                 argument ->
                     "| %s | %s |\n"
-                        .formatted(syntax(argument), cell(String.join(" ", argument.description()))))
+                        .formatted(
+                            syntax(argument), cell(String.join(" ", argument.description()))))
             .collect(Collectors.joining());
     if (!rows.isEmpty()) {
       page.append("\n| Argument | Description |\n|---|---|\n").append(rows);

@@ -91,7 +91,7 @@ public final class CertificateChecks {
                     + list.renewal()
                     + ", so certificates revoked since it was issued are still accepted",
                 "replace it with the CA's latest list; a running node reloads it automatically"
-                    + " (docs/operations.md)"));
+                    + " (docs/operations/certificates.md)"));
       }
     }
   }
@@ -103,7 +103,7 @@ public final class CertificateChecks {
     Instant until = certificate.getNotAfter().toInstant();
     String renew =
         "generate a new certificate with `verdigris tls` and replace the file; a running node"
-            + " reloads it automatically (docs/operations.md)";
+            + " reloads it automatically (docs/operations/certificates.md)";
     if (from.isAfter(now)) {
       findings.add(
           Finding.fault(

@@ -202,12 +202,12 @@ public final class DoctorCommand implements Callable<Integer> {
                 + report.findings().getFirst()
                 + ". Another program may have modified the file directly",
             "list all findings with `verdigris db check`, rebuild the node from a peer or a backup"
-                + " (docs/backup.md), and write only through the node");
+                + " (docs/operations/backup.md), and write only through the node");
       }
     } catch (SqliteException | IllegalStateException unreadable) {
       addFault(
           "the database cannot be read: " + unreadable.getMessage(),
-          "rebuild the node from a peer or a backup (docs/backup.md)");
+          "rebuild the node from a peer or a backup (docs/operations/backup.md)");
     } finally {
       progress.end();
     }

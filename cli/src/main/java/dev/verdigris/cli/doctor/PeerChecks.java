@@ -180,7 +180,8 @@ public final class PeerChecks {
       findings.add(
           Finding.fault(
               "the number of actors exceeds the limit that a node can track",
-              "find out what keeps creating new actor IDs; see docs/operations.md for the limit"));
+              "find out what keeps creating new actor IDs; see docs/operations/recovery.md for the"
+                  + " limit"));
     }
   }
 }

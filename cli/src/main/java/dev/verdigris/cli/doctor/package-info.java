@@ -2,8 +2,8 @@
 /// node's admin socket, and returns findings with a suggested fix. Start with `HostChecks`,
 /// `PeerChecks` and `DataChecks`.
 ///
-/// The rules change nothing and can run on any thread. `docs/troubleshooting.md` describes the
-/// findings.
+/// The rules change nothing and can run on any thread. `docs/operations/troubleshooting.md`
+/// describes the findings.
 @NullMarked
 package dev.verdigris.cli.doctor;
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /// every process on the host could read.
 @Command(
     name = "access",
-    description = "Generate password hashes and tokens for users (see docs/access.md).")
+    description = "Generate password hashes and tokens for users (see docs/operations/access.md).")
 public final class AccessCommand extends CommandGroup {
   private static final int TOKEN_BYTES = 32;
 

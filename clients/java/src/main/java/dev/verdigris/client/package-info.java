@@ -4,7 +4,8 @@
 /// caller.
 ///
 /// A client is thread-safe, and every call blocks the calling thread. Each stream must be read by
-/// one thread. See `docs/client.md` for examples and `docs/http.md` for the protocol.
+/// one thread. See `docs/guides/java-client.md` for examples and `docs/reference/http.md` for the
+/// protocol.
 @NullMarked
 package dev.verdigris.client;
 

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The examples of `docs/client.md` are compiled and run as they stand there, but for the address.
+/// Compiles and runs the examples of `docs/guides/java-client.md`, changing only the address.
 @Timeout(120)
 class ClientDocsTest {
   private static final Path PAGE = Path.of("../..", "docs/guides/java-client.md");
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final String ID = "corro-query-id: a";
   private static final String ROWS =
       """
@@ -52,20 +52,20 @@ class ClientDocsTest {
   }
 
   @Test
-  void writeAndRead() throws Exception {
+  void writeAndReadExamplePrintsTheRow() throws Exception {
     node.sendsAndFinishes("{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}")
         .sendsAndFinishes("{\"row\":[1,[\"web\",80]]}\n{\"eoq\":{\"time\":0.1}}\n");
     assertThat(run(0)).contains("[web, 80]");
   }
 
   @Test
-  void followAQuery() throws Exception {
+  void querySubscriptionExamplePrintsEachResult() throws Exception {
     node.sendsAndStaysOpen(ROWS, ID);
     assertThat(runUntil(1, 2)).containsExactly("[[web, host-1]]", "[[web, host-1], [api, host-2]]");
   }
 
   @Test
-  void goOnAfterARestart() throws Exception {
+  void resumeExampleContinuesFromTheSavedPosition() throws Exception {
     node.sendsAndStaysOpen(ROWS, ID)
         .sendsAndStaysOpen("{\"change\":[\"delete\",1,[\"web\",\"host-1\"],9]}\n", ID);
     assertThat(run(2))
@@ -75,7 +75,7 @@ class ClientDocsTest {
   }
 
   @Test
-  void followATable() throws Exception {
+  void tableSubscriptionExamplePrintsChangedKeys() throws Exception {
     node.sendsAndStaysOpen(
         "{\"notify\":[\"update\",[\"web\"]]}\n{\"notify\":[\"delete\",[\"api\"]]}\n");
     assertThat(runUntil(3, 3))
@@ -83,7 +83,7 @@ class ClientDocsTest {
   }
 
   @Test
-  void theClientRunsOnJava17() throws Exception {
+  void clientRunsOnJava17() throws Exception {
     String jackson = Java17.jackson().toString();
     Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());
     Java17.compile(classes, classes.toString(), Java17.source("Example.java", source(1)));
@@ -107,7 +107,7 @@ class ClientDocsTest {
   }
 
   @Test
-  void theDependencyOnThePageIsWhatIsBuilt() throws IOException {
+  void documentedDependencyMatchesThePom() throws IOException {
     String built = Files.readString(Path.of("pom.xml")).replaceAll("\\s+", "");
     String page = Files.readString(PAGE).replaceAll("\\s+", "");
     Matcher version = Pattern.compile("<version>.*?</version>").matcher(built);
@@ -129,7 +129,7 @@ class ClientDocsTest {
     return runUntil(example, Integer.MAX_VALUE);
   }
 
-  /// Runs an example until it ends or has printed so many lines.
+  /// Runs an example until it ends or has printed `lines` lines.
   private List<String> runUntil(int example, int lines) throws Exception {
     var printed = new ByteArrayOutputStream();
     PrintStream before = System.out;
@@ -137,8 +137,8 @@ class ClientDocsTest {
     try {
       Runnable program = compile(source(example));
       Thread running = Thread.ofVirtual().start(program);
-      while (!running.join(LOOK) && lines(printed).size() < lines) {
-        // It has more to print.
+      while (!running.join(POLL_INTERVAL) && lines(printed).size() < lines) {
+        // Keep waiting for output.
       }
       running.interrupt();
       running.join();
@@ -156,7 +156,7 @@ class ClientDocsTest {
     String page = Files.readString(PAGE);
     List<String> examples =
         EXAMPLE.matcher(page).results().map((MatchResult found) -> found.group(1)).toList();
-    assertThat(examples).as("an example without a test").hasSize(4);
+    assertThat(examples).as("every example has a test").hasSize(4);
     return examples.get(example).replace("http://127.0.0.1:8080", node.uri().toString());
   }
 

@@ -2,7 +2,7 @@
 /// Start with `RowValues`, then `JsonBytes`. Call them on the thread that owns the statement being
 /// read.
 ///
-/// The format follows RFC 8259 and the section "Values" of `docs/http.md`.
+/// The format follows RFC 8259 and the section "Values" of `docs/reference/http.md`.
 @NullMarked
 package dev.verdigris.json;
 

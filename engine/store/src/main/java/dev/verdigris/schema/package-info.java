@@ -3,8 +3,8 @@
 ///
 /// Start with `SchemaChange.apply`, then read `SchemaBuilder`. For tables that clients create with
 /// DDL, start with `ClusterSchema`. Every object is confined to the thread that owns its connection.
-/// The rules follow cr-sqlite's conditions for a replicated table; see also `docs/schema.md` and
-/// ADRs 0016 and 0046.
+/// The rules follow cr-sqlite's conditions for a replicated table; see also `docs/guides/schema.md`
+/// and ADRs 0016 and 0046.
 @NullMarked
 package dev.verdigris.schema;
 

@@ -2,8 +2,8 @@ package dev.verdigris.http;
 
 import java.time.Duration;
 
-/// The resource limits and timeouts of the HTTP server. `docs/http.md` describes what a client
-/// observes at each limit.
+/// The resource limits and timeouts of the HTTP server. `docs/reference/http.md` describes what a
+/// client observes at each limit.
 public record HttpLimits(
     Connections connections, Requests requests, Results results, Streams streams) {
   public static final HttpLimits DEFAULT =

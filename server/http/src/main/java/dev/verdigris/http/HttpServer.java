@@ -31,7 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the HTTP API of a node. See `docs/http.md`.
+/// Serves the HTTP API of a node. See `docs/reference/http.md`.
 ///
 /// Thread-safe.
 public final class HttpServer implements AutoCloseable {

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/http.md` documents every route and limit.
+/// Checks that `docs/reference/http.md` documents every route and limit.
 class HttpDocsTest {
   private static final Path DOCUMENT = Path.of("../..", "docs/reference/http.md");
 

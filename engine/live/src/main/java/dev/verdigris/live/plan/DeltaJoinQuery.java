@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The query uses only inner joins, so that SQLite can start at the written row. It may include only
 /// conditions that hold for every combination of rows through which the written row affects the
 /// result. It may omit any of them, in which case it returns a harmless superset.
-/// `docs/live-queries.md` gives the correctness argument.
+/// `docs/internals/incremental-queries.md` gives the correctness argument.
 final class DeltaJoinQuery {
   /// A candidate condition.
   ///

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how the changes of a query are computed. `docs/live-queries.md` explains why its plans
-/// miss no change.
+/// Decides how the changes of a query are computed. `docs/internals/incremental-queries.md`
+/// explains why its plans miss no change.
 public final class Planner {
   private Planner() {}
 

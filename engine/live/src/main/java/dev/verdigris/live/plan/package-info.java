@@ -2,8 +2,8 @@
 /// `Plan`, then read `Planner.plan`. The parent package executes the plans.
 ///
 /// All classes are values or pure functions and may be used from any thread, except for
-/// `FullScanDetector`, which queries its connection. `docs/live-queries.md` explains why no change
-/// is missed.
+/// `FullScanDetector`, which queries its connection. `docs/internals/incremental-queries.md`
+/// explains why no change is missed.
 @NullMarked
 package dev.verdigris.live.plan;
 
