@@ -46,18 +46,18 @@ final class Authentication {
   ///
   ///
   /// @return null if the client disconnected
-  /// @throws PgError if authentication fails
+  /// @throws PgException if authentication fails
   @Nullable Login run() throws IOException {
     ServerTls tls = listener.tls();
     if (tls != null && tls.requiresClientCertificate() && !client.isEncrypted()) {
-      throw PgError.fatal(
+      throw PgException.fatal(
           INVALID_AUTHORIZATION,
           "this server requires TLS with a client certificate; connect with sslmode=verify-full,"
               + " sslcert and sslkey");
     }
     String user = client.user();
     if (user.isEmpty()) {
-      throw PgError.fatal(
+      throw PgException.fatal(
           INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
     }
     Login login = listener.usesTrustAuth() ? identities.trust(user) : byCertificate(user);
@@ -118,7 +118,7 @@ final class Authentication {
       }
       ScramServer.Accepted accepted = scram.finish(text(in));
       if (accepted == null) {
-        throw PgError.fatal(
+        throw PgException.fatal(
             WRONG_PASSWORD, "password authentication failed for user \"" + user + '"');
       }
       out.begin('R')
@@ -127,7 +127,7 @@ final class Authentication {
           .end();
       return accepted.login();
     } catch (ScramException violation) {
-      throw PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage()));
+      throw PgException.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage()));
     }
   }
 

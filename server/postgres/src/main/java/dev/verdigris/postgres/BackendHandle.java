@@ -85,11 +85,11 @@ final class BackendHandle {
   ///
   ///
   /// @param inTransaction whether the session has an open transaction
-  /// @throws PgError if termination was requested while the session was busy
+  /// @throws PgException if termination was requested while the session was busy
   void markIdle(boolean inTransaction) {
     lock.lock();
     try {
-      PgError reason = interruption.terminationError();
+      PgException reason = interruption.terminationError();
       if (reason != null) {
         throw reason;
       }
@@ -150,7 +150,7 @@ final class BackendHandle {
     wasSnapshotTooOld = isSnapshotTooOld;
     if (isIdleInTransaction()) {
       terminateIfIdle(
-          PgError.fatal(
+          PgException.fatal(
               "25P03",
               "terminating connection due to idle-in-transaction timeout:"
                   + " api.pg.idle_transaction_secs is "
@@ -158,8 +158,8 @@ final class BackendHandle {
     }
   }
 
-  private static PgError snapshotTooOldError() {
-    return PgError.fatal(
+  private static PgException snapshotTooOldError() {
+    return PgException.fatal(
         "72000",
         "terminating connection: an open cursor held an old snapshot while the write-ahead log"
             + " exceeded its size limit");
@@ -180,7 +180,7 @@ final class BackendHandle {
   ///
   ///
   /// @return false if a statement is running, in which case nothing is done
-  boolean terminateIfIdle(PgError reason) {
+  boolean terminateIfIdle(PgException reason) {
     lock.lock();
     try {
       if (isIdle && terminationThread == null) {
@@ -201,7 +201,7 @@ final class BackendHandle {
     }
   }
 
-  private void sendErrorAndClose(PgError reason) {
+  private void sendErrorAndClose(PgException reason) {
     try (Socket _ = wire.socket()) { // closes TLS cleanly, if it is used
       ErrorResponseWriter.error(wire.out(), reason);
       wire.out().flush();

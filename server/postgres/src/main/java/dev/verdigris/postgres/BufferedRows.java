@@ -25,7 +25,7 @@ final class BufferedRows implements Rows {
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
       if (count + length > BYTES_MAX) {
-        throw new PgError(
+        throw new PgException(
             SqlStates.TOO_LARGE,
             "after its first write, a transaction can read at most "
                 + (BYTES_MAX >> 20)

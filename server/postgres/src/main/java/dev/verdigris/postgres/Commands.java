@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Commands {
   private final SessionState session;
   private final Executor executor;
-  private final CopyExecutor copying;
+  private final CopyExecutor copyExecutor;
   private final Transaction transaction;
   private final Variables variables;
   private final Map<String, Prepared> prepared = new HashMap<>();
@@ -31,12 +31,12 @@ final class Commands {
   Commands(
       SessionState session,
       Executor executor,
-      CopyExecutor copying,
+      CopyExecutor copyExecutor,
       Transaction transaction,
       Variables variables) {
     this.session = session;
     this.executor = executor;
-    this.copying = copying;
+    this.copyExecutor = copyExecutor;
     this.transaction = transaction;
     this.variables = variables;
   }
@@ -50,7 +50,7 @@ final class Commands {
   Prepared prepared(String name) {
     Prepared found = prepared.get(name);
     if (found == null) {
-      throw new PgError("26000", "prepared statement \"" + name + "\" does not exist");
+      throw new PgException("26000", "prepared statement \"" + name + "\" does not exist");
     }
     return found;
   }
@@ -58,7 +58,7 @@ final class Commands {
   Portal portal(String name) {
     Portal found = portals.get(name);
     if (found == null) {
-      throw new PgError("34000", "portal \"" + name + "\" does not exist");
+      throw new PgException("34000", "portal \"" + name + "\" does not exist");
     }
     return found;
   }
@@ -72,11 +72,11 @@ final class Commands {
         && Executor.writes(run);
   }
 
-  /// @throws PgError if a portal with this name is already open; the unnamed portal is replaced
+  /// @throws PgException if a portal with this name is already open; the unnamed portal is replaced
   ///     instead
   void open(String name, Portal portal) {
     if (!name.isEmpty() && portals.containsKey(name)) {
-      throw new PgError("42P03", "cursor \"" + name + "\" already exists");
+      throw new PgException("42P03", "cursor \"" + name + "\" already exists");
     }
     close(name);
     portals.put(name, portal);
@@ -152,8 +152,8 @@ final class Commands {
       case PostgresCommand.Declare declare -> declare(declare);
       case PostgresCommand.Fetch fetch -> fetch(fetch, portal.formats());
       case PostgresCommand.CloseCursor(String name) -> closeCursor(name);
-      case PostgresCommand.CopyIn copy -> copying.start(copy);
-      case PostgresCommand.CopyOut copy -> copying.start(copy, portal);
+      case PostgresCommand.CopyIn copy -> copyExecutor.start(copy);
+      case PostgresCommand.CopyOut copy -> copyExecutor.start(copy, portal);
       case PostgresCommand.Nothing(String tag, String remark) -> {
         if (remark != null) {
           session.sendInfoNotice(remark);
@@ -161,7 +161,7 @@ final class Commands {
         yield Execution.done(tag);
       }
       case PostgresCommand.Unsupported(String message) ->
-          throw new PgError(SqlStates.NOT_SUPPORTED, message);
+          throw new PgException(SqlStates.NOT_SUPPORTED, message);
     };
   }
 
@@ -172,7 +172,7 @@ final class Commands {
     switch (command) {
       case PostgresCommand.Commit _, PostgresCommand.Rollback _, PostgresCommand.RollbackTo _ -> {}
       case null, default ->
-          throw new PgError(
+          throw new PgException(
               SqlStates.FAILED_TRANSACTION,
               "current"
                   + " transaction is aborted, commands ignored until end of transaction block");
@@ -235,7 +235,7 @@ final class Commands {
 
   private Execution savepoint(String name) {
     if (!transaction.isOpen()) {
-      throw new PgError("25P01", "SAVEPOINT can only be used in transaction blocks");
+      throw new PgException("25P01", "SAVEPOINT can only be used in transaction blocks");
     }
     transaction.savepoint(name);
     return Execution.done("SAVEPOINT");
@@ -243,7 +243,7 @@ final class Commands {
 
   private static Execution requireSavepoint(boolean exists, String savepoint, String tag) {
     if (!exists) {
-      throw new PgError("3B001", "savepoint \"" + savepoint + "\" does not exist");
+      throw new PgException("3B001", "savepoint \"" + savepoint + "\" does not exist");
     }
     return Execution.done(tag);
   }
@@ -253,7 +253,7 @@ final class Commands {
   private Execution show(String name) {
     String value = variables.get(name);
     if (value == null) {
-      throw new PgError("42704", "unrecognized configuration parameter \"" + name + '"');
+      throw new PgException("42704", "unrecognized configuration parameter \"" + name + '"');
     }
     return textResult(name, List.of(value));
   }
@@ -289,7 +289,7 @@ final class Commands {
     String keyword = target.toUpperCase(Locale.ROOT);
     if (keyword.equals("ALL")) {
       if (transaction.isOpen()) {
-        throw new PgError("25001", "DISCARD ALL cannot run inside a transaction block");
+        throw new PgException("25001", "DISCARD ALL cannot run inside a transaction block");
       }
       reset(null);
       prepared.clear();
@@ -305,7 +305,8 @@ final class Commands {
 
   private Execution prepare(PostgresCommand.Prepare prepare) {
     if (prepared.containsKey(prepare.name())) {
-      throw new PgError("42P05", "prepared statement \"" + prepare.name() + "\" already exists");
+      throw new PgException(
+          "42P05", "prepared statement \"" + prepare.name() + "\" already exists");
     }
     prepared.put(
         prepare.name(),
@@ -317,7 +318,7 @@ final class Commands {
   private static PgType type(String name) {
     PgType type = PgType.ofName(name);
     if (type == null) {
-      throw new PgError("42704", "type \"" + name + "\" does not exist");
+      throw new PgException("42704", "type \"" + name + "\" does not exist");
     }
     return type;
   }
@@ -329,7 +330,7 @@ final class Commands {
     Run arguments = execute.arguments();
     List<Value> values = arguments == null ? List.of() : executor.querySingleRow(arguments);
     if (values.size() != statement.parameters().size()) {
-      throw new PgError(
+      throw new PgException(
           SqlStates.SYNTAX_ERROR,
           "wrong number of parameters for prepared"
               + " statement \""
@@ -358,7 +359,7 @@ final class Commands {
   /// ends.
   private Execution declare(PostgresCommand.Declare declare) throws IOException {
     if (!transaction.isOpen() && !declare.hold()) {
-      throw new PgError("25P01", "DECLARE CURSOR can only be used in transaction blocks");
+      throw new PgException("25P01", "DECLARE CURSOR can only be used in transaction blocks");
     }
     List<Column> columns = session.prepare(declare.query(), List.of()).columns();
     var cursor = new Portal(declare.query(), List.of(), Formats.TEXT, columns, declare.hold());
@@ -376,15 +377,15 @@ final class Commands {
 
   private Execution cursor(String name, Formats formats) throws IOException {
     Portal cursor = portal(name);
-    Execution started = cursor.execution();
-    if (started == null) {
-      started =
+    Execution execution = cursor.execution();
+    if (execution == null) {
+      execution =
           start(
               new Portal(cursor.command(), cursor.parameters(), formats, cursor.described()),
               false);
-      cursor.start(started);
+      cursor.start(execution);
     }
-    return started;
+    return execution;
   }
 
   private Execution fetch(PostgresCommand.Fetch fetch, Formats formats) throws IOException {

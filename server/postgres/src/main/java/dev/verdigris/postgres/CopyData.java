@@ -36,7 +36,7 @@ final class CopyData implements AutoCloseable {
   void add(byte[] bytes, int from, int length) {
     size += length;
     if (size > BYTES_MAX) {
-      throw new PgError(
+      throw new PgException(
           SqlStates.TOO_LARGE,
           "COPY data exceeds the limit of "
               + (BYTES_MAX >> 30)
@@ -68,7 +68,7 @@ final class CopyData implements AutoCloseable {
       }
       buffer.clear();
     } catch (IOException e) {
-      throw new PgError("53100", "could not buffer COPY data in " + directory + ": " + e);
+      throw new PgException("53100", "could not buffer COPY data in " + directory + ": " + e);
     }
   }
 

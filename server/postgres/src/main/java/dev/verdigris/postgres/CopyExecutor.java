@@ -55,7 +55,7 @@ final class CopyExecutor {
     CopyOptions options = CopyOptions.of(copy.options(), false);
     var writers = new ArrayList<CopyWriter>(1);
     var query = new Portal(copy.query(), portal.parameters(), Formats.TEXT, null);
-    Execution started =
+    Execution execution =
         executor.start(
             copy.query(),
             query,
@@ -73,9 +73,9 @@ final class CopyExecutor {
         new Rows() {
           @Override
           public long send(MessageWriter to, long max) throws IOException {
-            begin(to, 'H', options, started.columns().size());
+            begin(to, 'H', options, execution.columns().size());
             writers.getLast().begin(to);
-            long sent = started.rows().send(to, Long.MAX_VALUE);
+            long sent = execution.rows().send(to, Long.MAX_VALUE);
             writers.getLast().end(to);
             to.begin('c').end();
             return sent;
@@ -83,7 +83,7 @@ final class CopyExecutor {
 
           @Override
           public void close() {
-            started.rows().close();
+            execution.rows().close();
           }
         };
     return new Execution(List.of(), Formats.TEXT, rows, "COPY", true);
@@ -122,7 +122,7 @@ final class CopyExecutor {
   private List<CopyColumn> columns(CopyIn copy) {
     List<Schema.Column> tableColumns = tables.writable(copy.table());
     if (tableColumns.isEmpty()) {
-      throw new PgError("42P01", "no such table: " + copy.table());
+      throw new PgException("42P01", "no such table: " + copy.table());
     }
     if (copy.columns().isEmpty()) {
       return tableColumns.stream()
@@ -138,7 +138,7 @@ final class CopyExecutor {
                     .map(column -> new CopyColumn(name, PgType.ofDeclared(column.type())))
                     .orElseThrow(
                         () ->
-                            new PgError(
+                            new PgException(
                                 "42703", "table " + copy.table() + " has no column named " + name)))
         .toList();
   }
@@ -158,13 +158,14 @@ final class CopyExecutor {
         case 'c' -> {
           return;
         }
-        case 'f' -> throw new PgError(SqlStates.CANCELED, "COPY from stdin failed: " + in.string());
+        case 'f' ->
+            throw new PgException(SqlStates.CANCELED, "COPY from stdin failed: " + in.string());
         case 'H', 'S' -> {} // drivers send Flush and Sync in advance
         case 0 ->
             throw new ClientDisconnectedException(
                 new IOException("the connection was closed during COPY"));
         default ->
-            throw new PgError(
+            throw new PgException(
                 SqlStates.PROTOCOL_VIOLATION,
                 "unexpected message type"
                     + " 0x"

@@ -7,7 +7,7 @@ import java.io.IOException;
 final class ErrorResponseWriter {
   private ErrorResponseWriter() {}
 
-  static void error(MessageWriter out, PgError error) throws IOException {
+  static void error(MessageWriter out, PgException error) throws IOException {
     out.begin('E');
     body(out, error.isFatal() ? "FATAL" : "ERROR", error.sqlState(), error.message());
     String hint = error.hint();
@@ -18,7 +18,7 @@ final class ErrorResponseWriter {
     if (where != null) {
       out.int8('W').string(where);
     }
-    if (error.position() != PgError.NO_POSITION) {
+    if (error.position() != PgException.NO_POSITION) {
       out.int8('P').string(Integer.toString(error.position()));
     }
     out.int8(0).end();

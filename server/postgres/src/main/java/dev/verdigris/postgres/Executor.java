@@ -225,10 +225,10 @@ final class Executor {
     }
   }
 
-  /// @throws PgError if the session is not allowed to run statements with this command tag
+  /// @throws PgException if the session is not allowed to run statements with this command tag
   void requirePermission(String tag) {
     if (isReadOnly()) {
-      throw new PgError(
+      throw new PgException(
           SqlStates.READ_ONLY,
           "cannot execute "
               + tag
@@ -237,7 +237,7 @@ final class Executor {
     }
     Role needed = WRITES.contains(tag) ? Role.WRITE : Role.ADMIN;
     if (!session.hasRole(needed)) {
-      throw new PgError(
+      throw new PgException(
           SqlStates.NO_PERMISSION,
           "permission denied: "
               + tag

@@ -11,22 +11,23 @@ final class Interruption {
   /// A request from another thread to stop the statement or the session.
   enum Request {
     CANCELED(
-        new PgError(SqlStates.CANCELED, "interrupted: canceling statement due to user request")),
+        new PgException(
+            SqlStates.CANCELED, "interrupted: canceling statement due to user request")),
     SHUTDOWN(
-        PgError.fatal(SqlStates.SHUTDOWN, "terminating connection: the node is shutting down")),
+        PgException.fatal(SqlStates.SHUTDOWN, "terminating connection: the node is shutting down")),
     REVOKED(
-        PgError.fatal(
+        PgException.fatal(
             Authentication.INVALID_AUTHORIZATION,
             "terminating connection: the credential used to authenticate is no longer valid"));
 
-    private final PgError reason;
+    private final PgException reason;
 
-    Request(PgError reason) {
+    Request(PgException reason) {
       this.reason = reason;
     }
 
     /// Returns the error to send to the client.
-    PgError reason() {
+    PgException reason() {
       return reason;
     }
   }
@@ -59,7 +60,7 @@ final class Interruption {
   }
 
   /// Returns the error that must terminate the session, or null if no termination was requested.
-  @Nullable PgError terminationError() {
+  @Nullable PgException terminationError() {
     Request current = pending.get();
     return current == null || !current.reason().isFatal() ? null : current.reason();
   }
@@ -74,13 +75,13 @@ final class Interruption {
 
   /// Returns the error to report after SQLite was interrupted. This consumes a cancel request, so
   /// the next statement runs normally.
-  PgError error() {
+  PgException error() {
     Request current = pending.get();
     if (current != null) {
       clearCancel();
       return current.reason();
     }
-    return new PgError(
+    return new PgException(
         SqlStates.CANCELED,
         isInterrupted()
             ? "interrupted: canceling statement due to statement timeout"

@@ -215,13 +215,14 @@ final class Listener implements AutoCloseable {
       }
     } catch (ProtocolViolationException violation) {
       sendFatalError(
-          out, PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage())));
-    } catch (PgError | StoreException | SqliteException failure) {
+          out,
+          PgException.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage())));
+    } catch (PgException | StoreException | SqliteException failure) {
       sendFatalError(out, Objects.requireNonNull(SqlStates.of(failure)));
     }
   }
 
-  private static void sendFatalError(MessageWriter out, PgError reason) throws IOException {
+  private static void sendFatalError(MessageWriter out, PgException reason) throws IOException {
     ErrorResponseWriter.error(out, reason.asFatal());
     out.flush();
   }
@@ -232,7 +233,7 @@ final class Listener implements AutoCloseable {
       StartupRequest client, ListenerConfig settings, Login login, Socket socket)
       throws IOException {
     if (!sessionPermits.tryAcquire()) {
-      throw PgError.fatal(
+      throw PgException.fatal(
           "53300",
           "sorry, too many clients already:"
               + " api.pg.connections_max is "
@@ -248,7 +249,7 @@ final class Listener implements AutoCloseable {
   private static void requireDatabase(StartupRequest client, ListenerConfig settings) {
     String database = client.database();
     if (!database.equals(client.user()) && !settings.acceptsDatabase().test(database)) {
-      throw PgError.fatal(
+      throw PgException.fatal(
           "3D000",
           "database \"" + database + "\" does not exist; the only database is named verdigris");
     }
@@ -266,7 +267,7 @@ final class Listener implements AutoCloseable {
                 "postgres-" + backend.processId(), backend.interruption()::isInterrupted)) {
       backend.setReaderActivity(reader.activity());
       new Session(backend, client, settings, reader, services).run();
-    } catch (PgError error) { // sent before unregistering, after which the socket may be closed
+    } catch (PgException error) { // sent before unregistering, after which the socket may be closed
       sendFatalError(client.wire().out(), error);
     } finally {
       backends.unregister(backend);

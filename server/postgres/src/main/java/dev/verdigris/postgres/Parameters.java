@@ -19,7 +19,7 @@ final class Parameters {
   static List<Value> read(MessageReader in, Formats formats, List<PgType> types) {
     int count = in.int16() & 0xffff;
     if (count != types.size() || !formats.isValidFor(count)) {
-      throw new PgError(
+      throw new PgException(
           SqlStates.PROTOCOL_VIOLATION,
           "bind message supplies "
               + count

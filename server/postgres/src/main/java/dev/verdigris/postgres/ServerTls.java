@@ -26,34 +26,35 @@ public final class ServerTls {
   private record Keys(
       SSLContext context, X509Certificate certificate, boolean requestsClientCertificate) {}
 
-  private final boolean requiresClients;
+  private final boolean requiresClientCertificate;
   private volatile Keys keys;
 
   /// @param chain the certificate chain, starting with the server's own certificate
-  /// @param clients verifies client certificates; null if none are requested
+  /// @param clientTrustManager verifies client certificates; null if none are requested
   /// @param requiresClientCertificate whether every client must present a certificate
   /// @throws GeneralSecurityException if the key or a certificate is invalid
   public ServerTls(
       PrivateKey key,
       List<X509Certificate> chain,
-      @Nullable X509TrustManager clients,
-      boolean requiresClients)
+      @Nullable X509TrustManager clientTrustManager,
+      boolean requiresClientCertificate)
       throws GeneralSecurityException {
-    this.requiresClients = requiresClients;
-    this.keys = keys(key, chain, clients);
+    this.requiresClientCertificate = requiresClientCertificate;
+    this.keys = keys(key, chain, clientTrustManager);
   }
 
   /// Replaces the key and certificates for future connections.
   ///
   ///
   /// @throws GeneralSecurityException if they are invalid; the previous ones then stay in use
-  public void use(PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clients)
+  public void use(
+      PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clientTrustManager)
       throws GeneralSecurityException {
-    keys = keys(key, chain, clients);
+    keys = keys(key, chain, clientTrustManager);
   }
 
   private static Keys keys(
-      PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clients)
+      PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clientTrustManager)
       throws GeneralSecurityException {
     char[] noPassword = {};
     KeyStore keyStore = empty();
@@ -63,9 +64,9 @@ public final class ServerTls {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         managers.getKeyManagers(),
-        clients == null ? new TrustManager[0] : new TrustManager[] {clients},
+        clientTrustManager == null ? new TrustManager[0] : new TrustManager[] {clientTrustManager},
         null);
-    return new Keys(context, chain.getFirst(), clients != null);
+    return new Keys(context, chain.getFirst(), clientTrustManager != null);
   }
 
   private static KeyStore empty() throws GeneralSecurityException {
@@ -84,7 +85,7 @@ public final class ServerTls {
   }
 
   boolean requiresClientCertificate() {
-    return requiresClients;
+    return requiresClientCertificate;
   }
 
   /// Performs the TLS handshake on a connection.
@@ -102,7 +103,7 @@ public final class ServerTls {
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setApplicationProtocols(new String[] {ALPN_PROTOCOL});
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-    if (requiresClients) {
+    if (requiresClientCertificate) {
       parameters.setNeedClientAuth(true);
     } else {
       parameters.setWantClientAuth(current.requestsClientCertificate());

@@ -173,7 +173,7 @@ final class Session implements SessionState {
         case 'H' -> out.flush();
         case 'd', 'c', 'f' -> {} // leftover messages of a failed COPY
         case 'F' ->
-            throw new PgError(
+            throw new PgException(
                 SqlStates.NOT_SUPPORTED, "fast-path function calls are not supported; use SELECT");
         default ->
             throw new ProtocolViolationException("invalid frontend message type " + (int) kind);
@@ -187,7 +187,7 @@ final class Session implements SessionState {
   }
 
   private void fail(Throwable failure, char kind) throws IOException {
-    PgError error = toPgError(failure);
+    PgException error = toPgException(failure);
     transaction.fail();
     endTransactionUnlessOpen(false);
     if (error.isFatal()) {
@@ -202,27 +202,29 @@ final class Session implements SessionState {
     }
   }
 
-  private PgError toPgError(Throwable failure) {
+  private PgException toPgException(Throwable failure) {
     if (failure instanceof ProtocolViolationException violation) {
-      return PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage()));
+      return PgException.fatal(
+          SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage()));
     }
     if (failure instanceof CharacterCodingException) {
-      return new PgError("22021", "invalid byte sequence for encoding \"UTF8\"");
+      return new PgException("22021", "invalid byte sequence for encoding \"UTF8\"");
     }
     if (failure instanceof StackOverflowError) {
       return SqlStates.tooDeep();
     }
     if (failure instanceof OutOfMemoryError) {
-      return new PgError(
+      return new PgException(
           "53200", "out of memory: the statement needs more heap than the node has available");
     }
     if (failure instanceof ClientDisconnectedException disconnected) {
       throw disconnected;
     }
-    PgError error = failure instanceof RuntimeException unchecked ? SqlStates.of(unchecked) : null;
+    PgException error =
+        failure instanceof RuntimeException unchecked ? SqlStates.of(unchecked) : null;
     if (error == null) {
       LOG.log(Level.ERROR, "unexpected error in a PostgreSQL session", failure);
-      return new PgError(SqlStates.INTERNAL, "internal error: see the node's log for details");
+      return new PgException(SqlStates.INTERNAL, "internal error: see the node's log for details");
     }
     return error.sqlState().equals(SqlStates.CANCELED) ? interruption.error() : error;
   }
@@ -294,11 +296,11 @@ final class Session implements SessionState {
     refresh();
     List<PostgresCommand> statements = preparer.parse(text);
     if (statements.size() > 1) {
-      throw new PgError(
+      throw new PgException(
           SqlStates.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
     }
     if (!name.isEmpty() && commands.prepared().containsKey(name)) {
-      throw new PgError("42P05", "prepared statement \"" + name + "\" already exists");
+      throw new PgException("42P05", "prepared statement \"" + name + "\" already exists");
     }
     commands
         .prepared()

@@ -76,7 +76,7 @@ final class SqlStates {
   private SqlStates() {}
 
   /// @param denialReason why the authorizer denied the statement, if it did
-  static PgError of(SqliteException failure, @Nullable String denialReason) {
+  static PgException of(SqliteException failure, @Nullable String denialReason) {
     Throwable cause = failure.getCause();
     if (cause instanceof InvalidValueException bad) {
       return of(bad);
@@ -86,32 +86,32 @@ final class SqlStates {
     }
     String message = failure.message();
     if (cause instanceof SchemaRefused rejected) {
-      return new PgError(code(rejected), rejected.problem());
+      return new PgException(code(rejected), rejected.problem());
     }
     if (failure.isDenied() && denialReason != null) {
-      return new PgError(NO_PERMISSION, denialReason);
+      return new PgException(NO_PERMISSION, denialReason);
     }
     if (failure.code() == ResultCode.TOOBIG) {
-      return new PgError(
+      return new PgException(
           TOO_LARGE,
           message
               + ": the values of a stored row must not exceed "
               + (LocalSession.ROW_BYTES_MAX >> 20)
               + " MiB in total");
     }
-    return new PgError(code(failure, message), message);
+    return new PgException(code(failure, message), message);
   }
 
-  static PgError tooDeep() {
-    return new PgError(
+  static PgException tooDeep() {
+    return new PgException(
         "54001",
         "stack depth limit exceeded: the statement is nested too deeply, or a string is too long"
             + " for a regular expression with a repeated group");
   }
 
   /// Also maps the error's offset to a position in the client's original SQL text.
-  static PgError of(SqliteException failure, @Nullable String denialReason, Run run) {
-    PgError error = of(failure, denialReason);
+  static PgException of(SqliteException failure, @Nullable String denialReason, Run run) {
+    PgException error = of(failure, denialReason);
     if (failure.offset() == SqliteException.NO_OFFSET) {
       return error;
     }
@@ -176,38 +176,38 @@ final class SqlStates {
         .orElse(INTERNAL);
   }
 
-  static PgError of(MalformedSql malformed) {
+  static PgException of(MalformedSql malformed) {
     String state = malformed.code() == MalformedSql.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
-    return new PgError(state, malformed.message()).withPosition(malformed.offset() + 1);
+    return new PgException(state, malformed.message()).withPosition(malformed.offset() + 1);
   }
 
-  static PgError of(InvalidValueException bad) {
-    return new PgError(bad.sqlState(), bad.message());
+  static PgException of(InvalidValueException bad) {
+    return new PgException(bad.sqlState(), bad.message());
   }
 
-  private static PgError of(StoreException failure) {
+  private static PgException of(StoreException failure) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure.reason()) {
-      case BUSY -> new PgError("53300", message);
-      case DEADLINE -> new PgError("55P03", message);
-      case SNAPSHOT_TOO_OLD -> new PgError("72000", message);
-      case CLOSED -> new PgError("57P03", message);
+      case BUSY -> new PgException("53300", message);
+      case DEADLINE -> new PgException("55P03", message);
+      case SNAPSHOT_TOO_OLD -> new PgException("72000", message);
+      case CLOSED -> new PgException("57P03", message);
     };
   }
 
   /// @return null if the failure is unexpected, which indicates a bug
-  static @Nullable PgError of(RuntimeException failure) {
+  static @Nullable PgException of(RuntimeException failure) {
     return switch (failure) {
-      case PgError error -> error;
+      case PgException error -> error;
       case SqliteException sqlite -> of(sqlite, null);
       case MalformedSql malformed -> of(malformed);
       case InvalidValueException bad -> of(bad);
       case CopyException copy ->
-          new PgError(copy.sqlState(), copy.message()).withContext(copy.where());
+          new PgException(copy.sqlState(), copy.message()).withContext(copy.where());
       case StoreException store -> of(store);
       case TransactionChanged changed ->
-          new PgError(SERIALIZATION, String.valueOf(changed.getMessage()));
-      case TransactionLost lost -> new PgError("40000", String.valueOf(lost.getMessage()));
+          new PgException(SERIALIZATION, String.valueOf(changed.getMessage()));
+      case TransactionLost lost -> new PgException("40000", String.valueOf(lost.getMessage()));
       default -> null;
     };
   }

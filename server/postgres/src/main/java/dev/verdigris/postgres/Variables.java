@@ -190,7 +190,7 @@ final class Variables {
             .toUpperCase(Locale.ROOT)
             .replaceAll("[-_\"' ]", "")
             .matches("UTF8|UNICODE|SQLASCII")) {
-      throw new PgError(SqlStates.BAD_PARAMETER, "client_encoding can only be UTF8");
+      throw new PgException(SqlStates.BAD_PARAMETER, "client_encoding can only be UTF8");
     }
     if (fixed.containsKey(name)) {
       return; // read-only; most clients set it to its current value anyway
@@ -253,8 +253,8 @@ final class Variables {
     };
   }
 
-  private static PgError invalid(String name, String value, String hint) {
-    return new PgError(
+  private static PgException invalid(String name, String value, String hint) {
+    return new PgException(
             SqlStates.BAD_PARAMETER,
             "invalid value for parameter \"" + name + "\": \"" + value + '"')
         .withHint(hint);

@@ -77,6 +77,6 @@ final class Casts {
     if (arguments.type(0) == ValueType.BLOB) {
       return "\\x" + HexFormat.of().formatHex(arguments.blobAt(0));
     }
-    return type.endsWith("[]") ? Arrays.literal(Json.array(text)) : text;
+    return type.endsWith("[]") ? ArrayFunctions.literal(Json.array(text)) : text;
   }
 }

@@ -28,11 +28,11 @@ final class Formats {
           String format = Registrar.string(arguments, 1);
           String text = Registrar.string(arguments, 0);
           result.setText(
-              Texts.isNumber(arguments, 0)
+              StringFunctions.isNumber(arguments, 0)
                   ? NumberFormat.format(new BigDecimal(text), format)
                   : DateFormat.format(
-                      Times.isTimestamp(text)
-                          ? Times.timestamp(text)
+                      DateTimeFunctions.isTimestamp(text)
+                          ? DateTimeFunctions.timestamp(text)
                           : IntervalValue.of(text).addTo(MIDNIGHT),
                       format));
         });
@@ -48,7 +48,7 @@ final class Formats {
         2,
         (arguments, result) ->
             result.setText(
-                Times.text(
+                DateTimeFunctions.text(
                     arguments.count() == 1
                         ? ofEpoch(arguments.doubleAt(0))
                         : DateFormat.parse(
@@ -112,9 +112,9 @@ final class Formats {
           throw new IllegalArgumentException(
               "null values cannot be formatted as an SQL identifier");
         }
-        yield Texts.quotedName(value);
+        yield StringFunctions.quotedName(value);
       }
-      case "L" -> value == null ? "NULL" : Texts.quoted(value);
+      case "L" -> value == null ? "NULL" : StringFunctions.quoted(value);
       default -> value == null ? "" : value;
     };
   }
@@ -125,7 +125,7 @@ final class Formats {
     for (int i = 0; i < arguments.count(); i++) {
       Object value = Json.value(arguments, i);
       Object best = found < 0 ? null : Json.value(arguments, found);
-      if (value != null && (best == null || sign * Arrays.compare(value, best) > 0)) {
+      if (value != null && (best == null || sign * ArrayFunctions.compare(value, best) > 0)) {
         found = i;
       }
     }

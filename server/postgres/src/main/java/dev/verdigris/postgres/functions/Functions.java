@@ -10,11 +10,11 @@ public final class Functions {
   public static void register(Connection connection) {
     var functions = new Registrar(connection);
     Casts.add(functions);
-    Texts.add(functions);
+    StringFunctions.add(functions);
     Patterns.add(functions);
-    Arrays.add(functions);
+    ArrayFunctions.add(functions);
     JsonbFunctions.add(functions);
-    Times.add(functions);
+    DateTimeFunctions.add(functions);
     Formats.add(functions);
     connection.createTableFunction("pg_rows", new Rows());
   }

@@ -123,7 +123,7 @@ final class JsonbFunctions {
       return wanted.stream()
           .allMatch(one -> elements.stream().anyMatch(element -> contains(element, one)));
     }
-    return Arrays.areEqual(container, part);
+    return ArrayFunctions.areEqual(container, part);
   }
 
   private static boolean hasKey(@Nullable Object document, String key) {
@@ -232,7 +232,7 @@ final class JsonbFunctions {
       Json.putJson(remaining, result);
     } else if (document instanceof List<?> elements) {
       var remaining = new ArrayList<@Nullable Object>(elements);
-      if (Texts.isNumber(arguments, 1)) {
+      if (StringFunctions.isNumber(arguments, 1)) {
         int index = index(key, elements);
         if (index >= 0) {
           remaining.remove(index);

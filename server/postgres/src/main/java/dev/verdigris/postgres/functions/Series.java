@@ -17,7 +17,8 @@ final class Series {
 
   /// @return a JSON array
   static String of(Arguments arguments) {
-    return Json.text(Texts.isNumber(arguments, 0) ? numbers(arguments) : timestamps(arguments));
+    return Json.text(
+        StringFunctions.isNumber(arguments, 0) ? numbers(arguments) : timestamps(arguments));
   }
 
   private static List<@Nullable Object> numbers(Arguments arguments) {
@@ -35,14 +36,14 @@ final class Series {
 
   private static List<@Nullable Object> timestamps(Arguments arguments) {
     var values = new ArrayList<@Nullable Object>();
-    LocalDateTime value = Times.timestamp(arguments, 0);
-    LocalDateTime stop = Times.timestamp(arguments, 1);
+    LocalDateTime value = DateTimeFunctions.timestamp(arguments, 0);
+    LocalDateTime stop = DateTimeFunctions.timestamp(arguments, 1);
     IntervalValue step =
         IntervalValue.of(arguments.count() > 2 ? Registrar.string(arguments, 2) : "1 day");
     int direction = step.addTo(value).compareTo(value);
     requireStep(direction);
     while (direction > 0 ? !value.isAfter(stop) : !value.isBefore(stop)) {
-      add(values, Times.text(value));
+      add(values, DateTimeFunctions.text(value));
       value = step.addTo(value);
     }
     return values;

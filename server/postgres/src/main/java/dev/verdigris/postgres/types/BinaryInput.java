@@ -46,11 +46,11 @@ final class BinaryInput {
       }
       case INTERVAL -> Value.Text.of(Interval.read(sized(type, in, Interval.BYTES)).toString());
       case UUID -> Value.Text.of(new UUID(sized(type, in, 16).getLong(), in.getLong()).toString());
-      case INET -> Value.Text.of(Network.read(type, in).text(type));
+      case INET -> Value.Text.of(InetValue.read(type, in).text(type));
       case MACADDR -> {
         byte[] bytes = new byte[type.byteSize()];
         sized(type, in, bytes.length).get(bytes);
-        yield Value.Text.of(Network.formatMac(bytes));
+        yield Value.Text.of(InetValue.formatMac(bytes));
       }
       case ARRAY, VECTOR -> ArrayValue.read(type, in).json(type);
     };

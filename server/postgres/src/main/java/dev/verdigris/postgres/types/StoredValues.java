@@ -96,7 +96,7 @@ final class StoredValues {
   static byte[] characters(Value value, PgType type) {
     return switch (value) {
       case Value.Text(byte[] utf8) -> {
-        Characters.require(MemorySegment.ofArray(utf8));
+        Utf8Validator.require(MemorySegment.ofArray(utf8));
         yield utf8;
       }
       case Value.Int _, Value.Real _ -> value.toString().getBytes(StandardCharsets.UTF_8);
@@ -157,12 +157,12 @@ final class StoredValues {
         : read(value, PgType.UUID, Uuids::parse);
   }
 
-  static Network network(Value value, PgType type) {
-    return read(value, type, text -> Network.parse(type, text));
+  static InetValue network(Value value, PgType type) {
+    return read(value, type, text -> InetValue.parse(type, text));
   }
 
   static byte[] macAddress(Value value) {
-    return read(value, PgType.MACADDR, Network::parseMac);
+    return read(value, PgType.MACADDR, InetValue::parseMac);
   }
 
   private static <T> T read(Value value, PgType type, Function<String, T> reader) {

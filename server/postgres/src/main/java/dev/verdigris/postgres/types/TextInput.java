@@ -35,7 +35,7 @@ final class TextInput {
           MACADDR,
           ARRAY,
           VECTOR -> {
-        Characters.require(MemorySegment.ofArray(text).asSlice(offset, length));
+        Utf8Validator.require(MemorySegment.ofArray(text).asSlice(offset, length));
         yield read(type, new String(text, offset, length, StandardCharsets.UTF_8));
       }
     };
@@ -56,8 +56,8 @@ final class TextInput {
       case INTERVAL -> Value.Text.of(Interval.parse(text).toString());
       case UUID -> Value.Text.of(Uuids.parse(text).toString());
       case JSON, JSONB -> json(text);
-      case INET -> Value.Text.of(Network.parse(type, text).text(type));
-      case MACADDR -> Value.Text.of(Network.formatMac(Network.parseMac(text)));
+      case INET -> Value.Text.of(InetValue.parse(type, text).text(type));
+      case MACADDR -> Value.Text.of(InetValue.formatMac(InetValue.parseMac(text)));
       case ARRAY, VECTOR -> ArrayValue.ofText(type, text).json(type);
       case INT2, INT4, INT8, OID, TEXT, BYTEA -> {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -67,7 +67,7 @@ final class TextInput {
   }
 
   private static Value characters(byte[] text, int offset, int length) {
-    Characters.require(MemorySegment.ofArray(text).asSlice(offset, length));
+    Utf8Validator.require(MemorySegment.ofArray(text).asSlice(offset, length));
     return new Value.Text(Arrays.copyOfRange(text, offset, offset + length));
   }
 

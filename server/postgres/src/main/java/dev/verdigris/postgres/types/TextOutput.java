@@ -11,7 +11,7 @@ final class TextOutput {
 
   static String of(Value value, PgType type) {
     if (value instanceof Value.Text(byte[] utf8)) {
-      Characters.require(MemorySegment.ofArray(utf8));
+      Utf8Validator.require(MemorySegment.ofArray(utf8));
     }
     try {
       return switch (type.wireFormat()) {

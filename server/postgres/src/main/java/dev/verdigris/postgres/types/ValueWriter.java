@@ -108,7 +108,7 @@ public final class ValueWriter {
 
   private static void text(MessageWriter out, MemorySegment utf8, PgType type, boolean binary) {
     if (type.wireFormat() == WireFormat.TEXT || type.wireFormat() == WireFormat.JSON) {
-      Characters.require(utf8);
+      Utf8Validator.require(utf8);
       out.int32(Math.toIntExact(utf8.byteSize())).put(utf8);
     } else {
       write(out, new Value.Text(utf8.toArray(ValueLayout.JAVA_BYTE)), type, binary);

@@ -114,12 +114,12 @@ class RoundTripTest {
       case INET -> {
         byte[] address = new byte[random.nextBoolean() ? 4 : 16];
         random.nextBytes(address);
-        yield Value.Text.of(new Network(address, random.nextInt(33)).text(type));
+        yield Value.Text.of(new InetValue(address, random.nextInt(33)).text(type));
       }
       case MACADDR -> {
         byte[] bytes = new byte[6];
         random.nextBytes(bytes);
-        yield Value.Text.of(Network.formatMac(bytes));
+        yield Value.Text.of(InetValue.formatMac(bytes));
       }
       case ARRAY, VECTOR -> throw new IllegalArgumentException(type.name());
     };

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 ///
 ///
 /// @param address 4 or 16 bytes
-record Network(byte[] address, int bits) {
+record InetValue(byte[] address, int bits) {
   private static final int IPV4 = 2;
   private static final int IPV6 = 3;
   private static final int HEADER_BYTES = 4;
@@ -27,13 +27,13 @@ record Network(byte[] address, int bits) {
   private static final int MAC_BYTES = 6;
 
   /// @throws InvalidValueException if the text is not a valid address
-  static Network parse(PgType type, String text) {
+  static InetValue parse(PgType type, String text) {
     Matcher parts = PARTS.matcher(text.strip());
     if (parts.matches()) {
       byte[] address = addressOf(parts.group(1));
       int bits = parts.group(2) == null ? 8 * address.length : Integer.parseInt(parts.group(2));
       if (address.length > 0 && bits <= 8 * address.length) {
-        return new Network(address, bits);
+        return new InetValue(address, bits);
       }
     }
     throw InvalidValueException.syntax(type, text);
@@ -58,7 +58,7 @@ record Network(byte[] address, int bits) {
     }
   }
 
-  static Network read(PgType type, ByteBuffer in) {
+  static InetValue read(PgType type, ByteBuffer in) {
     int length = in.remaining();
     if (length > HEADER_BYTES) {
       int family = in.get();
@@ -70,7 +70,7 @@ record Network(byte[] address, int bits) {
           && in.remaining() == address.length
           && bits <= 8 * address.length) {
         in.get(address);
-        return new Network(address, bits);
+        return new InetValue(address, bits);
       }
     }
     throw InvalidValueException.binary(type, length);

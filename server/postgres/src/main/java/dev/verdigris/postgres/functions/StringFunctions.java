@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's string and binary string functions.
-final class Texts {
+final class StringFunctions {
   /// The maximum length of a string that a function builds by repeating or padding.
   static final int CHARS_MAX = 16 << 20;
 
@@ -40,7 +40,7 @@ final class Texts {
                + " with")
               .split(" "));
 
-  private Texts() {}
+  private StringFunctions() {}
 
   static void add(Registrar functions) {
     functions.text(
@@ -101,7 +101,7 @@ final class Texts {
         3,
         (text, arguments) ->
             translated(text, Registrar.string(arguments, 1), Registrar.string(arguments, 2)));
-    functions.text("pg_overlay", 3, 4, Texts::overlaid);
+    functions.text("pg_overlay", 3, 4, StringFunctions::overlaid);
     functions.text("pg_to_hex", 1, 1, (_, arguments) -> Long.toHexString(arguments.longAt(0)));
     functions.nonDeterministic(
         "pg_random_uuid", (_, result) -> result.setText(UUID.randomUUID().toString()));

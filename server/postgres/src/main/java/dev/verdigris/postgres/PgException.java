@@ -3,7 +3,7 @@ package dev.verdigris.postgres;
 import org.jspecify.annotations.Nullable;
 
 /// An error to report to the client in an ErrorResponse message.
-final class PgError extends RuntimeException {
+final class PgException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /// The position of an error that does not refer to a place in the SQL text.
@@ -15,7 +15,7 @@ final class PgError extends RuntimeException {
   private final int position;
   private final boolean isFatal;
 
-  private PgError(
+  private PgException(
       String sqlState,
       String message,
       @Nullable String hint,
@@ -30,31 +30,31 @@ final class PgError extends RuntimeException {
     this.isFatal = isFatal;
   }
 
-  PgError(String sqlState, String message) {
+  PgException(String sqlState, String message) {
     this(sqlState, message, null, null, NO_POSITION, false);
   }
 
   /// Creates an error that terminates the session.
-  static PgError fatal(String sqlState, String message) {
-    return new PgError(sqlState, message, null, null, NO_POSITION, true);
+  static PgException fatal(String sqlState, String message) {
+    return new PgException(sqlState, message, null, null, NO_POSITION, true);
   }
 
-  PgError withHint(String text) {
-    return new PgError(sqlState, message(), text, where, position, isFatal);
+  PgException withHint(String text) {
+    return new PgException(sqlState, message(), text, where, position, isFatal);
   }
 
-  PgError asFatal() {
-    return new PgError(sqlState, message(), hint, where, position, true);
+  PgException asFatal() {
+    return new PgException(sqlState, message(), hint, where, position, true);
   }
 
   /// @param chars the 1-based character position in the client's SQL text
-  PgError withPosition(int chars) {
-    return new PgError(sqlState, message(), hint, where, chars, isFatal);
+  PgException withPosition(int chars) {
+    return new PgException(sqlState, message(), hint, where, chars, isFatal);
   }
 
   /// @param context a human-readable position in the `COPY` data
-  PgError withContext(@Nullable String context) {
-    return new PgError(sqlState, message(), hint, context, position, isFatal);
+  PgException withContext(@Nullable String context) {
+    return new PgException(sqlState, message(), hint, context, position, isFatal);
   }
 
   /// Returns the five-character SQLSTATE code.

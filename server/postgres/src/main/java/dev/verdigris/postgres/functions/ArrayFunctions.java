@@ -15,13 +15,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's array functions. Arrays are stored as JSON text.
-final class Arrays {
-  private Arrays() {}
+final class ArrayFunctions {
+  private ArrayFunctions() {}
 
   static void add(Registrar functions) {
     functions.strict(
         "pg_array_to_string", 2, 3, (arguments, result) -> result.setText(joined(arguments)));
-    functions.nonStrict("pg_string_to_array", Arrays::split);
+    functions.nonStrict("pg_string_to_array", ArrayFunctions::split);
     functions.nonStrict(
         "pg_array_prepend",
         (arguments, result) -> {
@@ -45,7 +45,7 @@ final class Arrays {
           left.removeIf(element -> areEqual(element, removed));
           Json.putJson(left, result);
         });
-    functions.nonStrict("pg_array_position", Arrays::position);
+    functions.nonStrict("pg_array_position", ArrayFunctions::position);
     functions.strict(
         "pg_overlaps",
         2,

@@ -9,14 +9,14 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /// Validates text for PostgreSQL, which requires well-formed UTF-8 without zero bytes.
-final class Characters {
+final class Utf8Validator {
   private static final ValueLayout.OfLong WORD =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final long EVERY_BYTE = 0x0101_0101_0101_0101L;
   private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
   private static final int DECODED_CHARS = 256;
 
-  private Characters() {}
+  private Utf8Validator() {}
 
   /// @throws InvalidValueException if the bytes are malformed or contain a zero byte
   static void require(MemorySegment utf8) {

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /// PostgreSQL's date, time and interval functions. All values are stored as text, and timestamps are
 /// in UTC.
-final class Times {
+final class DateTimeFunctions {
   private static final Pattern DATE = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d");
   private static final Pattern TIMESTAMP = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d[T ].+");
   private static final Pattern OFFSET = Pattern.compile("([+-])(\\d{1,2})(?::?(\\d\\d))?");
@@ -36,12 +36,12 @@ final class Times {
   private long run = -1;
   private String now = "";
 
-  private Times(Connection connection) {
+  private DateTimeFunctions(Connection connection) {
     this.connection = connection;
   }
 
   static void add(Registrar functions) {
-    var times = new Times(functions.connection());
+    var times = new DateTimeFunctions(functions.connection());
     functions.nonDeterministic("pg_now", (_, result) -> result.setText(times.now()));
     functions.nonDeterministic("pg_clock", (_, result) -> result.setText(clock()));
     functions.strict(
@@ -64,7 +64,7 @@ final class Times {
                         truncated(
                             toZone(timestamp(arguments, 1), Registrar.string(arguments, 2)), field),
                         Registrar.string(arguments, 2))));
-    functions.strict("pg_extract", 2, 2, Times::extract);
+    functions.strict("pg_extract", 2, 2, DateTimeFunctions::extract);
     functions.text(
         "pg_age",
         1,
@@ -102,7 +102,7 @@ final class Times {
         2,
         2,
         (arguments, result) -> {
-          int factor = Texts.isNumber(arguments, 0) ? 0 : 1;
+          int factor = StringFunctions.isNumber(arguments, 0) ? 0 : 1;
           result.setText(
               IntervalValue.of(Registrar.string(arguments, 1 - factor))
                   .times(arguments.doubleAt(factor))
@@ -297,8 +297,8 @@ final class Times {
   /// number, a date and days give a date, a timestamp and an interval give a timestamp, and the
   /// difference of two timestamps is an interval.
   private static void add(Arguments arguments, int sign, FunctionResult result) {
-    boolean numberFirst = Texts.isNumber(arguments, 0);
-    boolean numberSecond = Texts.isNumber(arguments, 1);
+    boolean numberFirst = StringFunctions.isNumber(arguments, 0);
+    boolean numberSecond = StringFunctions.isNumber(arguments, 1);
     if (numberFirst && numberSecond) {
       if (arguments.type(0) == ValueType.INTEGER && arguments.type(1) == ValueType.INTEGER) {
         result.setLong(arguments.longAt(0) + sign * arguments.longAt(1));
