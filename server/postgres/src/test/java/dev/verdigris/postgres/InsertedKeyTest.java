@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests how a client retrieves a key that the node has generated.
@@ -14,6 +15,11 @@ class InsertedKeyTest {
           "CREATE TABLE note(id INTEGER PRIMARY KEY NOT NULL, guest INTEGER)");
 
   private final WireClient client = WireClient.logIn(NODE.port(), "admin");
+
+  @BeforeEach
+  void clearTables() {
+    client.query("DELETE FROM note; DELETE FROM guest");
+  }
 
   @AfterEach
   void closeClient() {
