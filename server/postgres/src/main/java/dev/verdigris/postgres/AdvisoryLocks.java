@@ -92,6 +92,14 @@ final class AdvisoryLocks {
             flags,
             (args, result) -> result.setLong(unlock(Key.of(args)) ? 1 : 0));
       }
+      connection.createFunction(
+          "pg_advisory_unlock_all",
+          0,
+          flags,
+          (_, result) -> {
+            unlockAll();
+            result.setText("");
+          });
     }
 
     private boolean tryAcquire(Arguments args) {
@@ -131,6 +139,13 @@ final class AdvisoryLocks {
         releaseUnlessHeld(Set.of(key));
       }
       return true;
+    }
+
+    /// Releases all session-level locks. Transaction-level locks last until the transaction ends.
+    void unlockAll() {
+      Set<Key> keys = Set.copyOf(counts.keySet());
+      counts.clear();
+      releaseUnlessHeld(keys);
     }
 
     void endTransaction() {

@@ -294,6 +294,7 @@ final class Commands {
       reset(null);
       prepared.clear();
       closeCursor(null);
+      executor.releaseAdvisoryLocks();
     }
     if (keyword.equals("ALL") || keyword.equals("SEQUENCES")) {
       executor.clearInsertedKeys();

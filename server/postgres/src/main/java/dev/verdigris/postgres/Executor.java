@@ -113,6 +113,10 @@ final class Executor {
     catalogs.setKeys(InsertedKeys.NONE);
   }
 
+  void releaseAdvisoryLocks() {
+    catalogs.locks().unlockAll();
+  }
+
   void endSession() {
     catalogs.locks().releaseAll();
   }

@@ -212,7 +212,9 @@ final class Transaction {
     if (writeTransaction == null) {
       int at = earlySavepoints.lastIndexOf(savepoint);
       exists = at >= 0;
-      earlySavepoints.subList(at + 1, earlySavepoints.size()).clear();
+      if (exists) {
+        earlySavepoints.subList(at + 1, earlySavepoints.size()).clear();
+      }
     } else {
       exists = writeTransaction.rollbackTo(interruption.deadline(), savepoint);
     }

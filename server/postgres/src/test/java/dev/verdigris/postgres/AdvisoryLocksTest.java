@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AdvisoryLocksTest {
   private final PostgresNode node = new PostgresNode();
@@ -30,6 +32,19 @@ class AdvisoryLocksTest {
         assertThat(returnsTrue(other, "pg_advisory_unlock(7)")).isFalse();
       }
       assertThat(other.query("SELECT pg_advisory_lock(7)")).contains("C SELECT 1");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT pg_advisory_unlock_all()", "DISCARD ALL"})
+  void resettingTheSessionReleasesItsLocks(String reset) {
+    try (WireClient one = WireClient.logIn(node.port(), "write");
+        WireClient other = WireClient.logIn(node.port(), "write")) {
+      one.query("SELECT pg_advisory_lock(7), pg_advisory_lock(7)");
+      assertThat(returnsTrue(other, "pg_try_advisory_lock(7)")).isFalse();
+      one.query(reset);
+      assertThat(returnsTrue(other, "pg_try_advisory_lock(7)")).isTrue();
+      assertThat(returnsTrue(one, "pg_advisory_unlock(7)")).isFalse();
     }
   }
 

@@ -233,6 +233,14 @@ class SessionTest {
   }
 
   @Test
+  void rollbackToUnknownSavepointKeepsTheExistingOnes() {
+    client.query("BEGIN; SAVEPOINT s");
+    assertThat(client.query("ROLLBACK TO unknown")).contains("E 3B001");
+    assertThat(client.query("ROLLBACK TO s")).containsExactly("C ROLLBACK", "Z T");
+    client.query("ROLLBACK");
+  }
+
+  @Test
   void uncommittedWritesAreVisibleOnlyToOwnTransaction() {
     try (WireClient other = WireClient.logIn(NODE.port(), "read")) {
       client.query("BEGIN");

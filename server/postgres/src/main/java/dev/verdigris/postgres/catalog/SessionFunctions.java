@@ -138,7 +138,6 @@ final class SessionFunctions {
             "inet_server_port",
             "inet_client_addr",
             "inet_client_port",
-            "pg_advisory_unlock_all",
             "txid_current_if_assigned",
             "pg_current_xact_id_if_assigned"),
         0,
