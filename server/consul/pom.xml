@@ -35,7 +35,6 @@
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-sqlite</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>
