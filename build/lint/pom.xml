@@ -241,6 +241,12 @@
               </includes>
               <excludes>
                 <exclude>**/module-info.java</exclude>
+                <!-- This package spans several modules, and javac accepts only one package-info. -->
+                <exclude>server/backup/**/verdigris/config/package-info.java</exclude>
+                <exclude>server/consul/**/verdigris/config/package-info.java</exclude>
+                <exclude>server/metrics/**/verdigris/config/package-info.java</exclude>
+                <exclude>server/postgres/**/verdigris/config/package-info.java</exclude>
+                <exclude>server/templates/**/verdigris/config/package-info.java</exclude>
               </excludes>
               <compilerArgs combine.children="append">
                 <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.elsewhere}</arg>
