@@ -181,6 +181,10 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
@@ -238,6 +242,7 @@
                 <include>cli/src/main/java/**/*.java</include>
                 <include>clients/java/src/main/java/**/*.java</include>
                 <include>testing/*/src/main/java/**/*.java</include>
+                <include>examples/*/src/main/java/**/*.java</include>
               </includes>
               <excludes>
                 <exclude>**/module-info.java</exclude>
@@ -267,6 +272,7 @@
                 <testInclude>cli/src/test/java/**/*.java</testInclude>
                 <testInclude>clients/java/src/test/java/**/*.java</testInclude>
                 <testInclude>testing/*/src/test/java/**/*.java</testInclude>
+                <testInclude>examples/*/src/test/java/**/*.java</testInclude>
               </testIncludes>
               <!-- All error checks, but only the warnings about unused, unclosed or forgotten things. All
                    310 warnings would take a third of the compile time. -->
