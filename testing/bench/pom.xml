@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-bench</artifactId>
   <name>Verdigris bench</name>
-  <description>Measurements; never part of the distribution.</description>
+  <description>Benchmarks. Not included in the distribution.</description>
 
   <properties>
     <test.classes.at.a.time>4</test.classes.at.a.time>
@@ -52,7 +52,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- For what the distribution's launcher starts. -->
+            <!-- JVM options for nodes started by the distribution's launcher. -->
             <VERDIGRIS_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</VERDIGRIS_JAVA_OPTS>
           </environmentVariables>
         </configuration>

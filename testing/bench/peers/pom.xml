@@ -2,8 +2,8 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- The clients of other products, which only `bench/run peers` needs: no module of the build. It
-       only says what the sources here use; Java compiles them as it starts them. -->
+  <!-- Lists the clients of other products, which only `bench/run peers` needs. This is not a module
+       of the build: the Java launcher compiles these sources when it runs them. -->
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.verdigris</groupId>
@@ -25,7 +25,7 @@
       <artifactId>jnats</artifactId>
       <version>2.26.4</version>
       <exclusions>
-        <!-- For keys that nobody here signs in with; we have another edition of it. -->
+        <!-- Only needed for NKey authentication, and conflicts with the Bouncy Castle edition in use. -->
         <exclusion>
           <groupId>org.bouncycastle</groupId>
           <artifactId>bcprov-lts8on</artifactId>

@@ -1,5 +1,5 @@
 <configuration>
-  <!-- Measured is what a node does, not what it says. -->
+  <!-- Log only warnings, so that logging does not affect the measurements. -->
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

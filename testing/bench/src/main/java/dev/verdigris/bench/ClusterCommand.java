@@ -2,7 +2,7 @@ package dev.verdigris.bench;
 
 import dev.verdigris.bench.cluster.ClusterBench;
 import dev.verdigris.bench.cluster.ClusterSettings;
-import dev.verdigris.bench.cluster.WireSettings;
+import dev.verdigris.bench.cluster.NetworkSettings;
 import dev.verdigris.bench.scenario.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,56 +16,56 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Measures clusters of real agents.
+/// The `cluster` subcommand, which benchmarks clusters of real agents.
 @Command(
     name = "cluster",
     description =
-        "Agents as processes of their own on this machine, with mTLS between them:"
-            + " how soon commits are visible elsewhere, how soon many nodes agree, how long a"
-            + " new node takes.",
+        "Measure replication latency, convergence time and the time to add a node. Agents run as"
+            + " separate processes on this machine, connected with mTLS.",
     mixinStandardHelpOptions = true)
 final class ClusterCommand implements Callable<Integer> {
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
-      description = "Only this scenario; may be repeated.")
+      description = "Run only this scenario; may be repeated.")
   private List<String> scenarios = List.of();
 
   @Option(
       names = "--scale",
       paramLabel = "FACTOR",
       defaultValue = "1",
-      description = "Length of the scenarios; the goals are meant for 1" + " (${DEFAULT-VALUE}).")
+      description =
+          "Scale factor for the scenarios; the goals apply at 1 (default: ${DEFAULT-VALUE}).")
   private double scale;
 
   @Option(
       names = "--delay-ms",
       paramLabel = "MS",
       defaultValue = "0",
-      description = "How late packets between nodes arrive, one way (${DEFAULT-VALUE}).")
+      description = "One-way packet delay between nodes (default: ${DEFAULT-VALUE}).")
   private double delayMillis;
 
   @Option(
       names = "--loss",
       paramLabel = "SHARE",
       defaultValue = "0",
-      description = "Share of packets between nodes that are lost (${DEFAULT-VALUE}).")
+      description = "Fraction of packets to drop between nodes (default: ${DEFAULT-VALUE}).")
   private double loss;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Chooses which packets are lost (${DEFAULT-VALUE}).")
+      description = "Random seed for packet loss (default: ${DEFAULT-VALUE}).")
   private long seed;
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description = "Where the results go (testing/bench/target/cluster.json).")
-  private Path json = Path.of("bench", "target", "cluster.json");
+      description = "File to write the results to (default: testing/bench/target/cluster.json).")
+  private Path json = Path.of("testing", "bench", "target", "cluster.json");
 
-  @Option(names = "--list", description = "Only list the scenarios.")
+  @Option(names = "--list", description = "List the scenarios and exit.")
   private boolean list;
 
   @Spec private CommandSpec spec;
@@ -84,8 +84,9 @@ final class ClusterCommand implements Callable<Integer> {
 
   private ClusterSettings settings() {
     try {
-      var wire = new WireSettings(Duration.ofNanos(Math.round(delayMillis * 1e6)), loss, seed);
-      return new ClusterSettings(scenarios, scale, wire);
+      var network =
+          new NetworkSettings(Duration.ofNanos(Math.round(delayMillis * 1e6)), loss, seed);
+      return new ClusterSettings(scenarios, scale, network);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }

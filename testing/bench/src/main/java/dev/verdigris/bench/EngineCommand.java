@@ -15,27 +15,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Measures the engine against plain SQLite.
+/// The `engine` subcommand, which compares the engine with plain SQLite.
 @Command(
     name = "engine",
     description =
-        "Replicated tables against plain ones: the same work through the same"
-            + " binding in the same process, in CPU time of the working thread.",
+        "Compare replicated tables with plain SQLite tables. Both run the same workload through the"
+            + " same binding in one process, measured in CPU time of the working thread.",
     mixinStandardHelpOptions = true)
 final class EngineCommand implements Callable<Integer> {
   @Option(
       names = "--work",
       paramLabel = "NAME",
-      description =
-          "Only this work; may be repeated. A name that ends with * stands for all"
-              + " that begin so.")
-  private List<String> works = List.of();
+      description = "Run only this benchmark; may be repeated. A trailing * matches any suffix.")
+  private List<String> benchmarks = List.of();
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Measured rounds, after some that are not (${DEFAULT-VALUE}).")
+      description = "Number of measured rounds after the warm-up (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
@@ -43,23 +41,24 @@ final class EngineCommand implements Callable<Integer> {
       paramLabel = "FACTOR",
       defaultValue = "1",
       description =
-          "Size of the work; the goals are meant for 1, other sizes are for quick"
-              + " looks (${DEFAULT-VALUE}).")
+          "Scale factor for the workloads; the goals apply at 1, and smaller values are for quick"
+              + " checks (default: ${DEFAULT-VALUE}).")
   private double scale;
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description = "Where the results go (testing/bench/target/engine.json).")
-  private Path json = Path.of("bench", "target", "engine.json");
+      description = "File to write the results to (default: testing/bench/target/engine.json).")
+  private Path json = Path.of("testing", "bench", "target", "engine.json");
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
-      description = "Where the databases are made (the system's folder for temporary files).")
-  private @Nullable Path folder;
+      paramLabel = "DIR",
+      description =
+          "Directory to create the databases in (default: the system's temporary directory).")
+  private @Nullable Path directory;
 
-  @Option(names = "--list", description = "Only list what there is to measure.")
+  @Option(names = "--list", description = "List the benchmarks and exit.")
   private boolean list;
 
   @Spec private CommandSpec spec;
@@ -78,7 +77,7 @@ final class EngineCommand implements Callable<Integer> {
 
   private EngineSettings settings() {
     try {
-      return new EngineSettings(works, rounds, scale, folder);
+      return new EngineSettings(benchmarks, rounds, scale, directory);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }

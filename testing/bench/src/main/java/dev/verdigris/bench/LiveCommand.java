@@ -14,34 +14,35 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Measures live queries.
+/// The `live` subcommand, which benchmarks live queries.
 @Command(
     name = "live",
     description =
-        "Live queries in one process: how soon a commit is an event at a thousand"
-            + " distinct queries and at ten thousand of one shape, and what idle ones cost.",
+        "Measure live queries in one process: commit-to-event latency with 1,000 distinct queries"
+            + " and with 10,000 queries of one template, and the cost of idle queries.",
     mixinStandardHelpOptions = true)
 final class LiveCommand implements Callable<Integer> {
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
-      description = "Only this scenario; may be repeated.")
+      description = "Run only this scenario; may be repeated.")
   private List<String> scenarios = List.of();
 
   @Option(
       names = "--scale",
       paramLabel = "FACTOR",
       defaultValue = "1",
-      description = "Size of the scenarios; the goals are meant for 1 (${DEFAULT-VALUE}).")
+      description =
+          "Scale factor for the scenarios; the goals apply at 1 (default: ${DEFAULT-VALUE}).")
   private double scale;
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description = "Where the results go (testing/bench/target/live.json).")
-  private Path json = Path.of("bench", "target", "live.json");
+      description = "File to write the results to (default: testing/bench/target/live.json).")
+  private Path json = Path.of("testing", "bench", "target", "live.json");
 
-  @Option(names = "--list", description = "Only list the scenarios.")
+  @Option(names = "--list", description = "List the scenarios and exit.")
   private boolean list;
 
   @Spec private CommandSpec spec;

@@ -8,10 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// The front door of all measurements: parses the command line and hands over to one of them.
+/// The entry point of the benchmarks. Parses the command line and dispatches to a subcommand.
 @Command(
     name = "bench/run",
-    description = "Measures Verdigris. See docs/performance.md.",
+    description = "Run the Verdigris benchmarks. See docs/performance.md.",
     mixinStandardHelpOptions = true,
     subcommands = {
       EngineCommand.class,
@@ -25,14 +25,16 @@ public final class Main implements Runnable {
 
   Main() {}
 
-  /// Runs one measurement and ends the process with its exit code.
+  /// Runs one subcommand and exits with its exit code.
   public static void main(String[] args) {
     run(args, List.of());
   }
 
-  /// As `main`.
+  /// Like `main`, with additional products.
   ///
-  /// @param others what `peers` compares Verdigris with; their clients are no part of this module
+  ///
+  /// @param others the products that `peers` compares Verdigris with; their clients are not
+  ///     dependencies of this module
   public static void run(String[] args, List<Product> others) {
     System.exit(
         new CommandLine(new Main())
@@ -43,6 +45,7 @@ public final class Main implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "Which measurement?");
+    throw new ParameterException(
+        spec.commandLine(), "Missing subcommand: specify the benchmark to run");
   }
 }

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 
-/// Where a measurement goes: progress to the error stream, the table to the output, JSON to a file.
+/// Writes benchmark output: progress to standard error, the table to standard output and JSON to a
+/// file.
 final class Output {
   private Output() {}
 
@@ -17,12 +18,15 @@ final class Output {
     };
   }
 
-  /// @param file made or replaced, with the folders it lies in
+  /// Prints the table and writes the JSON report.
+  ///
+  ///
+  /// @param file the file to create or replace; missing parent directories are created
   static void deliver(CommandLine command, String table, String json, Path file)
       throws IOException {
-    Path folder = file.toAbsolutePath().getParent();
-    if (folder != null) {
-      Files.createDirectories(folder);
+    Path directory = file.toAbsolutePath().getParent();
+    if (directory != null) {
+      Files.createDirectories(directory);
     }
     Files.writeString(file, json);
     command.getOut().print(table);

@@ -1,10 +1,10 @@
 package dev.verdigris.bench;
 
-import dev.verdigris.bench.comparison.OurProduct;
 import dev.verdigris.bench.comparison.PeersBench;
 import dev.verdigris.bench.comparison.PeersReport;
 import dev.verdigris.bench.comparison.PeersSettings;
 import dev.verdigris.bench.comparison.Product;
+import dev.verdigris.bench.comparison.VerdigrisProduct;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,15 +19,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Compares whole nodes with other products.
+/// The `peers` subcommand, which compares Verdigris clusters with other products.
 @Command(
     name = "peers",
     description =
-        "Three nodes of Verdigris, etcd, NATS and PostgreSQL each do the same, in"
-            + " turns. What is not installed is fetched, or left out.",
+        "Run the same workloads in turn on three-node clusters of Verdigris, etcd, NATS and"
+            + " PostgreSQL. A missing product is installed if possible and skipped otherwise.",
     mixinStandardHelpOptions = true)
 final class PeersCommand implements Callable<Integer> {
-  private static final Path FOLDER = Path.of("bench", "target");
+  private static final Path OUTPUT_DIRECTORY = Path.of("testing", "bench", "target");
 
   private final List<Product> others;
 
@@ -35,42 +35,46 @@ final class PeersCommand implements Callable<Integer> {
       names = "--only",
       paramLabel = "NAME",
       split = ",",
-      description = "Only these works, beside only these products; --list has the names.")
+      description = "Run only these benchmarks and products; --list prints the names.")
   private List<String> only = List.of();
 
   @Option(
       names = "--build",
       paramLabel = "NAME=LAUNCHER",
       description =
-          "Another build of" + " Verdigris as one more product: bin/verdigris of its distribution.")
+          "Add another build as a product: the bin/verdigris of a Verdigris distribution, or a"
+              + " compatible executable such as corrosion.")
   private Map<String, Path> builds = new LinkedHashMap<>();
 
   @Option(
       names = "--scale",
       paramLabel = "FACTOR",
       defaultValue = "1",
-      description = "Length of turns, rows and watchers (${DEFAULT-VALUE}).")
+      description = "Scale factor for durations, rows and watchers (default: ${DEFAULT-VALUE}).")
   private double scale;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How many turns each has that count (${DEFAULT-VALUE}).")
+      description = "Number of measured rounds (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description = "Where the results go (testing/bench/target/peers.json).")
-  private Path json = FOLDER.resolve("peers.json");
+      description = "File to write the results to (default: testing/bench/target/peers.json).")
+  private Path json = OUTPUT_DIRECTORY.resolve("peers.json");
 
-  @Option(names = "--list", description = "Only list the works and the products.")
+  @Option(names = "--list", description = "List the benchmarks and products and exit.")
   private boolean list;
 
   @Spec private CommandSpec spec;
 
-  /// @param others what Verdigris can be compared with
+  /// Creates the command.
+  ///
+  ///
+  /// @param others the products that Verdigris can be compared with
   PeersCommand(List<Product> others) {
     this.others = List.copyOf(others);
   }
@@ -81,8 +85,8 @@ final class PeersCommand implements Callable<Integer> {
     var products = new ArrayList<>(others);
     PeersSettings settings;
     try {
-      builds.forEach((name, launcher) -> products.add(new OurProduct(name, launcher)));
-      settings = new PeersSettings(only, scale, rounds, FOLDER.resolve("peers"));
+      builds.forEach((name, launcher) -> products.add(new VerdigrisProduct(name, launcher)));
+      settings = new PeersSettings(only, scale, rounds, OUTPUT_DIRECTORY.resolve("peers"));
       settings.check(products);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command, String.valueOf(e.getMessage()), e);

@@ -12,31 +12,31 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Measures clients of PostgreSQL.
+/// The `postgres` subcommand, which benchmarks the PostgreSQL interface.
 @Command(
     name = "postgres",
     description =
-        "pgbench at a node and at a real PostgreSQL, which has to be installed, in"
-            + " turns: rows read and updated one by one. Then what it costs other nodes that a"
-            + " client leaves a transaction open.",
+        "Run pgbench alternately against a node and PostgreSQL, which must be installed, with"
+            + " single-row reads and updates. Then measure how an open client transaction affects"
+            + " replication latency.",
     mixinStandardHelpOptions = true)
 final class PostgresCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "How long each turn is (${DEFAULT-VALUE}).")
+      description = "Duration of each run in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "How many turns each has (${DEFAULT-VALUE}).")
+      description = "Number of measured rounds (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
-  @Option(names = "--idle-transaction", description = "Only the latter.")
-  private boolean isOnlyIdle;
+  @Option(names = "--idle-transaction", description = "Run only the open-transaction benchmark.")
+  private boolean idleTransactionOnly;
 
   @Spec private CommandSpec spec;
 
@@ -45,7 +45,7 @@ final class PostgresCommand implements Callable<Integer> {
     CommandLine command = spec.commandLine();
     Duration turn = Duration.ofSeconds(seconds);
     PrintWriter out = command.getOut();
-    if (!isOnlyIdle) {
+    if (!idleTransactionOnly) {
       out.println(PostgresBench.run(turn, rounds, Output.progress(command)));
       out.flush();
     }

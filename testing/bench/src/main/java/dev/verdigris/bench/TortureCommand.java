@@ -11,34 +11,35 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Kills stores at random moments and checks what is left of them.
+/// The `torture` subcommand, which kills stores at random moments and checks their recovery.
 @Command(
     name = "torture",
     description =
-        "Kills a store under load with SIGKILL at random moments, and checks after"
-            + " each time that the file is intact, nothing acknowledged is missing, and"
-            + " bookkeeping, clocks and rows agree.",
+        "Repeatedly kill a loaded store with SIGKILL at a random moment. After each kill, check"
+            + " that the file is intact, no acknowledged write is lost, and the version vector,"
+            + " clocks and rows are consistent.",
     mixinStandardHelpOptions = true)
 final class TortureCommand implements Callable<Integer> {
   @Option(
       names = "--kills",
       paramLabel = "N",
       defaultValue = "500",
-      description = "How many times (${DEFAULT-VALUE}).")
+      description = "Number of kills (default: ${DEFAULT-VALUE}).")
   private int kills;
 
   @Option(
       names = "--seed",
       paramLabel = "SEED",
       defaultValue = "1",
-      description = "Of the moments and of the load (${DEFAULT-VALUE}).")
+      description = "Random seed for the kill times and the workload (default: ${DEFAULT-VALUE}).")
   private long seed;
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
-      description = "Where the databases are made (the system's folder for temporary files).")
-  private @Nullable Path folder;
+      paramLabel = "DIR",
+      description =
+          "Directory to create the databases in (default: the system's temporary directory).")
+  private @Nullable Path directory;
 
   @Spec private CommandSpec spec;
 
@@ -48,7 +49,7 @@ final class TortureCommand implements Callable<Integer> {
     try {
       Torture.Result result =
           Torture.run(
-              new Torture.Settings(kills, seed, folder),
+              new Torture.Settings(kills, seed, directory),
               line -> {
                 spec.commandLine().getErr().println(line);
                 spec.commandLine().getErr().flush();
@@ -60,11 +61,11 @@ final class TortureCommand implements Callable<Integer> {
               + result.kills()
               + " kills, "
               + result.idle()
-              + " of them at the start; acknowledged and not lost: "
+              + " of them during startup; acknowledged and recovered: "
               + result.acknowledged());
       return 0;
-    } catch (IllegalStateException broken) {
-      out.println(broken.getMessage());
+    } catch (IllegalStateException violations) {
+      out.println(violations.getMessage());
       return 1;
     } finally {
       out.flush();

@@ -1,10 +1,5 @@
-/// The `bench/run` command: what is measured, one subcommand each.
-///
-/// - Not here: what a subcommand measures and how (the rooms below).
-/// - Imports: the rooms below, picocli. Imported by: nobody.
-/// - Thread: the main thread.
-/// - Start at: `Main.main`, then the class of the subcommand.
-/// - Sources: none.
+/// The `bench/run` command line, with one subcommand per benchmark suite. The suites are in the
+/// subpackages. Start with `Main.main`. Commands run on the main thread.
 @NullMarked
 package dev.verdigris.bench;
 

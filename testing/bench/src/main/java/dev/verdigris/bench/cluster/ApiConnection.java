@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to one node with a thread that waits for its answers: one request at a time, one
-/// system call to send it, one to take the answer. A node that says it is busy is asked again, as
+/// A connection to one node, with a thread that reads its responses. It carries one request at a
+/// time, using one system call to send it and one to read the response. It retries on HTTP 503, as
 /// any client should.
 final class ApiConnection implements AutoCloseable {
   private static final int OK = 200;
@@ -25,87 +25,91 @@ final class ApiConnection implements AutoCloseable {
   private static final String LENGTH = "content-length:";
 
   private final Socket socket;
-  private final InputStream answers;
+  private final InputStream responses;
   private final Consumer<ApiConnection> whenIdle;
-  private @Nullable Asked asked;
+  private @Nullable PendingRequest pending;
   private boolean closed;
 
-  private record Asked(byte[] request, CompletableFuture<Void> committed) {}
+  private record PendingRequest(byte[] request, CompletableFuture<Void> committed) {}
 
-  private record Answer(int status, byte[] body) {}
+  private record Response(int status, byte[] body) {}
 
-  /// @param whenIdle told after each answer that the next request may come
+  /// Opens the connection.
+  ///
+  ///
+  /// @param whenIdle called after each response, when the connection can accept another request
   ApiConnection(URI node, Consumer<ApiConnection> whenIdle) throws IOException {
     this.whenIdle = whenIdle;
     socket = new Socket(InetAddress.ofLiteral(node.getHost()), node.getPort());
     socket.setTcpNoDelay(true);
-    answers = new BufferedInputStream(socket.getInputStream());
-    Thread.ofPlatform().daemon().name("answers").start(this::takeAnswers);
+    responses = new BufferedInputStream(socket.getInputStream());
+    Thread.ofPlatform().daemon().name("response-reader").start(this::readResponses);
   }
 
-  /// Sends a request, or returns false if the node has ended the connection. Only while idle.
+  /// Sends a request, or returns false if the node has closed the connection. The connection must
+  /// be idle.
   boolean send(byte[] request, CompletableFuture<Void> committed) throws IOException {
     synchronized (this) {
       if (closed) {
         return false;
       }
-      asked = new Asked(request, committed);
+      pending = new PendingRequest(request, committed);
     }
     socket.getOutputStream().write(request);
     return true;
   }
 
-  private void takeAnswers() {
+  private void readResponses() {
     try (socket) {
       int tries = 0;
       while (true) {
-        Answer answer = readAnswer();
-        Asked now = asked();
-        if (answer.status() == BUSY && ++tries < TRIES_MAX) {
+        Response response = readResponse();
+        PendingRequest now = pending();
+        if (response.status() == BUSY && ++tries < TRIES_MAX) {
           LockSupport.parkNanos(BUSY_PAUSE.toNanos());
           socket.getOutputStream().write(now.request());
           continue;
         }
         tries = 0;
         whenIdle.accept(this);
-        finish(now, answer);
+        finish(now, response);
       }
     } catch (IOException | RuntimeException failure) {
-      Asked unanswered = end();
-      if (unanswered != null) {
-        unanswered.committed().completeExceptionally(failure);
+      PendingRequest abandoned = end();
+      if (abandoned != null) {
+        abandoned.committed().completeExceptionally(failure);
       }
     }
   }
 
-  private static void finish(Asked asked, Answer answer) {
-    if (answer.status() == OK) {
-      asked.committed().complete(null);
+  private static void finish(PendingRequest pending, Response response) {
+    if (response.status() == OK) {
+      pending.committed().complete(null);
     } else {
-      asked
+      pending
           .committed()
           .completeExceptionally(
               new IllegalStateException(
-                  "a node answered "
-                      + answer.status()
+                  "a node responded with status "
+                      + response.status()
                       + ": "
-                      + new String(answer.body(), StandardCharsets.UTF_8)));
+                      + new String(response.body(), StandardCharsets.UTF_8)));
     }
   }
 
-  private synchronized Asked asked() throws IOException {
-    if (asked == null) {
-      throw new IOException("an answer that nobody asked for");
+  private synchronized PendingRequest pending() throws IOException {
+    if (pending == null) {
+      throw new IOException("received a response without a pending request");
     }
-    return asked;
+    return pending;
   }
 
-  private synchronized @Nullable Asked end() {
+  private synchronized @Nullable PendingRequest end() {
     closed = true;
-    return asked;
+    return pending;
   }
 
-  private Answer readAnswer() throws IOException {
+  private Response readResponse() throws IOException {
     String status = readLine();
     int length = 0;
     for (String header = readLine(); !header.isEmpty(); header = readLine()) {
@@ -113,12 +117,12 @@ final class ApiConnection implements AutoCloseable {
         length = Integer.parseInt(header.substring(LENGTH.length()).strip());
       }
     }
-    return new Answer(Integer.parseInt(status.split(" ", 3)[1]), answers.readNBytes(length));
+    return new Response(Integer.parseInt(status.split(" ", 3)[1]), responses.readNBytes(length));
   }
 
   private String readLine() throws IOException {
     var line = new StringBuilder();
-    for (int next = answers.read(); next != '\n'; next = answers.read()) {
+    for (int next = responses.read(); next != '\n'; next = responses.read()) {
       if (next < 0) {
         throw new EOFException("the node has closed the connection");
       }

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.Figure;
+import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,17 +12,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How long many nodes take to agree on a burst of transactions that come to all of them at once.
+/// Measures how long a large cluster takes to converge after a burst of transactions on all nodes.
 ///
-/// @param inputs transactions, in turn to all nodes
-/// @param goalSeconds until all agree
-record Burst(int nodes, int inputs, double goalSeconds, WireSettings wire) implements Scenario {
+///
+/// @param transactionCount the number of transactions, distributed round-robin
+/// @param goalSeconds the target time to convergence
+record Burst(int nodes, int transactionCount, double goalSeconds, NetworkSettings network)
+    implements Scenario {
   private static final int STATEMENTS = 4;
 
-  /// Transactions under way: what a busy but sane client keeps open.
-  private static final int UNDER_WAY_MAX = 64;
+  /// The maximum number of transactions in flight, typical of a busy but well-behaved client.
+  private static final int IN_FLIGHT_MAX = 64;
 
-  private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(5);
   private static final String SCHEMA =
       """
       CREATE TABLE apps (id INTEGER PRIMARY KEY NOT NULL, name TEXT, state TEXT);
@@ -39,80 +41,83 @@ record Burst(int nodes, int inputs, double goalSeconds, WireSettings wire) imple
   public String description() {
     return nodes
         + " nodes, "
-        + inputs
+        + transactionCount
         + " transactions of "
         + STATEMENTS
-        + " statements, as fast as they are answered, "
-        + UNDER_WAY_MAX
-        + " at a time; then as many again, on nodes that are warm";
+        + " statements, as fast as they are acknowledged, "
+        + IN_FLIGHT_MAX
+        + " at a time; then the same again on warmed-up nodes";
   }
 
   @Override
-  public List<Figure> run(Consumer<String> progress) throws IOException, InterruptedException {
-    try (var fleet = new Fleet(nodes, SCHEMA, wire);
-        Api api = fleet.api()) {
+  public List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException {
+    try (var fleet = new Fleet(nodes, SCHEMA, network);
+        TransactionClient api = fleet.api()) {
       progress.accept(name() + ": starting " + nodes + " nodes");
       fleet.start(nodes);
-      List<Figure> figures =
-          burst(fleet, api, 0, "on nodes that have just started: ", null, progress);
-      figures.addAll(burst(fleet, api, inputs, "", goalSeconds, progress));
-      return figures;
+      List<Measurement> measurements = burst(fleet, api, 0, "cold nodes: ", null, progress);
+      measurements.addAll(burst(fleet, api, transactionCount, "", goalSeconds, progress));
+      return measurements;
     }
   }
 
+  /// Sends one burst and measures it.
+  ///
+  ///
   /// @param first the number of the first transaction
-  /// @param when put before the names of the figures
-  private List<Figure> burst(
+  /// @param prefix the prefix for the metric names
+  private List<Measurement> burst(
       Fleet fleet,
-      Api api,
+      TransactionClient api,
       int first,
-      String when,
+      String prefix,
       @Nullable Double goal,
       Consumer<String> progress)
       throws InterruptedException {
-    progress.accept(name() + ": sending " + inputs + " transactions");
+    progress.accept(name() + ": sending " + transactionCount + " transactions");
     long duplicatesBefore = fleet.duplicates();
     CpuTime before = CpuTime.by(fleet);
     long begin = System.nanoTime();
     send(fleet, api, first);
-    double answered = (System.nanoTime() - begin) / 1e9;
-    progress.accept(name() + ": all answered, waiting until all nodes hold them");
-    fleet.awaitAgreement(fleet.nodes(), AGREE_TIMEOUT);
-    double agreed = (System.nanoTime() - begin) / 1e9;
+    double acknowledged = (System.nanoTime() - begin) / 1e9;
+    progress.accept(name() + ": all acknowledged, waiting for convergence");
+    fleet.awaitConvergence(fleet.nodes(), CONVERGENCE_TIMEOUT);
+    double converged = (System.nanoTime() - begin) / 1e9;
     CpuTime after = CpuTime.by(fleet);
     long digests = fleet.nodes().stream().map(node -> node.digest()).distinct().count();
     if (digests != 1) {
-      throw new IllegalStateException("the nodes agree on versions, not on rows");
+      throw new IllegalStateException("the nodes have the same versions but different rows");
     }
-    var figures = new ArrayList<Figure>();
-    figures.add(Figure.of(when + "all answered after", answered, "s"));
-    figures.add(new Figure(when + "all nodes hold the same after", agreed, "s", goal));
+    var measurements = new ArrayList<Measurement>();
+    measurements.add(Measurement.of(prefix + "time to acknowledge all", acknowledged, "s"));
+    measurements.add(new Measurement(prefix + "time to converge", converged, "s", goal));
     if (goal != null) {
-      figures.add(
-          Figure.of(
-              "copies beyond the first, per transaction and receiver",
-              (double) (fleet.duplicates() - duplicatesBefore) / inputs / (nodes - 1),
+      measurements.add(
+          Measurement.of(
+              "duplicates per transaction and receiver",
+              (double) (fleet.duplicates() - duplicatesBefore) / transactionCount / (nodes - 1),
               ""));
-      figures.addAll(after.since(before, inputs));
+      measurements.addAll(after.since(before, transactionCount));
     }
-    return figures;
+    return measurements;
   }
 
-  private void send(Fleet fleet, Api api, int first) throws InterruptedException {
-    var free = new Semaphore(UNDER_WAY_MAX);
-    var answers = new ArrayList<CompletableFuture<Void>>();
-    for (int i = 0; i < inputs; i++) {
-      if (!free.tryAcquire(Api.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IllegalStateException("no node answers");
+  private void send(Fleet fleet, TransactionClient api, int first) throws InterruptedException {
+    var free = new Semaphore(IN_FLIGHT_MAX);
+    var responses = new ArrayList<CompletableFuture<Void>>();
+    for (int i = 0; i < transactionCount; i++) {
+      if (!free.tryAcquire(TransactionClient.RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new IllegalStateException("timed out waiting for a response from any node");
       }
-      answers.add(
+      responses.add(
           api.transact(fleet.apis().get(i % nodes), statements(first + i))
               .whenComplete((_, _) -> free.release()));
     }
-    Api.await(answers);
+    TransactionClient.await(responses);
   }
 
-  /// An app, two services, and a change to an app that another node made.
+  /// Returns a transaction that inserts an app and two services and updates an app created by
+  /// another node.
   private static String statements(int input) {
     return "[[\"INSERT INTO apps VALUES (?, ?, 'starting')\", ["
         + input

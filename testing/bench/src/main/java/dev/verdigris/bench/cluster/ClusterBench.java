@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs scenarios one after the other, each with a cluster of its own.
+/// Runs the cluster scenarios in sequence, each on a new cluster.
 public final class ClusterBench {
   private static final Duration WARM_UP = Duration.ofMinutes(1);
   private static final Duration MEASURED = Duration.ofMinutes(1);
 
   private ClusterBench() {}
 
-  /// The scenarios there are, in order.
+  /// Returns the scenario names in execution order.
   public static List<String> names() {
-    return scenarios(new ClusterSettings(List.of(), 1, WireSettings.NONE)).stream()
+    return scenarios(new ClusterSettings(List.of(), 1, NetworkSettings.NONE)).stream()
         .map(Scenario::name)
         .toList();
   }
@@ -28,36 +28,40 @@ public final class ClusterBench {
   private static List<Scenario> scenarios(ClusterSettings settings) {
     Duration warmUp = settings.time(WARM_UP);
     Duration measured = settings.time(MEASURED);
-    WireSettings wire = settings.wire();
+    NetworkSettings network = settings.network();
     return List.of(
-        new Steady("three", 3, 500, warmUp, measured, 1, 5, wire),
-        new Steady("sixteen", settings.nodes(16), 100, warmUp, measured, Double.NaN, 25, wire),
-        new SubscriptionLatency(500, warmUp, measured, wire),
-        new Burst(settings.nodes(30), settings.count(1_500), 30, wire),
-        new ColdJoin(settings.count(1_000_000), 100, measured, wire));
+        new SteadyLoad("three", 3, 500, warmUp, measured, 1, 5, network),
+        new SteadyLoad(
+            "sixteen", settings.nodes(16), 100, warmUp, measured, Double.NaN, 25, network),
+        new SubscriptionLatency(500, warmUp, measured, network),
+        new Burst(settings.nodes(30), settings.count(1_500), 30, network),
+        new ColdJoin(settings.count(1_000_000), 100, measured, network));
   }
 
-  /// @param progress told in a line what goes on
-  /// @throws IllegalStateException if a cluster did not do what every cluster must
+  /// Runs the selected scenarios.
+  ///
+  ///
+  /// @param progress receives progress messages
+  /// @throws IllegalStateException if a cluster misbehaves, for example by failing to converge
   public static ScenarioReport run(ClusterSettings settings, Consumer<String> progress)
       throws IOException, InterruptedException {
     Instant start = Instant.now();
     Machine machine = Machine.current();
     var results = new ArrayList<ScenarioReport.Result>();
     for (Scenario scenario : scenarios(settings)) {
-      if (settings.wants(scenario.name())) {
+      if (settings.isSelected(scenario.name())) {
         results.add(ScenarioReport.Result.of(scenario, progress));
       }
     }
-    var envelope =
+    var reportHeader =
         new ReportHeader("cluster", machine, start, Duration.between(start, Instant.now()));
     return new ScenarioReport(
         settings.scale(),
-        envelope,
+        reportHeader,
         results,
         json -> {
-          json.writeNumberProperty("delay_ms", settings.wire().delay().toNanos() / 1e6);
-          json.writeNumberProperty("loss", settings.wire().loss());
+          json.writeNumberProperty("delay_ms", settings.network().delay().toNanos() / 1e6);
+          json.writeNumberProperty("loss", settings.network().loss());
         });
   }
 }

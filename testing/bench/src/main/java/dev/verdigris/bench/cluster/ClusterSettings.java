@@ -3,24 +3,28 @@ package dev.verdigris.bench.cluster;
 import java.time.Duration;
 import java.util.List;
 
-/// Which scenarios, and how large.
+/// Selects the cluster scenarios and their size.
 ///
-/// @param scenarios names; all if empty
-/// @param scale the factor on warm-up, time, transactions, rows and the nodes of large clusters,
-///     above 0; the goals are meant for 1, other sizes are for quick looks
-/// @param wire what stands between the nodes
-public record ClusterSettings(List<String> scenarios, double scale, WireSettings wire) {
+///
+/// @param scenarios the names to run, or empty for all
+/// @param scale a positive factor for the warm-up, duration, transactions, rows and the node count
+///     of large clusters; the goals apply at 1, and other values are for quick checks
+/// @param network the emulated network between the nodes
+public record ClusterSettings(List<String> scenarios, double scale, NetworkSettings network) {
   private static final int NODES_MIN = 4;
 
   public ClusterSettings {
     scenarios = List.copyOf(scenarios);
     if (!(scale > 0)) {
-      throw new IllegalArgumentException("a scale of " + scale);
+      throw new IllegalArgumentException("the scale must be positive, but is " + scale);
     }
     for (String wanted : scenarios) {
       if (!ClusterBench.names().contains(wanted)) {
         throw new IllegalArgumentException(
-            "no scenario " + wanted + "; there are " + String.join(", ", ClusterBench.names()));
+            "unknown scenario "
+                + wanted
+                + "; choose from "
+                + String.join(", ", ClusterBench.names()));
       }
     }
   }
@@ -33,12 +37,12 @@ public record ClusterSettings(List<String> scenarios, double scale, WireSettings
     return (int) Math.max(1, Math.round(full * scale));
   }
 
-  /// Of a large cluster; it never gets larger than that.
+  /// Returns the scaled node count of a large cluster, which never exceeds `full`.
   int nodes(int full) {
     return Math.clamp(count(full), Math.min(full, NODES_MIN), full);
   }
 
-  boolean wants(String name) {
+  boolean isSelected(String name) {
     return scenarios.isEmpty() || scenarios.contains(name);
   }
 }

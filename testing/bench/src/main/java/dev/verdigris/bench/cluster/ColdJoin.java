@@ -1,7 +1,7 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.Figure;
 import dev.verdigris.bench.scenario.Latencies;
+import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.Waiting;
@@ -19,19 +19,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How long a new node takes to hold a large database, and what that does to writers on the nodes
-/// that give it.
-record ColdJoin(int rows, double perSecond, Duration measured, WireSettings wire)
+/// Measures how long a new node takes to replicate a large database, and how that affects writers
+/// on the source nodes.
+record ColdJoin(int rows, double perSecond, Duration measured, NetworkSettings network)
     implements Scenario {
-  private static final int DONORS = 2;
+  private static final int SOURCE_NODES = 2;
   private static final int ROWS_PER_TRANSACTION = 10_000;
-  private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(15);
-  private static final Duration LOOK_PAUSE = Duration.ofMillis(100);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(15);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  /// Of each writer while the node joins.
+  /// The maximum number of writes per writer during the join.
   private static final int WRITES_MAX = 1_000_000;
 
-  /// How much slower writes may become, at the 99th percentile.
+  /// The maximum acceptable slowdown of writes at the 99th percentile.
   private static final double SLOWER_MAX = 1.1;
 
   private static final String SCHEMA =
@@ -48,82 +48,89 @@ record ColdJoin(int rows, double perSecond, Duration measured, WireSettings wire
 
   @Override
   public String description() {
-    return "an empty node joins two that hold "
+    return "an empty node joins two nodes with "
         + rows
         + " rows, written "
         + ROWS_PER_TRANSACTION
-        + " a transaction, while these take "
+        + " per transaction, while they process "
         + (int) perSecond
         + " one-row transactions/s";
   }
 
   @Override
-  public List<Figure> run(Consumer<String> progress) throws IOException, InterruptedException {
-    try (var fleet = new Fleet(DONORS + 1, SCHEMA, wire);
-        Api api = fleet.api()) {
+  public List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException {
+    try (var fleet = new Fleet(SOURCE_NODES + 1, SCHEMA, network);
+        TransactionClient api = fleet.api()) {
       NodeProcess joiner = fleet.nodes().getLast();
-      progress.accept(name() + ": starting " + DONORS + " nodes");
-      fleet.start(DONORS);
+      progress.accept(name() + ": starting " + SOURCE_NODES + " nodes");
+      fleet.start(SOURCE_NODES);
       progress.accept(name() + ": writing " + rows + " rows");
       fill(fleet, api);
-      fleet.awaitAgreement(fleet.nodes().subList(0, DONORS), AGREE_TIMEOUT);
+      fleet.awaitConvergence(fleet.nodes().subList(0, SOURCE_NODES), CONVERGENCE_TIMEOUT);
 
-      progress.accept(name() + ": writing alone");
-      List<URI> writers = fleet.apis().subList(0, DONORS);
-      int number = (int) Math.round(measured.toMillis() / 1e3 * perSecond / DONORS);
-      // Half as long, four times the rate: both loads shall meet donors that are warm.
-      new Load(api, writers, 2 * DONORS, 4 * perSecond, 2 * number).run();
-      var alone = new Load(api, writers, 0, perSecond, number);
-      alone.run();
+      progress.accept(name() + ": measuring the baseline");
+      List<URI> writers = fleet.apis().subList(0, SOURCE_NODES);
+      int number = (int) Math.round(measured.toMillis() / 1e3 * perSecond / SOURCE_NODES);
+      // Warm up for half the duration at four times the rate, so that both measured loads run on
+      // warm nodes.
+      new Load(api, writers, 2 * SOURCE_NODES, 4 * perSecond, 2 * number).run();
+      var baseline = new Load(api, writers, 0, perSecond, number);
+      baseline.run();
 
       progress.accept(name() + ": a node joins");
-      var beside = new Load(api, writers, DONORS, perSecond, WRITES_MAX);
-      var writing = new FutureTask<>(beside::run);
+      var duringJoin = new Load(api, writers, SOURCE_NODES, perSecond, WRITES_MAX);
+      var writing = new FutureTask<>(duringJoin::run);
       Thread.ofPlatform().name("load").start(writing);
       long begin = System.nanoTime();
-      double serves;
-      double holds;
+      double readySeconds;
+      double caughtUpSeconds;
       try {
-        joiner.yieldToOthers(); // in life it has a machine of its own
+        joiner.yieldToOthers(); // in production it would have its own machine
         joiner.start();
         joiner.awaitReady();
-        serves = secondsSince(begin);
+        readySeconds = secondsSince(begin);
         awaitRows(joiner);
-        holds = secondsSince(begin);
+        caughtUpSeconds = secondsSince(begin);
       } finally {
-        beside.stop();
+        duringJoin.stop();
       }
       int sent = writing.get();
-      fleet.awaitAgreement(fleet.nodes(), AGREE_TIMEOUT);
-      return figures(alone.answers(0, number), beside.answers(0, sent), serves, holds);
+      fleet.awaitConvergence(fleet.nodes(), CONVERGENCE_TIMEOUT);
+      return measurements(
+          baseline.responseLatencies(0, number),
+          duringJoin.responseLatencies(0, sent),
+          readySeconds,
+          caughtUpSeconds);
     } catch (ExecutionException failure) {
       throw new IllegalStateException(failure.getCause());
     }
   }
 
-  private List<Figure> figures(Latencies alone, Latencies beside, double serves, double holds) {
-    var figures = new ArrayList<Figure>();
-    figures.add(Figure.of("the new node serves after", serves, "s"));
-    figures.add(Figure.of("it holds all rows after", holds, "s"));
-    figures.add(Figure.of("rows taken over", rows / (holds - serves), "/s"));
-    figures.addAll(alone.figures("answer to a writer, alone", null, null));
-    figures.addAll(beside.figures("answer to a writer, while it joins", null, null));
-    figures.add(
-        new Figure(
-            "p99 of writers, while it joins to alone",
-            beside.millis(0.99) / alone.millis(0.99),
+  private List<Measurement> measurements(
+      Latencies baseline, Latencies duringJoin, double readySeconds, double caughtUpSeconds) {
+    var measurements = new ArrayList<Measurement>();
+    measurements.add(Measurement.of("time until the new node serves", readySeconds, "s"));
+    measurements.add(Measurement.of("time until it has all rows", caughtUpSeconds, "s"));
+    measurements.add(
+        Measurement.of("rows transferred", rows / (caughtUpSeconds - readySeconds), "/s"));
+    measurements.addAll(baseline.measurements("write latency, baseline", null, null));
+    measurements.addAll(duringJoin.measurements("write latency during the join", null, null));
+    measurements.add(
+        new Measurement(
+            "write p99, during the join / baseline",
+            duringJoin.millis(0.99) / baseline.millis(0.99),
             "x",
             SLOWER_MAX));
-    return figures;
+    return measurements;
   }
 
   private void awaitRows(NodeProcess joiner) throws InterruptedException {
     var count = new Statement("SELECT count(*) FROM machines", List.of());
-    boolean there =
+    boolean caughtUp =
         Waiting.until(
             () -> {
               joiner.requireRunning();
-              var held = new AtomicLong();
+              var rowCount = new AtomicLong();
               try {
                 joiner
                     .client()
@@ -136,18 +143,18 @@ record ColdJoin(int rows, double perSecond, Duration measured, WireSettings wire
 
                           @Override
                           public void row(List<@Nullable Object> values) {
-                            held.set(values.getFirst() instanceof Long number ? number : 0);
+                            rowCount.set(values.getFirst() instanceof Long number ? number : 0);
                           }
                         });
               } catch (ClientException _) {
-                return false; // it begins anew with what a peer has given it
+                return false; // the node is restarting from a peer's snapshot
               }
-              return held.get() == rows;
+              return rowCount.get() == rows;
             },
-            LOOK_PAUSE,
-            AGREE_TIMEOUT);
-    if (!there) {
-      throw joiner.failed("has not caught up after " + AGREE_TIMEOUT.toMinutes() + " min");
+            POLL_INTERVAL,
+            CONVERGENCE_TIMEOUT);
+    if (!caughtUp) {
+      throw joiner.failed("has not caught up after " + CONVERGENCE_TIMEOUT.toMinutes() + " min");
     }
   }
 
@@ -155,7 +162,7 @@ record ColdJoin(int rows, double perSecond, Duration measured, WireSettings wire
     return (System.nanoTime() - nanos) / 1e9;
   }
 
-  private void fill(Fleet fleet, Api api) {
+  private void fill(Fleet fleet, TransactionClient api) {
     for (int from = 0; from < rows; from += ROWS_PER_TRANSACTION) {
       int to = Math.min(rows, from + ROWS_PER_TRANSACTION);
       api.transact(

@@ -9,9 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Tells whether something was committed to a database since the last look, for the price of
-/// reading four bytes of memory: SQLite counts commits in the index of the write-ahead log, which
-/// all who use a database share ("The WAL-Index File Format", `iChange`).
+/// Detects commits to a database at the cost of reading four bytes of memory. SQLite counts commits
+/// in the WAL index, which all connections share (see `iChange` in "The WAL-Index File Format").
 final class CommitCounter {
   private static final int OFFSET = 8;
   private static final VarHandle INT =
@@ -23,8 +22,9 @@ final class CommitCounter {
     this.index = index;
   }
 
-  /// Of a database that a node has open. To be made before this process opens it too, and once:
-  /// closing a file gives up all locks that the process holds on it, SQLite's as well.
+  /// Maps the counter of a database that a node has open. Call this only once, before this process
+  /// opens the database: closing a file releases all of the process's locks on it, including
+  /// SQLite's.
   static CommitCounter of(Path database) throws IOException {
     Path file = database.resolveSibling(database.getFileName() + "-shm");
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -33,7 +33,7 @@ final class CommitCounter {
     }
   }
 
-  /// Differs from an earlier answer if there was a commit between the two.
+  /// Returns the counter, which changes with every commit.
   int read() {
     return (int) INT.getVolatile(index, OFFSET);
   }

@@ -13,19 +13,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The nodes of one scenario.
+/// The node processes of one scenario.
 final class Fleet implements AutoCloseable {
-  private static final Duration AGREE_PAUSE = Duration.ofMillis(100);
+  private static final Duration CONVERGENCE_POLL_INTERVAL = Duration.ofMillis(100);
 
   private final LocalCluster cluster;
 
-  /// Makes folders and certificates; nothing runs yet.
-  Fleet(int nodes, String schema, WireSettings wire) throws IOException {
+  /// Creates directories and certificates without starting any node.
+  Fleet(int nodes, String schema, NetworkSettings network) throws IOException {
     try {
       cluster =
-          LocalCluster.prepare(Topology.complete(nodes, wire.link()), schema, false, wire.seed());
+          LocalCluster.prepare(
+              Topology.complete(nodes, network.link()), schema, false, network.seed());
     } catch (TlsException failure) {
-      throw new IOException("cannot make certificates", failure);
+      throw new IOException("cannot generate certificates", failure);
     }
   }
 
@@ -46,20 +47,21 @@ final class Fleet implements AutoCloseable {
     return cluster.nodes().stream().map(node -> node.files().database()).toList();
   }
 
-  Api api() {
-    return new Api(cluster.token());
+  TransactionClient api() {
+    return new TransactionClient(cluster.token());
   }
 
-  /// Follows the probe rows of the first writer on a node.
+  /// Subscribes on a node to the probe rows of the first writer.
   ///
-  /// @param rows how many there will be
-  Follower follow(int node, int rows) {
-    return new Follower(apis().get(node), cluster.token(), rows);
+  ///
+  /// @param rows the expected number of rows
+  ProbeSubscriber subscribe(int node, int rows) {
+    return new ProbeSubscriber(apis().get(node), cluster.token(), rows);
   }
 
-  /// Waits until all of `nodes` hold the same versions, whole.
-  void awaitAgreement(List<NodeProcess> nodes, Duration limit) throws InterruptedException {
-    boolean agreed =
+  /// Waits until all of `nodes` have the same versions, with no gaps or partial versions.
+  void awaitConvergence(List<NodeProcess> nodes, Duration limit) throws InterruptedException {
+    boolean converged =
         Waiting.until(
             () -> {
               nodes.forEach(NodeProcess::requireRunning);
@@ -72,13 +74,14 @@ final class Fleet implements AutoCloseable {
                         .allMatch(
                             status -> status.isComplete() && status.heads().equals(first.heads()));
               } catch (ClientException _) {
-                return false; // one begins anew with what a peer has given it
+                return false; // a node is restarting from a peer's snapshot
               }
             },
-            AGREE_PAUSE,
+            CONVERGENCE_POLL_INTERVAL,
             limit);
-    if (!agreed) {
-      throw new IllegalStateException("the nodes do not agree after " + limit.toSeconds() + " s");
+    if (!converged) {
+      throw new IllegalStateException(
+          "the nodes have not converged after " + limit.toSeconds() + " s");
     }
   }
 

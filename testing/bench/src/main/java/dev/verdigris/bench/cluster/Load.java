@@ -11,44 +11,50 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Writes one probe row after the other at a steady rate, whether nodes keep up or not: a row that
-/// is late is counted from when it should have been sent.
+/// An open-loop load generator that writes probe rows at a fixed rate, whether or not the nodes
+/// keep up. Latency is measured from the time at which a row was scheduled to be sent.
 final class Load {
-  /// Transactions under way; each takes a connection. Beyond it further ones wait, and are late.
-  private static final int UNDER_WAY_MAX = 256;
+  /// The maximum number of transactions in flight, each on its own connection. Further ones wait,
+  /// which counts toward their latency.
+  private static final int IN_FLIGHT_MAX = 256;
 
-  private final Api api;
+  private final TransactionClient api;
   private final List<URI> writers;
   private final int firstWriter;
   private final long intervalNanos;
   private final int rows;
 
-  /// By writer and number.
+  /// Indexed by writer and row number.
   private final long[][] dueNanos;
 
-  private final long[][] answeredNanos;
+  private final long[][] responseNanos;
   private final AtomicInteger failed = new AtomicInteger();
-  private final Semaphore free = new Semaphore(UNDER_WAY_MAX);
+  private final Semaphore free = new Semaphore(IN_FLIGHT_MAX);
   private volatile boolean stopped;
 
-  /// @param firstWriter as whom the first of `writers` writes; each load of a cluster has its own
-  /// @param perSecond transactions of one row each, of all writers together
-  /// @param rows of each writer
-  Load(Api api, List<URI> writers, int firstWriter, double perSecond, int rows) {
+  /// Creates the load.
+  ///
+  ///
+  /// @param firstWriter the writer ID of the first of `writers`; each load on a cluster needs
+  ///     distinct IDs
+  /// @param perSecond the total rate of one-row transactions
+  /// @param rows the number of rows per writer
+  Load(TransactionClient api, List<URI> writers, int firstWriter, double perSecond, int rows) {
     this.api = api;
     this.firstWriter = firstWriter;
     this.writers = List.copyOf(writers);
     this.rows = rows;
     intervalNanos = Math.round(TimeUnit.SECONDS.toNanos(1) / perSecond);
     dueNanos = new long[writers.size()][rows];
-    answeredNanos = new long[writers.size()][rows];
+    responseNanos = new long[writers.size()][rows];
   }
 
-  /// Sends all rows, or as many until [#stop], and returns when every one is answered.
+  /// Sends rows until all are sent or [#stop] is called, then waits for all responses.
   ///
-  /// @return how many each writer has sent
+  ///
+  /// @return the number of rows sent per writer
   int run() throws InterruptedException {
-    var answers = new ArrayList<CompletableFuture<Void>>();
+    var responses = new ArrayList<CompletableFuture<Void>>();
     long begin = System.nanoTime();
     for (int i = 0; i < writers.size() * rows && !(stopped && i % writers.size() == 0); i++) {
       long due = begin + i * intervalNanos;
@@ -58,21 +64,21 @@ final class Load {
           throw new InterruptedException("stopped");
         }
       }
-      if (!free.tryAcquire(Api.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IllegalStateException("no node answers");
+      if (!free.tryAcquire(TransactionClient.RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new IllegalStateException("timed out waiting for a response from any node");
       }
-      answers.add(send(i % writers.size(), i / writers.size(), due));
+      responses.add(send(i % writers.size(), i / writers.size(), due));
     }
     try {
-      Api.await(answers);
+      TransactionClient.await(responses);
     } catch (CompletionException failure) {
       throw new IllegalStateException(
-          failed + " of " + answers.size() + " transactions failed", failure.getCause());
+          failed + " of " + responses.size() + " transactions failed", failure.getCause());
     }
-    return answers.size() / writers.size();
+    return responses.size() / writers.size();
   }
 
-  /// From any thread.
+  /// Stops sending. May be called from any thread.
   void stop() {
     stopped = true;
   }
@@ -83,30 +89,30 @@ final class Load {
         .whenComplete(
             (_, failure) -> {
               free.release();
-              answeredNanos[writer][number] = System.nanoTime();
+              responseNanos[writer][number] = System.nanoTime();
               if (failure != null) {
                 failed.incrementAndGet();
               }
             });
   }
 
-  /// When the row should have been sent.
+  /// Returns when the row was scheduled to be sent.
   long dueNanos(int writer, int number) {
     return dueNanos[writer][number];
   }
 
-  /// When the answer came: the row was committed before. Only after [#run].
-  long answeredNanos(int writer, int number) {
-    return answeredNanos[writer][number];
+  /// Returns when the response arrived, which is after the commit. Valid only after [#run].
+  long responseNanos(int writer, int number) {
+    return responseNanos[writer][number];
   }
 
-  /// How long the answers to rows numbered from `first` to before `end` took.
-  Latencies answers(int first, int end) {
+  /// Returns the response latencies of the rows from `first` (inclusive) to `end` (exclusive).
+  Latencies responseLatencies(int first, int end) {
     var nanos = new long[writers.size() * (end - first)];
     int count = 0;
     for (int writer = 0; writer < writers.size(); writer++) {
       for (int number = first; number < end; number++) {
-        nanos[count++] = answeredNanos[writer][number] - dueNanos[writer][number];
+        nanos[count++] = responseNanos[writer][number] - dueNanos[writer][number];
       }
     }
     return new Latencies(nanos);

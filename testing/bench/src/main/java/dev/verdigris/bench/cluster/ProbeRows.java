@@ -1,13 +1,13 @@
 package dev.verdigris.bench.cluster;
 
-/// The rows by which visibility is measured. Each writer numbers its own from a start of its own,
-/// so that an id says who wrote it and when.
+/// The rows used to measure replication latency. Each writer has its own ID range, so an ID
+/// identifies the writer and the row's position in its sequence.
 final class ProbeRows {
   static final String TABLE = "CREATE TABLE probe (id INTEGER PRIMARY KEY NOT NULL, text TEXT);\n";
 
   private static final long WRITER_STRIDE = 1L << 32;
 
-  /// Some hundred bytes, as in rows that tell where an app runs.
+  /// About 100 bytes, like a service discovery record.
   private static final String TEXT =
       "instance at [fdaa:0:1:a7b:7d:0:a:2]:8080, healthy, ".repeat(2);
 
@@ -21,12 +21,12 @@ final class ProbeRows {
     return (writer + 1) * WRITER_STRIDE;
   }
 
-  /// Who wrote the row.
+  /// Returns the writer of the row.
   static int writer(long id) {
     return (int) (id / WRITER_STRIDE);
   }
 
-  /// The how many-th of its writer it is.
+  /// Returns the row's position in its writer's sequence.
   static int number(long id) {
     return (int) (id % WRITER_STRIDE);
   }

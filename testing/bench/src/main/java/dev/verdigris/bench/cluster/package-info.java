@@ -1,13 +1,9 @@
-/// Measures clusters of real agents, processes of their own on loopback: how soon a commit is
-/// visible elsewhere, how soon many nodes agree, how long a new node takes.
+/// Benchmarks clusters of real agents, which run as separate processes on the loopback interface.
+/// It measures replication latency, convergence time and the time to add a node. Start with
+/// `ClusterBench.run`, then `SteadyLoad`. `docs/performance.md` explains the results.
 ///
-/// - Not here: the engine by itself (`verdigris.bench.engine`); thousands of nodes in virtual time
-///   (`verdigris.sim`); starting and stopping nodes (`verdigris.cli.nodes`).
-/// - Imports: cli.nodes, client, net.tls, sqlite, bench.engine, bench.scenario. Imported by: bench.
-/// - Thread: the command's; `Watcher` has a platform thread of its own, as has each connection of
-///   `Api`.
-/// - Start at: `ClusterBench.run`, then `Steady`.
-/// - Sources: `docs/performance.md` says how to read the figures.
+/// Scenarios run on the command's thread. `RowPoller` and each `ApiConnection` have their own
+/// platform thread.
 @NullMarked
 package dev.verdigris.bench.cluster;
 

@@ -4,55 +4,57 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/// Three running nodes of one product: one that is written to, one where changes are followed, and
-/// a spare one, to which no client is connected.
+/// Three running nodes of one product: one receives writes, one serves watchers, and a spare one
+/// has no clients.
 ///
-/// Rows lie in groups, one for each turn, and have a number there. All have the same [#VALUE].
+/// A row is identified by a group, which is new for each run, and a number within it. All rows have
+/// the same [#VALUE].
 public interface Cluster extends AutoCloseable {
   int NODES = 3;
 
-  /// Somebody who is told of rows, until this is closed.
+  /// A subscription to new rows, active until closed.
   interface Watch extends AutoCloseable {
     @Override
     void close();
   }
 
-  /// Of every row: 64 bytes.
+  /// The 64-byte value of every row.
   String VALUE = "a value".repeat(9) + ".";
 
-  /// The product's version.
+  /// Returns the product's version.
   String version();
 
-  /// What it means that a write was answered, and by which settings.
-  String promise();
+  /// Describes what an acknowledged write guarantees and which settings determine that.
+  String writeGuarantee();
 
-  /// The spare one is the last.
+  /// Returns the node processes, with the spare node last.
   List<ServerProcess> nodes();
 
-  /// Opens a connection to the node that is written to.
+  /// Opens a session on the node that receives writes.
   Session connect() throws IOException;
 
-  /// Whether several rows can be written as one.
+  /// Returns whether the product can write several rows atomically.
   default boolean hasTransactions() {
     return true;
   }
 
-  /// Follows the rows of a group, none of which is written yet, at the second node. Returns once
-  /// nothing will be missed.
+  /// Subscribes on the second node to a group that has no rows yet. Returns once the subscription
+  /// is active.
   ///
-  /// @param told the number of each row that comes, on any thread
-  Watch watch(int group, IntConsumer told) throws IOException, InterruptedException;
+  ///
+  /// @param onRow receives the number of each new row, on any thread
+  Watch watch(int group, IntConsumer onRow) throws IOException, InterruptedException;
 
-  /// Writes rows 0 to `rows - 1` of a group by the quickest way there is.
+  /// Writes rows 0 to `rows - 1` of a group with the product's fastest method.
   void fill(int group, int rows) throws IOException, InterruptedException;
 
-  /// Whether the spare node answers, and itself holds as many rows of a group.
-  boolean isHeldBySpare(int group, int rows);
+  /// Returns whether the spare node responds and stores `rows` rows of the group locally.
+  boolean spareHasRows(int group, int rows);
 
-  /// Has the spare node, which is down, begin anew with nothing, as a new machine would.
+  /// Starts the stopped spare node with no data, like a replacement machine.
   void replaceSpare() throws IOException, InterruptedException;
 
-  /// Closes what the product's client has open; the nodes are ended by their [ProductSandbox].
+  /// Closes the product's client. The [ProductSandbox] stops the nodes.
   @Override
   void close();
 }

@@ -3,40 +3,44 @@ package dev.verdigris.bench.comparison;
 import java.io.IOException;
 import java.util.List;
 
-/// Something that all products are made to do, in turns.
+/// A workload that every product runs in turn.
 interface ComparisonBenchmark {
-  /// By which it is chosen.
+  /// Returns the name that `--only` accepts.
   String name();
 
-  /// What comes out, in order.
-  List<Measure> measures();
+  /// Returns the metrics that the benchmark reports, in order.
+  List<Metric> metrics();
 
-  /// How many of them [#turn] has.
-  default int turnMeasures() {
-    return measures().size();
+  /// Returns how many of the metrics [#run] reports.
+  default int runMetricCount() {
+    return metrics().size();
   }
 
-  /// Whether one round is all: it takes long, or changes what it measures.
-  default boolean isOnce() {
+  /// Returns whether the benchmark runs only one round, because it is slow or changes what it
+  /// measures.
+  default boolean isSingleRound() {
     return false;
   }
 
-  /// Whether it is about nodes that have run for a while.
-  default boolean isOfWarmNodes() {
+  /// Returns whether the nodes must be warmed up first.
+  default boolean needsWarmNodes() {
     return true;
   }
 
-  /// Has a cluster do it.
+  /// Runs the workload on one cluster.
   ///
-  /// @param group of rows that nobody else has used
-  /// @return a value for each measure but those of [#afterwards]; NaN if the product cannot do it
-  double[] turn(Cluster cluster, int group) throws IOException, InterruptedException;
+  ///
+  /// @param group an unused row group
+  /// @return a value for each metric except those of [#measureAfterRound]; NaN if the product does not
+  ///     support the workload
+  double[] run(Cluster cluster, int group) throws IOException, InterruptedException;
 
-  /// Measures what is left once all have had their turn.
+  /// Measures the remaining metrics after all products have run.
   ///
-  /// @param endNanos when the turn of this one ended
-  /// @return the values of the last measures
-  default double[] afterwards(Cluster cluster, long endNanos) throws InterruptedException {
+  ///
+  /// @param endNanos when this cluster's run ended
+  /// @return the values of the last metrics
+  default double[] measureAfterRound(Cluster cluster, long endNanos) throws InterruptedException {
     return new double[0];
   }
 }

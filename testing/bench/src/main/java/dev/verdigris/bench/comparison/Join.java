@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// How long a node that begins with nothing takes until it holds as much as the others.
+/// Measures how long an empty node takes to catch up with the others.
 record Join(int rows) implements ComparisonBenchmark {
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration HOLDS_MAX = Duration.ofMinutes(3);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(3);
 
   @Override
   public String name() {
@@ -15,32 +15,33 @@ record Join(int rows) implements ComparisonBenchmark {
   }
 
   @Override
-  public boolean isOnce() {
+  public boolean isSingleRound() {
     return true;
   }
 
   @Override
-  public boolean isOfWarmNodes() {
+  public boolean needsWarmNodes() {
     return false;
   }
 
   @Override
-  public List<Measure> measures() {
+  public List<Metric> metrics() {
     return List.of(
-        Measure.least(String.format("start of an empty node until it holds %,d rows", rows), "s"));
+        Metric.lowerIsBetter(
+            String.format("time for an empty node to replicate %,d rows", rows), "s"));
   }
 
   @Override
-  public double[] turn(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
     cluster.fill(group, rows);
-    Restart.awaitRows(cluster, group, rows, PAUSE, HOLDS_MAX);
+    Restart.awaitRows(cluster, group, rows, PAUSE, CATCH_UP_TIMEOUT);
     cluster.nodes().getLast().stop();
     long begin = System.nanoTime();
     cluster.replaceSpare();
     try {
-      Restart.awaitRows(cluster, group, rows, PAUSE, HOLDS_MAX);
+      Restart.awaitRows(cluster, group, rows, PAUSE, CATCH_UP_TIMEOUT);
     } catch (IllegalStateException failure) {
-      cluster.nodes().getLast().stop(); // it may be busy failing, at the others' cost
+      cluster.nodes().getLast().stop(); // a failing node could use CPU time that the others need
       throw failure;
     }
     return new double[] {(System.nanoTime() - begin) / 1e9};

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Has all products do the same works, in turns, each on three nodes that run all the time.
+/// Runs the same benchmarks on every product in turn. Each product's three nodes stay up for the
+/// whole run.
 public final class PeersBench {
-  private static final long LOOK_MILLIS = 100;
-  private static final int LOOKS_MAX = 30;
+  private static final long POLL_MILLIS = 100;
+  private static final int POLLS_MAX = 30;
 
-  /// Seconds of processor time between two looks: less is rest.
-  private static final double REST_SECONDS_MAX = 0.02;
+  /// A cluster is idle if it uses at most this many CPU seconds between two polls.
+  private static final double IDLE_CPU_SECONDS_MAX = 0.02;
 
   private record Contender(String name, Cluster cluster) {}
 
@@ -26,10 +27,10 @@ public final class PeersBench {
   private final PeersSettings settings;
   private final Consumer<String> progress;
 
-  /// Sentences about works that a product could not do.
+  /// Messages about benchmarks that a product failed.
   private final List<String> failures = new ArrayList<>();
 
-  /// The first is the clusters' own.
+  /// The next unused row group. Group 0 is reserved for the clusters themselves.
   private int groups = 1;
 
   private PeersBench(
@@ -39,32 +40,35 @@ public final class PeersBench {
     this.progress = progress;
   }
 
-  /// @param others what Verdigris is compared with
-  /// @param progress told in a line what goes on
+  /// Runs the comparison.
+  ///
+  ///
+  /// @param others the products to compare Verdigris with
+  /// @param progress receives progress messages
   public static PeersReport run(
       PeersSettings settings, List<Product> others, Consumer<String> progress)
       throws IOException, InterruptedException {
     Instant start = Instant.now();
     Machine machine = Machine.current();
     List<Product> products = settings.products(others);
-    var absent = new ArrayList<String>();
+    var notices = new ArrayList<String>();
     var contenders = new ArrayList<Contender>();
-    var sites = Collections.synchronizedList(new ArrayList<ProductSandbox>());
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAll(sites), "end"));
+    var sandboxes = Collections.synchronizedList(new ArrayList<ProductSandbox>());
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAll(sandboxes), "sandbox-cleanup"));
     try {
       for (Product product : products) {
         progress.accept("starting three nodes of " + product.name());
-        var site = new ProductSandbox(settings.programs(), progress);
-        sites.add(site);
+        var sandbox = new ProductSandbox(settings.programs(), progress);
+        sandboxes.add(sandbox);
         try {
-          contenders.add(new Contender(product.name(), product.start(site)));
-        } catch (NotInstalled missing) {
-          absent.add(product.name() + " is left out: " + missing.getMessage());
-          progress.accept(absent.getLast());
+          contenders.add(new Contender(product.name(), product.start(sandbox)));
+        } catch (NotInstalledException missing) {
+          notices.add(product.name() + " was skipped: " + missing.getMessage());
+          progress.accept(notices.getLast());
         }
       }
       var bench = new PeersBench(contenders, settings, progress);
-      List<Line> lines = bench.run(settings.works());
+      List<ResultRow> lines = bench.run(settings.benchmarks());
       List<PeersReport.Peer> peers =
           contenders.stream()
               .map(
@@ -72,65 +76,69 @@ public final class PeersBench {
                       new PeersReport.Peer(
                           contender.name(),
                           contender.cluster().version(),
-                          contender.cluster().promise()))
+                          contender.cluster().writeGuarantee()))
               .toList();
-      var envelope =
+      var reportHeader =
           new ReportHeader("peers", machine, start, Duration.between(start, Instant.now()));
-      absent.addAll(bench.failures);
-      return new PeersReport(settings, envelope, peers, absent, lines);
+      notices.addAll(bench.failures);
+      return new PeersReport(settings, reportHeader, peers, notices, lines);
     } finally {
       contenders.forEach(contender -> contender.cluster().close());
-      closeAll(sites);
+      closeAll(sandboxes);
     }
   }
 
-  private static void closeAll(List<ProductSandbox> sites) {
-    List.copyOf(sites).forEach(ProductSandbox::close);
+  private static void closeAll(List<ProductSandbox> sandboxes) {
+    List.copyOf(sandboxes).forEach(ProductSandbox::close);
   }
 
-  private List<Line> run(List<ComparisonBenchmark> works) throws IOException, InterruptedException {
-    var lines = new ArrayList<Line>();
+  private List<ResultRow> run(List<ComparisonBenchmark> benchmarks)
+      throws IOException, InterruptedException {
+    var lines = new ArrayList<ResultRow>();
     boolean isWarm = false;
-    for (ComparisonBenchmark work : works) {
-      List<Line> its = work.measures().stream().map(Line::new).toList();
-      if (work.isOfWarmNodes() && !isWarm) {
+    for (ComparisonBenchmark benchmark : benchmarks) {
+      List<ResultRow> benchmarkRows = benchmark.metrics().stream().map(ResultRow::new).toList();
+      if (benchmark.needsWarmNodes() && !isWarm) {
         for (ComparisonBenchmark first : settings.warmUp()) {
           warmUp(first);
         }
         isWarm = true;
       }
-      if (!work.isOnce()) {
-        warmUp(work);
+      if (!benchmark.isSingleRound()) {
+        warmUp(benchmark);
       }
-      for (int round = 1; round <= (work.isOnce() ? 1 : settings.rounds()); round++) {
-        round(work, round, its);
+      for (int round = 1; round <= (benchmark.isSingleRound() ? 1 : settings.rounds()); round++) {
+        round(benchmark, round, benchmarkRows);
       }
-      lines.addAll(its);
+      lines.addAll(benchmarkRows);
     }
     return lines;
   }
 
-  private void warmUp(ComparisonBenchmark work) throws IOException, InterruptedException {
-    round(work, 0, work.measures().stream().map(Line::new).toList());
+  private void warmUp(ComparisonBenchmark benchmark) throws IOException, InterruptedException {
+    round(benchmark, 0, benchmark.metrics().stream().map(ResultRow::new).toList());
   }
 
-  /// @param round 0 to warm up; decides who comes first
-  private void round(ComparisonBenchmark work, int round, List<Line> lines)
+  /// Runs one round on every product.
+  ///
+  ///
+  /// @param round 0 for a warm-up; also determines which product goes first
+  private void round(ComparisonBenchmark benchmark, int round, List<ResultRow> lines)
       throws IOException, InterruptedException {
     var order = new ArrayList<>(contenders);
     Collections.rotate(order, -round);
     var ends = new ArrayList<Long>();
     for (Contender contender : order) {
-      double[] values = turn(work, contender);
+      double[] values = runOnProduct(benchmark, contender);
       ends.add(System.nanoTime());
-      take(work, round, contender, values, lines.subList(0, values.length));
-      awaitRest(contender.cluster());
+      recordResults(benchmark, round, contender, values, lines.subList(0, values.length));
+      awaitIdle(contender.cluster());
     }
     for (int i = 0; i < order.size(); i++) {
-      double[] values = work.afterwards(order.get(i).cluster(), ends.get(i));
+      double[] values = benchmark.measureAfterRound(order.get(i).cluster(), ends.get(i));
       if (values.length > 0) {
-        take(
-            work,
+        recordResults(
+            benchmark,
             round,
             order.get(i),
             values,
@@ -139,50 +147,56 @@ public final class PeersBench {
     }
   }
 
-  /// What a product fails to do is left out, so that the others' figures are not lost with it.
-  private double[] turn(ComparisonBenchmark work, Contender contender) throws InterruptedException {
+  /// Runs a benchmark on one product. A failure yields NaN values, so the other products' results
+  /// are kept.
+  private double[] runOnProduct(ComparisonBenchmark benchmark, Contender contender)
+      throws InterruptedException {
     try {
-      // Two nodes have less to do than three.
+      // A cluster that has lost a node does less work, which would skew the result.
       contender.cluster().nodes().forEach(ServerProcess::requireRunning);
-      return work.turn(contender.cluster(), groups++);
+      return benchmark.run(contender.cluster(), groups++);
     } catch (IOException | IllegalStateException failure) {
       failures.add(
           "%s failed at %s: %s"
               .formatted(
                   contender.name(),
-                  work.name(),
+                  benchmark.name(),
                   String.valueOf(failure.getMessage()).lines().findFirst().orElse("")));
       progress.accept(failures.getLast());
-      var none = new double[work.turnMeasures()];
+      var none = new double[benchmark.runMetricCount()];
       Arrays.fill(none, Double.NaN);
       return none;
     }
   }
 
-  private void take(
-      ComparisonBenchmark work, int round, Contender contender, double[] values, List<Line> lines) {
-    var said = new ArrayList<String>();
+  private void recordResults(
+      ComparisonBenchmark benchmark,
+      int round,
+      Contender contender,
+      double[] values,
+      List<ResultRow> lines) {
+    var output = new ArrayList<String>();
     for (int i = 0; i < values.length; i++) {
-      Measure measure = lines.get(i).measure();
+      Metric metric = lines.get(i).metric();
       lines.get(i).add(contender.name(), values[i]);
-      said.add(measure.format(values[i]) + " " + measure.unit());
+      output.add(metric.format(values[i]) + " " + metric.unit());
     }
     progress.accept(
         "%s, %s: %s %s"
             .formatted(
-                work.name(),
+                benchmark.name(),
                 round == 0 ? "warming up" : "round " + round,
                 contender.name(),
-                String.join(", ", said)));
+                String.join(", ", output)));
   }
 
-  /// What a cluster still has to tidy up shall not be in the way of the next one.
-  private static void awaitRest(Cluster cluster) throws InterruptedException {
-    double before = Usage.cpuSeconds(cluster.nodes());
-    for (int look = 0; look < LOOKS_MAX; look++) {
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-      double now = Usage.cpuSeconds(cluster.nodes());
-      if (now - before <= REST_SECONDS_MAX) {
+  /// Waits for a cluster's background work to finish so that it does not disturb the next product.
+  private static void awaitIdle(Cluster cluster) throws InterruptedException {
+    double before = ResourceUsage.cpuSeconds(cluster.nodes());
+    for (int poll = 0; poll < POLLS_MAX; poll++) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      double now = ResourceUsage.cpuSeconds(cluster.nodes());
+      if (now - before <= IDLE_CPU_SECONDS_MAX) {
         return;
       }
       before = now;

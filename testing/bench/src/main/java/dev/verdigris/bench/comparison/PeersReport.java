@@ -6,38 +6,42 @@ import java.util.List;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
-/// What came out of a run, for people and for machines.
+/// The results of a comparison, as a table or as JSON.
 public final class PeersReport {
-  /// A product that took part.
+  /// A product that was measured.
   ///
-  /// @param promise what it means that a write was answered
-  record Peer(String name, String version, String promise) {}
+  ///
+  /// @param writeGuarantee what an acknowledged write guarantees
+  record Peer(String name, String version, String writeGuarantee) {}
 
   private final PeersSettings settings;
-  private final ReportHeader envelope;
+  private final ReportHeader reportHeader;
   private final List<Peer> peers;
-  private final List<String> absent;
-  private final List<Line> lines;
+  private final List<String> notices;
+  private final List<ResultRow> lines;
 
-  /// @param peers ours first
-  /// @param absent sentences about those that could not take part
+  /// Creates the report.
+  ///
+  ///
+  /// @param peers the products, with Verdigris first
+  /// @param notices messages about products that were skipped or failed
   PeersReport(
       PeersSettings settings,
-      ReportHeader envelope,
+      ReportHeader reportHeader,
       List<Peer> peers,
-      List<String> absent,
-      List<Line> lines) {
+      List<String> notices,
+      List<ResultRow> lines) {
     this.settings = settings;
-    this.envelope = envelope;
+    this.reportHeader = reportHeader;
     this.peers = List.copyOf(peers);
-    this.absent = List.copyOf(absent);
+    this.notices = List.copyOf(notices);
     this.lines = List.copyOf(lines);
   }
 
-  /// A line per measure: what each product does, in brackets how many times as good ours is, and
-  /// our place among all.
+  /// Returns a table with one row per metric: each product's value, Verdigris's advantage over it
+  /// in parentheses, and Verdigris's rank.
   public String table() {
-    Machine machine = envelope.machine();
+    Machine machine = reportHeader.machine();
     var text =
         new StringBuilder(
             String.format(
@@ -55,10 +59,12 @@ public final class PeersReport {
                 .append(' ')
                 .append(peer.version())
                 .append(": ")
-                .append(peer.promise())
+                .append(peer.writeGuarantee())
                 .append(".\n"));
-    absent.forEach(sentence -> text.append(sentence).append('\n'));
-    text.append("(x): how many times as good ours is; above 1 it is better.\n\n")
+    notices.forEach(sentence -> text.append(sentence).append('\n'));
+    text.append(
+            "(x): performance of Verdigris relative to the product; above 1, Verdigris is"
+                + " better.\n\n")
         .append("%-60s %-4s".formatted("", ""));
     peers.forEach(
         peer ->
@@ -66,32 +72,32 @@ public final class PeersReport {
                 peer == peers.getFirst()
                     ? "%12s".formatted(peer.name())
                     : " %17s".formatted(peer.name())));
-    text.append("  our place\n");
+    text.append("  rank\n");
     lines.forEach(line -> text.append(row(line)).append('\n'));
     return text.toString();
   }
 
-  private String row(Line line) {
-    String ours = peers.getFirst().name();
-    Measure measure = line.measure();
+  private String row(ResultRow line) {
+    String verdigris = peers.getFirst().name();
+    Metric metric = line.metric();
     var row =
         new StringBuilder(
             "%-60s %-4s%12s"
-                .formatted(measure.name(), measure.unit(), measure.format(line.value(ours))));
+                .formatted(metric.name(), metric.unit(), metric.format(line.value(verdigris))));
     for (Peer peer : peers.subList(1, peers.size())) {
-      double ratio = line.ratio(ours, peer.name());
+      double ratio = line.ratio(verdigris, peer.name());
       row.append(
           " %9s %7s"
               .formatted(
-                  measure.format(line.value(peer.name())),
+                  metric.format(line.value(peer.name())),
                   Double.isNaN(ratio) ? "" : String.format(Locale.ROOT, "(%.2f)", ratio)));
     }
-    return row.append("  %d of %d".formatted(line.place(ours), line.places())).toString();
+    return row.append("  %d of %d".formatted(line.rank(verdigris), line.rankedCount())).toString();
   }
 
-  /// One object: when, where, who, and a list of results with the values of all rounds.
+  /// Returns a JSON object with the date, machine, products and the values of all rounds.
   public String json() {
-    return envelope.json(
+    return reportHeader.json(
         json -> {
           json.writeName("settings");
           json.writeStartObject();
@@ -104,7 +110,7 @@ public final class PeersReport {
             json.writeStartObject();
             json.writeStringProperty("name", peer.name());
             json.writeStringProperty("version", peer.version());
-            json.writeStringProperty("promise", peer.promise());
+            json.writeStringProperty("promise", peer.writeGuarantee());
             json.writeEndObject();
           }
           json.writeEndArray();
@@ -115,11 +121,11 @@ public final class PeersReport {
         });
   }
 
-  private void write(JsonGenerator json, Line line) {
+  private void write(JsonGenerator json, ResultRow line) {
     json.writeStartObject();
-    json.writeStringProperty("name", line.measure().name());
-    json.writeStringProperty("unit", line.measure().unit());
-    json.writeNumberProperty("place", line.place(peers.getFirst().name()));
+    json.writeStringProperty("name", line.metric().name());
+    json.writeStringProperty("unit", line.metric().unit());
+    json.writeNumberProperty("place", line.rank(peers.getFirst().name()));
     json.writeName("rounds");
     json.writeStartObject();
     for (Peer peer : peers) {

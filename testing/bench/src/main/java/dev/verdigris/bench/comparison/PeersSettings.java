@@ -7,20 +7,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// What is done, how large, and how often.
+/// Selects the benchmarks and products, the scale and the number of rounds.
 ///
-/// @param only names of works and of products, in lower case. If it names no works, all are done;
-///     if it names no products, all take part. Verdigris always does
-/// @param scale the factor on times, rows and watchers, above 0
-/// @param rounds how often each has its turn, beside a first one that only warms up
-/// @param programs where fetched programs stay
+///
+/// @param only lowercase benchmark and product names. If it lists no benchmark, all benchmarks run;
+///     if it lists no product, all products run. Verdigris always runs.
+/// @param scale a positive factor for durations, rows and watchers
+/// @param rounds the number of measured rounds after one warm-up round
+/// @param programs the directory that caches downloaded executables
 public record PeersSettings(List<String> only, double scale, int rounds, Path programs) {
-  private static final Duration TURN = Duration.ofSeconds(2);
-  private static final Duration STEADY_TURN = Duration.ofSeconds(3);
-  private static final Duration REST = Duration.ofMinutes(1);
+  private static final Duration RUN_DURATION = Duration.ofSeconds(2);
+  private static final Duration EVENTS_RUN_DURATION = Duration.ofSeconds(3);
+  private static final Duration IDLE_PERIOD = Duration.ofMinutes(1);
 
-  /// Programs that are compiled as they run need about so long for each kind of work; most nodes
-  /// run for months.
+  /// JIT-compiled programs need about this long to warm up for each workload, and most nodes run
+  /// for months.
   private static final Duration WARM_UP = Duration.ofSeconds(20);
 
   private static final int WARM_UP_EVENTS_PER_SECOND = 400;
@@ -31,33 +32,37 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
   public PeersSettings {
     only = List.copyOf(only);
     if (!(scale > 0) || rounds < 1) {
-      throw new IllegalArgumentException("a scale of " + scale + ", " + rounds + " rounds");
+      throw new IllegalArgumentException(
+          "scale and rounds must be positive: scale=" + scale + " rounds=" + rounds);
     }
   }
 
-  /// @param others what Verdigris can be compared with
-  /// @throws IllegalArgumentException if a name is neither that of a work nor of a product, or is
-  ///     that of two
+  /// Validates the names.
+  ///
+  ///
+  /// @param others the products that Verdigris can be compared with
+  /// @throws IllegalArgumentException if a name is unknown or ambiguous
   public void check(List<Product> others) {
     List<String> names = names(others);
     for (String name : names) {
       if (Collections.frequency(names, name) > 1) {
-        throw new IllegalArgumentException("the name " + name + " is taken");
+        throw new IllegalArgumentException("the name " + name + " is already in use");
       }
     }
     for (String name : only) {
       if (!names.contains(name)) {
         throw new IllegalArgumentException(
-            "neither work nor product: " + name + "; there are " + String.join(", ", names));
+            "unknown benchmark or product: " + name + "; choose from " + String.join(", ", names));
       }
     }
   }
 
-  /// Of all works, then of all products.
+  /// Returns the names of all benchmarks, followed by those of all products.
   public List<String> names(List<Product> others) {
     return Stream.concat(
-            allWorks().stream().map(ComparisonBenchmark::name),
-            Stream.concat(Stream.of(new OurProduct()), others.stream()).map(PeersSettings::name))
+            allBenchmarks().stream().map(ComparisonBenchmark::name),
+            Stream.concat(Stream.of(new VerdigrisProduct()), others.stream())
+                .map(PeersSettings::name))
         .toList();
   }
 
@@ -65,67 +70,73 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
     return product.name().toLowerCase(Locale.ROOT);
   }
 
-  /// Those that shall take part, ours first.
+  /// Returns the selected products, with Verdigris first.
   List<Product> products(List<Product> others) {
-    var ours = new OurProduct();
+    var verdigris = new VerdigrisProduct();
     List<Product> named = others.stream().filter(other -> only.contains(name(other))).toList();
     return Stream.concat(
-            Stream.of(ours),
-            (named.isEmpty() && !only.contains(name(ours)) ? others : named).stream())
+            Stream.of(verdigris),
+            (named.isEmpty() && !only.contains(name(verdigris)) ? others : named).stream())
         .toList();
   }
 
-  /// Those that shall be done, in order.
-  List<ComparisonBenchmark> works() {
+  /// Returns the selected benchmarks in execution order.
+  List<ComparisonBenchmark> benchmarks() {
     List<ComparisonBenchmark> named =
-        allWorks().stream().filter(work -> only.contains(work.name())).toList();
-    return named.isEmpty() ? allWorks() : named;
+        allBenchmarks().stream().filter(benchmark -> only.contains(benchmark.name())).toList();
+    return named.isEmpty() ? allBenchmarks() : named;
   }
 
-  /// What all do before the works that go by turns.
+  /// Returns the workloads that every product runs before the first benchmark that needs warm
+  /// nodes.
   List<ComparisonBenchmark> warmUp() {
     Duration half = time(WARM_UP.dividedBy(2));
     return List.of(
         writes(16, time(WARM_UP)),
         reads(half),
         transactions(half),
-        new Events(WARM_UP_EVENTS_PER_SECOND, time(WARM_UP.multipliedBy(2))),
+        new EventLatency(WARM_UP_EVENTS_PER_SECOND, time(WARM_UP.multipliedBy(2))),
         writes(1, half));
   }
 
-  /// The later ones find the rows of the earlier.
-  private List<ComparisonBenchmark> allWorks() {
-    Duration turn = time(TURN);
+  /// Returns all benchmarks in order. Rows written by earlier ones remain for later ones.
+  private List<ComparisonBenchmark> allBenchmarks() {
+    Duration duration = time(RUN_DURATION);
     return List.of(
-        new Memory(writes(16, time(WARM_UP)), time(REST)),
+        new Memory(writes(16, time(WARM_UP)), time(IDLE_PERIOD)),
         new Join(count(ROWS)),
         new Restart(),
-        writes(1, turn),
-        writes(16, turn),
-        writes(64, turn),
-        transactions(turn),
-        reads(turn),
-        new Events(50, time(STEADY_TURN)),
-        new Events(500, time(STEADY_TURN)),
+        writes(1, duration),
+        writes(16, duration),
+        writes(64, duration),
+        transactions(duration),
+        reads(duration),
+        new EventLatency(50, time(EVENTS_RUN_DURATION)),
+        new EventLatency(500, time(EVENTS_RUN_DURATION)),
         new Watchers(count(WATCHERS), count(ROWS_WATCHED)));
   }
 
-  private static Throughput writes(int callers, Duration turn) {
+  private static Throughput writes(int callers, Duration duration) {
     return new Throughput(
         "writes-" + callers,
-        "rows written one by one, " + callers + (callers == 1 ? " client" : " clients"),
+        "single-row writes, " + callers + (callers == 1 ? " client" : " clients"),
         Throughput.Kind.WRITE,
         callers,
-        turn);
+        duration);
   }
 
-  private static Throughput transactions(Duration turn) {
+  private static Throughput transactions(Duration duration) {
     return new Throughput(
-        "transactions", "transactions of 100 rows, 4 clients", Throughput.Kind.TRANSACT, 4, turn);
+        "transactions",
+        "transactions of 100 rows, 4 clients",
+        Throughput.Kind.TRANSACT,
+        4,
+        duration);
   }
 
-  private static Throughput reads(Duration turn) {
-    return new Throughput("reads", "rows read by key, 16 clients", Throughput.Kind.READ, 16, turn);
+  private static Throughput reads(Duration duration) {
+    return new Throughput(
+        "reads", "rows read by key, 16 clients", Throughput.Kind.READ, 16, duration);
   }
 
   private Duration time(Duration full) {

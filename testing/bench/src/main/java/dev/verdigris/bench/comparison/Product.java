@@ -2,14 +2,16 @@ package dev.verdigris.bench.comparison;
 
 import java.io.IOException;
 
-/// Something that keeps rows on several nodes.
+/// A replicated data store that can be benchmarked.
 public interface Product {
-  /// What the table calls it, and `--only` in lower case.
+  /// Returns the name shown in the report. `--only` accepts it in lowercase.
   String name();
 
-  /// Starts three nodes and waits until they take writes.
+  /// Starts three nodes and waits until they accept writes.
   ///
-  /// @param site where all that is started and kept belongs
-  /// @throws NotInstalled if the product is not there and cannot be fetched
-  Cluster start(ProductSandbox site) throws IOException, InterruptedException, NotInstalled;
+  ///
+  /// @param sandbox owns the product's processes and files
+  /// @throws NotInstalled if the product is missing and cannot be installed
+  Cluster start(ProductSandbox sandbox)
+      throws IOException, InterruptedException, NotInstalledException;
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.postgres.Scratch;
+import dev.verdigris.bench.postgres.TempDirectory;
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,49 +9,51 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Where a product runs: a folder, and all processes that were started for it. Closing ends them,
-/// also those that somebody is about to start, and removes the folder. For any thread.
+/// The temporary directory and the processes of one product. Closing it stops the processes,
+/// prevents new ones from starting and deletes the directory. Thread-safe.
 public final class ProductSandbox implements AutoCloseable {
-  private final Scratch scratch;
+  private final TempDirectory tempDirectory;
   private final Path programs;
   private final Consumer<String> progress;
   private final List<ServerProcess> servers = new ArrayList<>();
   private final List<Process> helpers = new ArrayList<>();
   private boolean closed;
 
-  /// @param programs a folder that stays
+  /// Creates a sandbox that caches downloaded executables in the persistent directory `programs`.
   ProductSandbox(Path programs, Consumer<String> progress) throws IOException {
-    this.scratch = Scratch.make();
+    this.tempDirectory = TempDirectory.create();
     this.programs = programs.toAbsolutePath();
     this.progress = progress;
   }
 
-  /// Empty at first.
-  public Path folder() {
-    return scratch.folder();
+  /// Returns the temporary directory, which is initially empty.
+  public Path directory() {
+    return tempDirectory.directory();
   }
 
-  /// Where programs that were fetched stay for the next time. It may not be there yet.
+  /// Returns the directory that caches downloaded executables between runs. It may not exist yet.
   public Path programs() {
     return programs;
   }
 
-  /// Says in a line what takes long.
-  public void say(String line) {
+  /// Prints a progress message about a slow step.
+  public void reportProgress(String line) {
     progress.accept(line);
   }
 
-  /// TCP ports on loopback that nobody has now.
+  /// Returns currently unused loopback TCP ports.
   public static List<Integer> freePorts(int count) throws IOException {
     return Ports.free(count).stream().map(Ports::api).toList();
   }
 
-  /// A server that is not started yet.
+  /// Registers a server without starting it.
   ///
-  /// @param log the name of a file in the folder
-  /// @param stopSignal what has it end in good order though clients are connected, such as `TERM`
+  ///
+  /// @param log the name of its log file in the temporary directory
+  /// @param stopSignal the signal that shuts it down gracefully while clients are connected, such
+  ///     as `TERM`
   public synchronized ServerProcess server(String log, String stopSignal, List<String> command) {
-    var server = new ServerProcess(folder().resolve(log), stopSignal, command);
+    var server = new ServerProcess(directory().resolve(log), stopSignal, command);
     if (closed) {
       server.close();
     }
@@ -59,15 +61,16 @@ public final class ProductSandbox implements AutoCloseable {
     return server;
   }
 
-  /// Runs a program to its end.
+  /// Runs a program to completion.
   ///
-  /// @return what it printed
-  /// @throws IOException if it cannot be started, or fails; with what it printed
+  ///
+  /// @return its output
+  /// @throws IOException if it cannot be started or fails; the message includes its output
   public String run(ProcessBuilder program) throws IOException, InterruptedException {
     Process process;
     synchronized (this) {
       if (closed) {
-        throw new IOException("everything ends");
+        throw new IOException("the sandbox is closed");
       }
       process = program.redirectErrorStream(true).start();
       helpers.add(process);
@@ -80,9 +83,9 @@ public final class ProductSandbox implements AutoCloseable {
     return printed;
   }
 
-  /// Removes a folder with all that is in it.
-  public static void delete(Path folder) throws IOException {
-    new Scratch(folder).close();
+  /// Deletes a directory recursively.
+  public static void delete(Path directory) throws IOException {
+    new TempDirectory(directory).close();
   }
 
   @Override
@@ -98,9 +101,9 @@ public final class ProductSandbox implements AutoCloseable {
     servers.forEach(ServerProcess::signal);
     servers.forEach(ServerProcess::close);
     try {
-      scratch.close();
+      tempDirectory.close();
     } catch (IOException failure) {
-      progress.accept("cannot remove " + folder() + ": " + failure);
+      progress.accept("cannot remove " + directory() + ": " + failure);
     }
   }
 }

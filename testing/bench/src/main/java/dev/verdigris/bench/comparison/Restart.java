@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// How long the spare node takes from the start of its process to its first answer.
+/// Measures the time from starting the spare node's process to its first response.
 record Restart() implements ComparisonBenchmark {
   private static final Duration PAUSE = Duration.ofMillis(5);
-  private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
 
   @Override
   public String name() {
@@ -16,41 +16,41 @@ record Restart() implements ComparisonBenchmark {
   }
 
   @Override
-  public boolean isOfWarmNodes() {
+  public boolean needsWarmNodes() {
     return false;
   }
 
   @Override
-  public List<Measure> measures() {
-    return List.of(Measure.least("start of a process to its first answer", "s"));
+  public List<Metric> metrics() {
+    return List.of(Metric.lowerIsBetter("process start to first response", "s"));
   }
 
   @Override
-  public double[] turn(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
     cluster.fill(group, 1);
     ServerProcess spare = cluster.nodes().getLast();
-    awaitRows(cluster, group, 1, PAUSE, ANSWER_MAX);
+    awaitRows(cluster, group, 1, PAUSE, RESPONSE_TIMEOUT);
     spare.stop();
     long begin = System.nanoTime();
     spare.start();
-    awaitRows(cluster, group, 1, PAUSE, ANSWER_MAX);
+    awaitRows(cluster, group, 1, PAUSE, RESPONSE_TIMEOUT);
     return new double[] {(System.nanoTime() - begin) / 1e9};
   }
 
-  /// Waits until the spare node holds so many rows of a group.
+  /// Waits until the spare node has `rows` rows of a group.
   static void awaitRows(Cluster cluster, int group, int rows, Duration pause, Duration limit)
       throws InterruptedException {
     ServerProcess spare = cluster.nodes().getLast();
-    boolean there =
+    boolean caughtUp =
         Waiting.until(
             () -> {
               spare.requireRunning();
-              return cluster.isHeldBySpare(group, rows);
+              return cluster.spareHasRows(group, rows);
             },
             pause,
             limit);
-    if (!there) {
-      throw spare.failed("does not hold " + rows + " rows after " + limit.toSeconds() + " s");
+    if (!caughtUp) {
+      throw spare.failed("does not have " + rows + " rows after " + limit.toSeconds() + " s");
     }
   }
 }

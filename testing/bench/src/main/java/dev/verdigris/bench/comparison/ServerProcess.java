@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A node of any product in a process of its own, which may end and start again. For any thread.
+/// The restartable process of one node of any product. Thread-safe.
 public final class ServerProcess implements AutoCloseable {
-  private static final Duration STOP_MAX = Duration.ofSeconds(20);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final int LOG_CHARACTERS_SHOWN = 2_000;
 
   private final Path log;
@@ -26,12 +26,13 @@ public final class ServerProcess implements AutoCloseable {
     this.command = List.copyOf(command);
   }
 
-  /// Starts the process and does not wait for it.
+  /// Starts the process without waiting for it.
   ///
-  /// @throws IllegalStateException after [#close]
+  ///
+  /// @throws IllegalStateException if called after [#close]
   public synchronized void start() throws IOException {
     if (closed) {
-      throw new IllegalStateException("everything ends");
+      throw new IllegalStateException("cannot start a server that has been closed");
     }
     process =
         new ProcessBuilder(command)
@@ -41,7 +42,7 @@ public final class ServerProcess implements AutoCloseable {
     process.getOutputStream().close();
   }
 
-  /// Tells the process to end, and does not wait for it.
+  /// Sends the stop signal without waiting for the process to exit.
   synchronized void signal() {
     if (process == null || !process.isAlive()) {
       return;
@@ -49,19 +50,19 @@ public final class ServerProcess implements AutoCloseable {
     try {
       new ProcessBuilder("kill", "-s", stopSignal, String.valueOf(process.pid()))
           .redirectError(ProcessBuilder.Redirect.DISCARD)
-          .start(); // it may just end
+          .start(); // the process may have just exited
     } catch (IOException _) {
       process.destroy();
     }
   }
 
-  /// Returns when the process has ended; kills it if it does not by itself.
+  /// Stops the process and waits for it to exit, killing it after a timeout.
   public synchronized void stop() throws InterruptedException {
     if (process == null) {
       return;
     }
     signal();
-    if (!process.waitFor(STOP_MAX.toSeconds(), TimeUnit.SECONDS)) {
+    if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       kill(process);
     }
   }
@@ -71,7 +72,7 @@ public final class ServerProcess implements AutoCloseable {
     process.destroyForcibly();
   }
 
-  /// Ends the process for ever.
+  /// Stops the process and prevents further starts.
   @Override
   public synchronized void close() {
     closed = true;
@@ -89,10 +90,13 @@ public final class ServerProcess implements AutoCloseable {
     return handle().isAlive();
   }
 
-  /// @throws IllegalStateException if it has ended, with the end of its log
+  /// Checks that the process is running.
+  ///
+  ///
+  /// @throws IllegalStateException if it has exited; the message includes the tail of its log
   public void requireRunning() {
     if (!isRunning()) {
-      throw failed("has ended");
+      throw failed("has exited");
     }
   }
 
@@ -103,21 +107,24 @@ public final class ServerProcess implements AutoCloseable {
     return process.toHandle();
   }
 
-  /// @param what it did or did not do
+  /// Returns an exception that includes the tail of the log.
+  ///
+  ///
+  /// @param what the failure, phrased to follow the program name
   public IllegalStateException failed(String what) {
-    String said;
+    String output;
     try {
-      said = Files.readString(log, StandardCharsets.ISO_8859_1);
+      output = Files.readString(log, StandardCharsets.ISO_8859_1);
     } catch (IOException unreadable) {
-      said = unreadable.toString();
+      output = unreadable.toString();
     }
     return new IllegalStateException(
         command.getFirst()
             + " "
             + what
-            + "; the end of "
+            + "; tail of "
             + log
             + ":\n"
-            + said.substring(Math.max(0, said.length() - LOG_CHARACTERS_SHOWN)));
+            + output.substring(Math.max(0, output.length() - LOG_CHARACTERS_SHOWN)));
   }
 }

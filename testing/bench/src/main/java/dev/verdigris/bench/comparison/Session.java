@@ -2,16 +2,16 @@ package dev.verdigris.bench.comparison;
 
 import java.io.IOException;
 
-/// What a client of a product does over its connection. For one thread; each call returns when the
-/// node has answered, and throws if the answer is not the one that was hoped for.
+/// One client's connection to a product. Not thread-safe. Each call blocks until the node responds
+/// and throws if the response is unexpected.
 public interface Session extends AutoCloseable {
   /// Writes a new row.
   void write(int group, int number) throws IOException, InterruptedException;
 
-  /// Writes new rows with successive numbers, all or none.
+  /// Atomically writes new rows with consecutive numbers.
   void transact(int group, int first, int rows) throws IOException, InterruptedException;
 
-  /// Reads a row that is there.
+  /// Reads an existing row.
   void read(int group, int number) throws IOException, InterruptedException;
 
   @Override

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// How much is done in a second by so many callers, each of which goes on as soon as it has its
-/// answer.
-record Throughput(String name, String description, Kind kind, int callers, Duration turn)
+/// Measures closed-loop throughput: each client sends its next request as soon as it receives a
+/// response.
+record Throughput(String name, String description, Kind kind, int callers, Duration duration)
     implements ComparisonBenchmark {
-  /// What is done again and again.
+  /// The operation that the clients repeat.
   enum Kind {
     WRITE,
     TRANSACT,
@@ -18,25 +18,25 @@ record Throughput(String name, String description, Kind kind, int callers, Durat
 
   private static final int ROWS_PER_TRANSACTION = 100;
 
-  /// That are there to be read.
+  /// The number of rows preloaded for the read benchmark.
   private static final int ROWS_READ = 400;
 
   @Override
-  public List<Measure> measures() {
-    return List.of(Measure.most(description, "/s"));
+  public List<Metric> metrics() {
+    return List.of(Metric.higherIsBetter(description, "/s"));
   }
 
   @Override
-  public double[] turn(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
     if (kind == Kind.TRANSACT && !cluster.hasTransactions()) {
       return new double[] {Double.NaN};
     }
-    int there = kind == Kind.READ ? ROWS_READ : 1;
-    cluster.fill(group, there);
-    try (var clients = new Callers(cluster, callers, group, 0)) {
-      var next = new AtomicInteger(there);
+    int existing = kind == Kind.READ ? ROWS_READ : 1;
+    cluster.fill(group, existing);
+    try (var clients = new ConcurrentClients(cluster, callers, group, 0)) {
+      var next = new AtomicInteger(existing);
       long begin = System.nanoTime();
-      long length = turn.toNanos();
+      long length = duration.toNanos();
       clients.run(
           (session, _) -> {
             while (System.nanoTime() - begin < length) {
@@ -45,12 +45,12 @@ record Throughput(String name, String description, Kind kind, int callers, Durat
                 case TRANSACT ->
                     session.transact(
                         group, next.getAndAdd(ROWS_PER_TRANSACTION), ROWS_PER_TRANSACTION);
-                case READ -> session.read(group, next.getAndIncrement() % there);
+                case READ -> session.read(group, next.getAndIncrement() % existing);
               }
             }
           });
       double seconds = (System.nanoTime() - begin) / 1e9;
-      int done = next.get() - there;
+      int done = next.get() - existing;
       return new double[] {(kind == Kind.TRANSACT ? done / ROWS_PER_TRANSACTION : done) / seconds};
     }
   }

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// How long a row takes until the last of many is told who follow the same rows at another node.
+/// Measures the latency from a write until the last of many watchers on another node receives the
+/// event.
 ///
-/// @param rows written one after the other, each once all were told of the one before
+///
+/// @param rows the number of rows; each is written after all watchers have received the previous
+///     one
 record Watchers(int count, int rows) implements ComparisonBenchmark {
-  private static final Duration TOLD_MAX = Duration.ofSeconds(60);
+  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(60);
 
   @Override
   public String name() {
@@ -20,31 +23,31 @@ record Watchers(int count, int rows) implements ComparisonBenchmark {
   }
 
   @Override
-  public List<Measure> measures() {
+  public List<Metric> metrics() {
     return List.of(
-        Measure.least("write to event at the last of " + count + " watchers, p50", "ms"));
+        Metric.lowerIsBetter("write to event at the last of " + count + " watchers, p50", "ms"));
   }
 
   @Override
-  public double[] turn(Cluster cluster, int group) throws IOException, InterruptedException {
-    var told = new Semaphore(0);
+  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+    var events = new Semaphore(0);
     var watches = new ArrayList<Cluster.Watch>();
     try (Session session = cluster.connect()) {
       for (int i = 0; i < count; i++) {
-        watches.add(cluster.watch(group, _ -> told.release()));
+        watches.add(cluster.watch(group, _ -> events.release()));
       }
       var nanos = new long[rows];
-      for (int row = -1; row < rows; row++) { // the first opens all ways
+      for (int row = -1; row < rows; row++) { // the first write is an unmeasured warm-up
         long begin = System.nanoTime();
         session.write(group, row + 1);
-        if (!told.tryAcquire(count, TOLD_MAX.toSeconds(), TimeUnit.SECONDS)) {
+        if (!events.tryAcquire(count, EVENT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
           throw new IllegalStateException(
               "only "
-                  + told.availablePermits()
+                  + events.availablePermits()
                   + " of "
                   + count
-                  + " watchers were told within "
-                  + TOLD_MAX.toSeconds()
+                  + " watchers received the event within "
+                  + EVENT_TIMEOUT.toSeconds()
                   + " s");
         }
         if (row >= 0) {

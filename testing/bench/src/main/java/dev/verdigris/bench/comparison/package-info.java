@@ -1,12 +1,9 @@
-/// Measures whole nodes beside what a user would pick instead: the same work on three nodes of each
-/// product, in turns, with each product's own client.
+/// Compares Verdigris with alternative products by running the same workloads in turn on three
+/// nodes of each, using each product's own client. The adapters for other products are in
+/// `testing/bench/peers`, outside the Maven build. Start with `PeersBench.run`, then `Product` and
+/// `ComparisonBenchmark`. `docs/performance.md` explains the report.
 ///
-/// - Not here: the other products, whose clients are no part of the build (`testing/bench/peers`); two
-///   nodes and a PostgreSQL by themselves (`verdigris.bench.postgres`).
-/// - Imports: cli.nodes, client, bench.engine, bench.postgres, bench.scenario. Imported by: bench.
-/// - Thread: the command's; each caller and each watch has one of its own.
-/// - Start at: `PeersBench.run`, then `Product` and `ComparisonBenchmark`.
-/// - Sources: `docs/performance.md` says how to read the table.
+/// Benchmarks run on the command's thread. Each client and each watch has its own thread.
 @NullMarked
 package dev.verdigris.bench.comparison;
 

@@ -2,31 +2,31 @@ package dev.verdigris.bench.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/// One line of the results: something done to a plain database, and to a replica.
+/// A workload that runs on a plain database and on a replica, and produces one row of the report.
 interface Benchmark {
-  /// Unique; what `--work` takes.
+  /// Returns the unique name that `--work` accepts.
   String name();
 
-  /// One line for people.
+  /// Returns a one-line description.
   String description();
 
   Table table();
 
   Goal goal();
 
-  default Measure measure() {
-    return Measure.CPU_NANOS;
+  default Quantity quantity() {
+    return Quantity.CPU_NANOS;
   }
 
-  /// What [#operations] counts, in the plural.
+  /// Returns the plural noun for what [#operations] counts.
   String unit();
 
-  /// How many of its operations one trial does.
+  /// Returns the number of operations in one trial.
   long operations(Scale scale);
 
-  /// Makes ready the plain variant; null if the work has none.
-  @Nullable Trial plain(DatabaseFactory lab);
+  /// Prepares the plain SQLite variant, or returns null if there is none.
+  @Nullable Trial plain(DatabaseFactory databases);
 
-  /// Makes ready the variant on a replica.
-  Trial ours(DatabaseFactory lab);
+  /// Prepares the replicated variant.
+  Trial replicated(DatabaseFactory databases);
 }

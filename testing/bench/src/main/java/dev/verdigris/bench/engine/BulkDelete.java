@@ -2,8 +2,8 @@ package dev.verdigris.bench.engine;
 
 import dev.verdigris.sqlite.Statement;
 
-/// Many rows deleted by one statement.
-final class BulkDelete extends LocalWork {
+/// Deletes many rows with one statement.
+final class BulkDelete extends LocalWriteBenchmark {
   private static final int ROWS = 50_000;
 
   private final RowSelection where;

@@ -1,7 +1,7 @@
 package dev.verdigris.bench.engine;
 
-/// Many new rows in one transaction, each by a run of one prepared statement.
-final class BulkInsert extends LocalWork {
+/// Inserts many rows in one transaction, executing a prepared statement once per row.
+final class BulkInsert extends LocalWriteBenchmark {
   private static final int ROWS = 1_000_000;
 
   BulkInsert(Table table) {

@@ -1,7 +1,7 @@
 package dev.verdigris.bench.engine;
 
-/// Many new rows by one statement: what plain SQLite does fastest.
-final class BulkLoad extends LocalWork {
+/// Inserts many rows with one statement, which is the fastest method in plain SQLite.
+final class BulkLoad extends LocalWriteBenchmark {
   private static final int ROWS = 1_000_000;
 
   BulkLoad(Table table) {

@@ -2,8 +2,8 @@ package dev.verdigris.bench.engine;
 
 import dev.verdigris.sqlite.Statement;
 
-/// Three columns of many rows by one statement.
-final class BulkUpdate extends LocalWork {
+/// Updates three columns of many rows with one statement.
+final class BulkUpdate extends LocalWriteBenchmark {
   private static final int ROWS = 100_000;
 
   private final RowSelection where;

@@ -4,21 +4,21 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 
-/// CPU time. Wall time says little on a machine with other work to do.
+/// Measures CPU time, because wall-clock time is unreliable on a shared machine.
 public final class Cpu {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   private Cpu() {}
 
-  /// What `work` takes of this thread's CPU time, in the kernel too.
+  /// Returns the user and system CPU time that `work` uses on this thread.
   static long nanosOf(Runnable work) {
     long before = THREADS.getCurrentThreadCpuTime();
     work.run();
     return THREADS.getCurrentThreadCpuTime() - before;
   }
 
-  /// What all threads of Java take of CPU time while `work` runs; not those of the compiler and
-  /// the collector. What a thread took that ends meanwhile is not counted.
+  /// Returns the CPU time of all Java threads while `work` runs. It excludes JIT compiler threads,
+  /// garbage collector threads and threads that exit in the meantime.
   public static long nanosOfAllThreads(Runnable work) {
     var before = new HashMap<Long, Long>();
     for (long thread : THREADS.getAllThreadIds()) {

@@ -4,9 +4,9 @@ import dev.verdigris.sqlite.Statement;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// A database that takes transactions: a plain one, or a replica.
+/// A plain or replicated database that runs transactions.
 interface Database extends AutoCloseable {
-  /// Compiles a statement, or takes it from those that were.
+  /// Prepares a statement or returns a cached one.
   @FunctionalInterface
   interface Session {
     Statement prepare(String sql);
@@ -16,7 +16,7 @@ interface Database extends AutoCloseable {
 
   void transact(Consumer<Session> work);
 
-  /// Moves the write-ahead log into the file and cuts it.
+  /// Checkpoints and truncates the WAL.
   void checkpoint();
 
   @Override

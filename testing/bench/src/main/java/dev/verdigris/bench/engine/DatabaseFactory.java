@@ -12,15 +12,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Makes databases for trials: empty ones, and copies of ones that were filled once.
+/// Creates databases for trials, either empty or copied from a template that is populated once.
 final class DatabaseFactory implements AutoCloseable {
-  private final Path folder;
+  private final Path directory;
   private final Scale scale;
   private final Map<String, Path> templates = new HashMap<>();
-  private int made;
+  private int created;
 
-  DatabaseFactory(Path folder, Scale scale) {
-    this.folder = folder;
+  DatabaseFactory(Path directory, Scale scale) {
+    this.directory = directory;
     this.scale = scale;
   }
 
@@ -28,7 +28,7 @@ final class DatabaseFactory implements AutoCloseable {
     return scale;
   }
 
-  /// A plain database with an empty table.
+  /// Creates a plain database with an empty table.
   PlainDatabase plain(Table table) {
     PlainDatabase database = PlainDatabase.open(file());
     database.connection().exec(table.ddl());
@@ -36,7 +36,7 @@ final class DatabaseFactory implements AutoCloseable {
     return database;
   }
 
-  /// A replica with an empty table.
+  /// Creates a replica with an empty table.
   ReplicaDatabase replica(Table table) {
     ReplicaDatabase database = ReplicaDatabase.open(file());
     database.applySchema(table.ddl());
@@ -44,7 +44,7 @@ final class DatabaseFactory implements AutoCloseable {
     return database;
   }
 
-  /// A plain database with [Rows#LOADED] rows.
+  /// Creates a plain database with [Rows#LOADED] rows.
   PlainDatabase plainLoaded(Table table) {
     return PlainDatabase.open(
         copy(
@@ -59,7 +59,7 @@ final class DatabaseFactory implements AutoCloseable {
             }));
   }
 
-  /// A replica with [Rows#LOADED] rows of its own.
+  /// Creates a replica with [Rows#LOADED] locally written rows.
   ReplicaDatabase replicaLoaded(Table table) {
     return ReplicaDatabase.open(
         copy(
@@ -74,13 +74,13 @@ final class DatabaseFactory implements AutoCloseable {
             }));
   }
 
-  /// A copy of the file that `make` makes at a path, which it does once per name. It must leave
-  /// no write-ahead log.
-  Path copy(String name, Consumer<Path> make) {
+  /// Returns a copy of the template `name`. On first use, `createTemplate` creates the template at the given
+  /// path and must not leave a WAL file.
+  Path copy(String name, Consumer<Path> createTemplate) {
     Path template = templates.get(name);
-    if (template == null) { // not computeIfAbsent: a template may be made from another
+    if (template == null) { // not computeIfAbsent: a template may be built from another
       template = file();
-      make.accept(template);
+      createTemplate.accept(template);
       templates.put(name, template);
     }
     Path copy = file();
@@ -96,9 +96,9 @@ final class DatabaseFactory implements AutoCloseable {
     }
   }
 
-  /// A path at which nothing is.
+  /// Returns an unused path.
   Path file() {
-    return folder.resolve("bench-" + made++ + ".db");
+    return directory.resolve("bench-" + created++ + ".db");
   }
 
   static long size(Path file) {
@@ -109,7 +109,7 @@ final class DatabaseFactory implements AutoCloseable {
     }
   }
 
-  /// Deletes all databases that are not templates, which must be closed.
+  /// Deletes all databases except the templates. They must be closed.
   void clear() {
     delete(path -> templates.values().stream().noneMatch(path::equals));
   }
@@ -120,9 +120,9 @@ final class DatabaseFactory implements AutoCloseable {
   }
 
   private void delete(Predicate<Path> which) {
-    try (Stream<Path> files = Files.list(folder)) {
-      List<Path> gone = files.filter(which).sorted(Comparator.naturalOrder()).toList();
-      for (Path path : gone) {
+    try (Stream<Path> files = Files.list(directory)) {
+      List<Path> toDelete = files.filter(which).sorted(Comparator.naturalOrder()).toList();
+      for (Path path : toDelete) {
         Files.delete(path);
       }
     } catch (IOException e) {

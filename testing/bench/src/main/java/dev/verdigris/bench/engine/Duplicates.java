@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Changesets that are held and come again: in a broadcast they are most of what arrives. Those of
-/// several actors whose books have gaps, one after the other.
+/// Measures the rejection of already applied changesets, which make up most broadcast traffic. The
+/// changesets alternate between actors whose version vectors have gaps.
 final class Duplicates implements Benchmark {
   private static final int ACTORS = 100;
   private static final int VERSIONS_PER_ACTOR = 1_000;
@@ -32,12 +32,12 @@ final class Duplicates implements Benchmark {
 
   @Override
   public String description() {
-    return "reject changesets that are held, of 100 actors";
+    return "reject duplicate changesets from 100 actors";
   }
 
   @Override
   public Table table() {
-    return Table.UPSTREAM;
+    return Table.CORROSION;
   }
 
   @Override
@@ -56,17 +56,17 @@ final class Duplicates implements Benchmark {
   }
 
   @Override
-  public @Nullable Trial plain(DatabaseFactory lab) {
+  public @Nullable Trial plain(DatabaseFactory databases) {
     return null;
   }
 
   @Override
-  public Trial ours(DatabaseFactory lab) {
-    int versions = lab.scale().of(VERSIONS_PER_ACTOR);
-    var books = new TreeMap<ActorId, ActorVersions>();
+  public Trial replicated(DatabaseFactory databases) {
+    int versions = databases.scale().of(VERSIONS_PER_ACTOR);
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     var arriving = new ArrayList<Changeset.Full>();
     for (int actor = 0; actor < ACTORS; actor++) {
-      books.put(
+      versionsByActor.put(
           new ActorId(actor * 0x9e3779b97f4a7c15L, actor),
           new ActorVersions(
               new DbVersion(2L * versions),
@@ -74,7 +74,7 @@ final class Duplicates implements Benchmark {
               Collections.emptyNavigableMap()));
     }
     for (int version = 1; version <= versions; version++) {
-      for (ActorId actor : books.keySet()) {
+      for (ActorId actor : versionsByActor.keySet()) {
         arriving.add(
             new Changeset.Full(
                 actor,
@@ -86,7 +86,7 @@ final class Duplicates implements Benchmark {
       }
     }
     return trial(
-        new Intake(IntakeConfig.DEFAULT, new ActorId(1, 1), new VersionVectorView(books)),
+        new Intake(IntakeConfig.DEFAULT, new ActorId(1, 1), new VersionVectorView(versionsByActor)),
         arriving);
   }
 
@@ -106,7 +106,8 @@ final class Duplicates implements Benchmark {
     for (int pass = 0; pass < PASSES; pass++) {
       for (Changeset.Full changeset : arriving) {
         InvariantViolation.check(
-            intake.pushed(changeset) == Intake.Sighting.DUPLICATE, "it is held");
+            intake.pushed(changeset) == Intake.Sighting.DUPLICATE,
+            "the changeset must be a duplicate");
       }
     }
   }

@@ -11,33 +11,33 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs works, the plain variant and ours in turn, and compares the two of each round, since the
-/// speed of a machine that others use too may change from one second to the next.
+/// Runs the plain and replicated variants of each benchmark alternately and compares them within
+/// each round, because the speed of a shared machine can change from second to second. The variant
+/// that runs first alternates between rounds.
 ///
-/// Every trial has a database of its own, made or copied before and not measured. Rounds that do
-/// not count let the JVM compile, as a node does in its first seconds. When everything is run,
-/// works without a goal have one round and nothing before it: the works before them have done the
-/// like. Which variant goes first changes from round to round.
+/// Each trial gets its own database, created or copied before timing starts. Unmeasured rounds warm
+/// up the JIT, as a node's first seconds do. In a full run, benchmarks without a goal get one round
+/// and no warm-up, because earlier benchmarks have exercised the same code.
 public final class EngineBench {
-  /// For how long our variant runs, at full scale, before rounds count.
+  /// The warm-up time of the replicated variant at full scale.
   private static final double WARM_UP_NANOS = 3e9;
 
   private static final int WARM_UP_ROUNDS_MAX = 10;
 
   private static final List<Benchmark> LOCAL =
       List.of(
-          new BulkInsert(Table.UPSTREAM),
-          new BulkLoad(Table.UPSTREAM),
-          new BulkUpdate(RowSelection.SPREAD, Table.UPSTREAM),
-          new BulkUpdate(RowSelection.RANGE, Table.UPSTREAM),
-          new BulkDelete(RowSelection.SPREAD, Table.UPSTREAM),
-          new BulkDelete(RowSelection.RANGE, Table.UPSTREAM),
-          new SmallInserts(1, Table.UPSTREAM, Goal.ratio(2.2)),
-          new GroupedInserts(Table.UPSTREAM, Goal.ratio(1.3)),
-          new SmallInserts(100, Table.UPSTREAM, Goal.ratio(2.5)),
-          new SmallUpdates(1, Table.UPSTREAM, Goal.ratio(2.2)),
-          new SmallUpdates(100, Table.UPSTREAM, Goal.ratio(2.5)),
-          new FileSize(Table.UPSTREAM),
+          new BulkInsert(Table.CORROSION),
+          new BulkLoad(Table.CORROSION),
+          new BulkUpdate(RowSelection.SPREAD, Table.CORROSION),
+          new BulkUpdate(RowSelection.RANGE, Table.CORROSION),
+          new BulkDelete(RowSelection.SPREAD, Table.CORROSION),
+          new BulkDelete(RowSelection.RANGE, Table.CORROSION),
+          new SmallInserts(1, Table.CORROSION, Goal.ratio(2.2)),
+          new GroupedInserts(Table.CORROSION, Goal.ratio(1.3)),
+          new SmallInserts(100, Table.CORROSION, Goal.ratio(2.5)),
+          new SmallUpdates(1, Table.CORROSION, Goal.ratio(2.2)),
+          new SmallUpdates(100, Table.CORROSION, Goal.ratio(2.5)),
+          new FileSize(Table.CORROSION),
           new BulkInsert(Table.ROWID),
           new BulkLoad(Table.ROWID),
           new BulkUpdate(RowSelection.SPREAD, Table.ROWID),
@@ -66,42 +66,45 @@ public final class EngineBench {
           new ReadBack(true, Goal.rate(100_000)),
           new ReadBack(false, Goal.rate(1_000_000)));
 
-  /// In the order in which they are run and listed.
-  private static final List<Benchmark> WORKS =
+  /// All benchmarks, in the order in which they are run and listed.
+  private static final List<Benchmark> BENCHMARKS =
       Stream.of(LOCAL, REMOTE, Mix.all()).<Benchmark>flatMap(List::stream).toList();
 
   private EngineBench() {}
 
-  /// The names of all works.
+  /// Returns the names of all benchmarks.
   public static List<String> names() {
-    return WORKS.stream().map(Benchmark::name).toList();
+    return BENCHMARKS.stream().map(Benchmark::name).toList();
   }
 
-  /// @param progress is told what is being done, for people
+  /// Runs the selected benchmarks.
+  ///
+  ///
+  /// @param progress receives progress messages
   public static EngineReport run(EngineSettings settings, Consumer<String> progress)
       throws IOException {
     Instant start = Instant.now();
     Machine machine = Machine.current();
     var results = new ArrayList<Result>();
-    Path parent = settings.folder();
-    Path folder =
+    Path parent = settings.directory();
+    Path directory =
         parent == null
             ? Files.createTempDirectory("verdigris-bench")
             : Files.createTempDirectory(parent, "verdigris-bench");
-    try (var lab = new DatabaseFactory(folder, new Scale(settings.scale()))) {
-      for (Benchmark work : WORKS) {
-        if (settings.wants(work.name())) {
-          boolean brief = settings.works().isEmpty() && work.goal().equals(Goal.NONE);
+    try (var databases = new DatabaseFactory(directory, new Scale(settings.scale()))) {
+      for (Benchmark benchmark : BENCHMARKS) {
+        if (settings.isSelected(benchmark.name())) {
+          boolean brief = settings.benchmarks().isEmpty() && benchmark.goal().equals(Goal.NONE);
           if (!brief) {
-            warmUp(work, lab);
+            warmUp(benchmark, databases);
           }
-          Result result = run(work, lab, brief ? 1 : settings.rounds());
+          Result result = run(benchmark, databases, brief ? 1 : settings.rounds());
           results.add(result);
           progress.accept(EngineReport.line(result));
         }
       }
     } finally {
-      Files.delete(folder);
+      Files.delete(directory);
     }
     return new EngineReport(
         settings,
@@ -109,35 +112,35 @@ public final class EngineBench {
         results);
   }
 
-  private static void warmUp(Benchmark work, DatabaseFactory lab) {
+  private static void warmUp(Benchmark benchmark, DatabaseFactory databases) {
     double nanos = 0;
     for (int round = 0;
-        round < WARM_UP_ROUNDS_MAX && nanos < WARM_UP_NANOS * lab.scale().factor();
+        round < WARM_UP_ROUNDS_MAX && nanos < WARM_UP_NANOS * databases.scale().factor();
         round++) {
-      long ours = round(work, lab, round).ours();
-      nanos += work.measure() == Measure.CPU_NANOS ? ours : WARM_UP_NANOS;
+      long replicated = round(benchmark, databases, round).replicated();
+      nanos += benchmark.quantity() == Quantity.CPU_NANOS ? replicated : WARM_UP_NANOS;
     }
   }
 
-  private static Result run(Benchmark work, DatabaseFactory lab, int count) {
+  private static Result run(Benchmark benchmark, DatabaseFactory databases, int count) {
     var rounds = new ArrayList<Round>();
     for (int round = 0; round < count; round++) {
-      rounds.add(round(work, lab, round));
+      rounds.add(round(benchmark, databases, round));
     }
-    return Result.of(work, work.operations(lab.scale()), rounds);
+    return Result.of(benchmark, benchmark.operations(databases.scale()), rounds);
   }
 
-  private static Round round(Benchmark work, DatabaseFactory lab, int number) {
+  private static Round round(Benchmark benchmark, DatabaseFactory databases, int number) {
     boolean plainFirst = number % 2 == 0;
-    Long plain = plainFirst ? plain(work, lab) : null;
-    long ours = measure(work.ours(lab));
-    plain = plainFirst ? plain : plain(work, lab);
-    lab.clear();
-    return new Round(plain, ours);
+    Long plain = plainFirst ? plain(benchmark, databases) : null;
+    long replicated = measure(benchmark.replicated(databases));
+    plain = plainFirst ? plain : plain(benchmark, databases);
+    databases.clear();
+    return new Round(plain, replicated);
   }
 
-  private static @Nullable Long plain(Benchmark work, DatabaseFactory lab) {
-    Trial trial = work.plain(lab);
+  private static @Nullable Long plain(Benchmark benchmark, DatabaseFactory databases) {
+    Trial trial = benchmark.plain(databases);
     return trial == null ? null : measure(trial);
   }
 

@@ -5,22 +5,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/// All results of one run, for machines and for people.
+/// The results of an engine run, as a table or as JSON.
 public final class EngineReport {
   private final EngineSettings settings;
-  private final ReportHeader envelope;
+  private final ReportHeader reportHeader;
   private final List<Result> results;
 
-  EngineReport(EngineSettings settings, ReportHeader envelope, List<Result> results) {
+  EngineReport(EngineSettings settings, ReportHeader reportHeader, List<Result> results) {
     this.settings = settings;
-    this.envelope = envelope;
+    this.reportHeader = reportHeader;
     this.results = List.copyOf(results);
   }
 
-  /// A table, a line per work. Ratios are ours to plain, the median of those of the rounds and
-  /// their outermost; rates are per CPU second.
+  /// Returns a table with one row per benchmark. Ratios are replicated to plain, shown as the
+  /// median and range over the rounds. Rates are per CPU second.
   public String table() {
-    Machine machine = envelope.machine();
+    Machine machine = reportHeader.machine();
     var text = new StringBuilder();
     text.append(machine.processors())
         .append(" x ")
@@ -38,42 +38,42 @@ public final class EngineReport {
         String.format(
             Locale.ROOT,
             "%-20s %12s %12s %6s %-13s %7s %14s  %s%n",
-            "work",
+            "benchmark",
             "plain",
-            "ours",
+            "replicated",
             "ratio",
             "",
             "goal",
-            "ours/s",
+            "replicated/s",
             "met"));
     results.forEach(result -> text.append(line(result)).append('\n'));
     return text.toString();
   }
 
   static String line(Result result) {
-    Benchmark work = result.work();
-    Spread plain = result.plain();
-    Spread ratio = result.ratio();
+    Benchmark benchmark = result.benchmark();
+    RoundStats plain = result.plain();
+    RoundStats ratio = result.ratio();
     Boolean met = result.isMet();
     return String.format(
         Locale.ROOT,
         "%-20s %12s %12s %6s %-13s %7s %14s  %s",
-        work.name(),
-        plain == null ? "" : amount(work.measure(), plain),
-        amount(work.measure(), result.ours()),
+        benchmark.name(),
+        plain == null ? "" : amount(benchmark.quantity(), plain),
+        amount(benchmark.quantity(), result.replicated()),
         ratio == null ? "" : String.format(Locale.ROOT, "%.2f", ratio.median()),
         ratio == null ? "" : String.format(Locale.ROOT, "(%.2f-%.2f)", ratio.min(), ratio.max()),
-        goal(work.goal()),
-        work.measure() == Measure.CPU_NANOS
-            ? String.format(Locale.ROOT, "%,.0f", result.rate(result.ours()))
+        goal(benchmark.goal()),
+        benchmark.quantity() == Quantity.CPU_NANOS
+            ? String.format(Locale.ROOT, "%,.0f", result.rate(result.replicated()))
             : "",
         met == null ? "" : met ? "yes" : "NO");
   }
 
-  private static String amount(Measure measure, Spread spread) {
+  private static String amount(Quantity measure, RoundStats stats) {
     return switch (measure) {
-      case CPU_NANOS -> String.format(Locale.ROOT, "%.1f ms", spread.median() / 1e6);
-      case BYTES -> String.format(Locale.ROOT, "%.1f MB", spread.median() / 1e6);
+      case CPU_NANOS -> String.format(Locale.ROOT, "%.1f ms", stats.median() / 1e6);
+      case BYTES -> String.format(Locale.ROOT, "%.1f MB", stats.median() / 1e6);
     };
   }
 
@@ -85,9 +85,9 @@ public final class EngineReport {
         : (ratio + " >=" + String.format(Locale.ROOT, "%.1fM", rate / 1e6)).strip();
   }
 
-  /// One object: when, where, how, and a list of results.
+  /// Returns a JSON object with the date, machine, settings and results.
   public String json() {
-    return envelope.json(
+    return reportHeader.json(
         json -> {
           json.writeName("settings");
           json.writeStartObject();
@@ -102,25 +102,25 @@ public final class EngineReport {
   }
 
   private static void write(JsonGenerator json, Result result) {
-    Benchmark work = result.work();
+    Benchmark benchmark = result.benchmark();
     json.writeStartObject();
-    json.writeStringProperty("work", work.name());
-    json.writeStringProperty("description", work.description());
-    json.writeStringProperty("table", work.table().ddl());
-    json.writeStringProperty("measure", work.measure().unit);
+    json.writeStringProperty("work", benchmark.name());
+    json.writeStringProperty("description", benchmark.description());
+    json.writeStringProperty("table", benchmark.table().ddl());
+    json.writeStringProperty("measure", benchmark.quantity().unit);
     json.writeNumberProperty("operations", result.operations());
-    json.writeStringProperty("unit", work.unit());
+    json.writeStringProperty("unit", benchmark.unit());
     if (result.plain() != null) {
-      write(json, "plain", work.measure(), result, result.plain());
+      write(json, "plain", benchmark.quantity(), result, result.plain());
     }
-    write(json, "ours", work.measure(), result, result.ours());
+    write(json, "ours", benchmark.quantity(), result, result.replicated());
     if (result.ratio() != null) {
       json.writeNumberProperty("ratio", result.ratio().median());
       json.writeNumberProperty("ratio_min", result.ratio().min());
       json.writeNumberProperty("ratio_max", result.ratio().max());
     }
-    number(json, "goal_ratio_max", work.goal().ratioMax());
-    number(json, "goal_rate_min", work.goal().rateMin());
+    number(json, "goal_ratio_max", benchmark.goal().ratioMax());
+    number(json, "goal_rate_min", benchmark.goal().rateMin());
     Boolean met = result.isMet();
     if (met != null) {
       json.writeBooleanProperty("met", met);
@@ -129,14 +129,14 @@ public final class EngineReport {
   }
 
   private static void write(
-      JsonGenerator json, String name, Measure measure, Result result, Spread spread) {
+      JsonGenerator json, String name, Quantity measure, Result result, RoundStats stats) {
     json.writeName(name);
     json.writeStartObject();
-    json.writeNumberProperty("median", (long) spread.median());
-    json.writeNumberProperty("min", (long) spread.min());
-    json.writeNumberProperty("max", (long) spread.max());
-    if (measure == Measure.CPU_NANOS) {
-      json.writeNumberProperty("per_cpu_second", Math.round(result.rate(spread)));
+    json.writeNumberProperty("median", (long) stats.median());
+    json.writeNumberProperty("min", (long) stats.min());
+    json.writeNumberProperty("max", (long) stats.max());
+    if (measure == Quantity.CPU_NANOS) {
+      json.writeNumberProperty("per_cpu_second", Math.round(result.rate(stats)));
     }
     json.writeEndObject();
   }

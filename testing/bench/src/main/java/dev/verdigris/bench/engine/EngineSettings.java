@@ -4,30 +4,32 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What to measure, and how thoroughly.
+/// Selects the engine benchmarks, their size and the number of rounds.
 ///
-/// @param works names of works, or beginnings that end with `*`; all if empty
-/// @param rounds measured rounds, from 1
-/// @param scale the factor on the size of each work, above 0; the goals are meant for 1
-/// @param folder where the databases are made; null for the system's own
-public record EngineSettings(List<String> works, int rounds, double scale, @Nullable Path folder) {
+///
+/// @param benchmarks benchmark names or prefixes followed by `*`; empty for all
+/// @param rounds the number of measured rounds, at least 1
+/// @param scale a positive factor for the size of each benchmark; the goals apply at 1
+/// @param directory where to create the databases, or null for the system's temporary directory
+public record EngineSettings(
+    List<String> benchmarks, int rounds, double scale, @Nullable Path directory) {
   public EngineSettings {
-    works = List.copyOf(works);
+    benchmarks = List.copyOf(benchmarks);
     if (rounds < 1) {
-      throw new IllegalArgumentException(rounds + " rounds");
+      throw new IllegalArgumentException("rounds must be at least 1, but is " + rounds);
     }
     if (!(scale > 0)) {
-      throw new IllegalArgumentException("a scale of " + scale);
+      throw new IllegalArgumentException("the scale must be positive, but is " + scale);
     }
-    for (String wanted : works) {
+    for (String wanted : benchmarks) {
       if (EngineBench.names().stream().noneMatch(name -> matches(wanted, name))) {
-        throw new IllegalArgumentException("no work " + wanted);
+        throw new IllegalArgumentException("unknown benchmark " + wanted);
       }
     }
   }
 
-  boolean wants(String name) {
-    return works.isEmpty() || works.stream().anyMatch(wanted -> matches(wanted, name));
+  boolean isSelected(String name) {
+    return benchmarks.isEmpty() || benchmarks.stream().anyMatch(wanted -> matches(wanted, name));
   }
 
   private static boolean matches(String wanted, String name) {

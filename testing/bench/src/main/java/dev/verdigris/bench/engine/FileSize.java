@@ -1,12 +1,13 @@
 package dev.verdigris.bench.engine;
 
-/// What is on disk after the insert, the update, the delete and a checkpoint, one after the other.
+/// Measures the file size after an insert, an update, a delete and a checkpoint.
 ///
-/// @param table where
+///
+/// @param table the table to write to
 record FileSize(Table table) implements Benchmark {
   @Override
   public String name() {
-    return table == Table.UPSTREAM ? "file" : "file-" + table.label();
+    return table == Table.CORROSION ? "file" : "file-" + table.label();
   }
 
   @Override
@@ -20,8 +21,8 @@ record FileSize(Table table) implements Benchmark {
   }
 
   @Override
-  public Measure measure() {
-    return Measure.BYTES;
+  public Quantity quantity() {
+    return Quantity.BYTES;
   }
 
   @Override
@@ -35,21 +36,21 @@ record FileSize(Table table) implements Benchmark {
   }
 
   @Override
-  public Trial plain(DatabaseFactory lab) {
-    return trial(lab.plainLoaded(table), lab);
+  public Trial plain(DatabaseFactory databases) {
+    return trial(databases.plainLoaded(table), databases);
   }
 
   @Override
-  public Trial ours(DatabaseFactory lab) {
-    return trial(lab.replicaLoaded(table), lab);
+  public Trial replicated(DatabaseFactory databases) {
+    return trial(databases.replicaLoaded(table), databases);
   }
 
-  private static Trial trial(Database database, DatabaseFactory lab) {
+  private static Trial trial(Database database, DatabaseFactory databases) {
     return Trial.measured(
         database,
         () -> {
-          BulkUpdate.update(database, lab.scale(), RowSelection.SPREAD);
-          BulkDelete.delete(database, lab.scale(), RowSelection.RANGE);
+          BulkUpdate.update(database, databases.scale(), RowSelection.SPREAD);
+          BulkDelete.delete(database, databases.scale(), RowSelection.RANGE);
           database.checkpoint();
           return DatabaseFactory.size(database.file());
         });

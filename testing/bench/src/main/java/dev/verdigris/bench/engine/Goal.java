@@ -2,10 +2,11 @@ package dev.verdigris.bench.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a work shall not cost more than.
+/// The performance target of a benchmark.
 ///
-/// @param ratioMax ours to plain; null if there is no such limit
-/// @param rateMin operations per CPU second of ours; null if there is no such limit
+///
+/// @param ratioMax the maximum ratio of replicated to plain cost, or null for none
+/// @param rateMin the minimum number of replicated operations per CPU second, or null for none
 record Goal(@Nullable Double ratioMax, @Nullable Double rateMin) {
   static final Goal NONE = new Goal(null, null);
 
@@ -21,8 +22,10 @@ record Goal(@Nullable Double ratioMax, @Nullable Double rateMin) {
     return new Goal(ratioMax, rateMin);
   }
 
-  /// @param ratio null if nothing plain was measured
-  /// @return null if there is no goal to be met
+  /// Returns whether the goal is met, or null if there is no goal.
+  ///
+  ///
+  /// @param ratio null if the benchmark has no plain variant
   @Nullable Boolean isMet(@Nullable Double ratio, double rate) {
     if (ratioMax == null && rateMin == null) {
       return null;

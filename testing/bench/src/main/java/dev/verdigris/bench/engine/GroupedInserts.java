@@ -6,11 +6,11 @@ import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreConfig;
 import java.util.concurrent.CountDownLatch;
 
-/// Transactions of one new row each, of several writers at once through a store, which lets those
-/// that wait share a commit; against one plain writer that commits each row by itself.
+/// Compares concurrent one-row inserts through a store, which uses group commit, with a single
+/// plain writer that commits each row separately.
 ///
-/// Ours counts the CPU time of all threads of Java: writers, the store's writer, and the thread
-/// that makes the checkpoints.
+/// The replicated variant counts the CPU time of all Java threads: the clients, the store's writer
+/// and the checkpoint thread.
 final class GroupedInserts implements Benchmark {
   private static final int ROWS = 100_000;
   private static final int WRITERS = 8;
@@ -25,14 +25,14 @@ final class GroupedInserts implements Benchmark {
 
   @Override
   public String name() {
-    return table == Table.UPSTREAM ? "group-commit" : "group-commit-" + table.label();
+    return table == Table.CORROSION ? "group-commit" : "group-commit-" + table.label();
   }
 
   @Override
   public String description() {
-    return "insert 100 k rows behind 1 M, 1 per transaction, "
+    return "insert 100 k rows after 1 M, 1 per transaction, "
         + WRITERS
-        + " writers at once, against one plain writer";
+        + " concurrent writers, compared with one plain writer";
   }
 
   @Override
@@ -60,13 +60,13 @@ final class GroupedInserts implements Benchmark {
   }
 
   @Override
-  public Trial plain(DatabaseFactory lab) {
-    PlainDatabase database = lab.plainLoaded(table);
-    int next = lab.scale().of(Rows.LOADED) + 1;
+  public Trial plain(DatabaseFactory databases) {
+    PlainDatabase database = databases.plainLoaded(table);
+    int next = databases.scale().of(Rows.LOADED) + 1;
     return Trial.timed(
         database,
         () -> {
-          for (int id = next; id < next + operations(lab.scale()); id++) {
+          for (int id = next; id < next + operations(databases.scale()); id++) {
             int row = id;
             database.transact(session -> Rows.insert(session, row, row));
           }
@@ -74,16 +74,16 @@ final class GroupedInserts implements Benchmark {
   }
 
   @Override
-  public Trial ours(DatabaseFactory lab) {
-    ReplicaDatabase loaded = lab.replicaLoaded(table);
+  public Trial replicated(DatabaseFactory databases) {
+    ReplicaDatabase loaded = databases.replicaLoaded(table);
     loaded.close();
     Store store =
         Store.open(
             StoreConfig.of(ReplicaConfig.file(loaded.file(), ReplicaDatabase.OWNER)),
             ReplicaDatabase.clock(),
             _ -> {});
-    int rowsEach = rowsEach(lab.scale());
-    int first = lab.scale().of(Rows.LOADED) + 1;
+    int rowsEach = rowsEach(databases.scale());
+    int first = databases.scale().of(Rows.LOADED) + 1;
     return new Trial() {
       @Override
       public long run() {
@@ -97,7 +97,8 @@ final class GroupedInserts implements Benchmark {
     };
   }
 
-  /// Virtual threads, as a node has one per request; what carries them lives on and is counted.
+  /// Writes from virtual threads, as a node does for requests. Their carrier threads outlive them,
+  /// so their CPU time is counted.
   private static void write(Store store, int first, int rowsEach) {
     var done = new CountDownLatch(WRITERS);
     for (int i = 0; i < WRITERS; i++) {

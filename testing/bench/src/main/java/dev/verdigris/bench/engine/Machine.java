@@ -9,9 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import tools.jackson.core.JsonGenerator;
 
-/// Where figures come from.
+/// Describes the machine that ran a benchmark.
 ///
-/// @param load the system's load average of the last minute, negative if unknown: what else ran
+///
+/// @param load the one-minute load average, which indicates competing work; negative if unknown
 public record Machine(
     String processor, int processors, String system, String java, String sqlite, double load) {
   public static Machine current() {
@@ -24,7 +25,7 @@ public record Machine(
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
   }
 
-  /// As the member `machine` of the object that is being written.
+  /// Writes the `machine` property of the current JSON object.
   void write(JsonGenerator json) {
     json.writeName("machine");
     json.writeStartObject();
@@ -45,7 +46,7 @@ public record Machine(
     }
   }
 
-  /// As Linux knows it.
+  /// Returns the CPU model that Linux reports.
   private static String processorName() {
     Path file = Path.of("/proc/cpuinfo");
     if (!Files.isReadable(file)) {

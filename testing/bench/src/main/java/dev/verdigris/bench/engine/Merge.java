@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Bulk merges: versions of a thousand rows, a transaction each.
-final class Merge extends RemoteWork {
+/// Measures bulk merges of versions with 1,000 rows, one version per transaction.
+final class Merge extends MergeBenchmark {
   private static final int ROWS_PER_VERSION = 1_000;
   private static final long SEED = 1337;
 
-  /// What the author did.
+  /// The operation that the remote actor performed.
   enum Kind {
     INSERT("new rows of 3 cells each", 200_000),
     UPDATE("newer versions of 3 cells of 200 k rows anywhere in 1 M", 200_000),
@@ -33,7 +33,10 @@ final class Merge extends RemoteWork {
   private final Kind kind;
   private final boolean fromBytes;
 
-  /// @param fromBytes whether what is merged is decoded first, as it comes from a peer
+  /// Creates the benchmark.
+  ///
+  ///
+  /// @param fromBytes whether to include decoding the changes from the wire format
   Merge(String name, Kind kind, boolean fromBytes, Goal goal) {
     super(name, goal);
     this.kind = kind;
@@ -48,22 +51,22 @@ final class Merge extends RemoteWork {
   }
 
   @Override
-  public Trial ours(DatabaseFactory lab) {
+  public Trial replicated(DatabaseFactory databases) {
     if (!fromBytes) {
-      return super.ours(lab);
+      return super.replicated(databases);
     }
     List<Encoded> encoded =
-        arriving(script(lab.scale())).stream()
+        arriving(script(databases.scale())).stream()
             .flatMap(List::stream)
             .map(Changeset.Full.class::cast)
             .map(Encoded::of)
             .toList();
-    ReplicaDatabase database = replicaBefore(lab);
+    ReplicaDatabase database = prepareReplica(databases);
     return Trial.timed(
         database, () -> encoded.forEach(one -> database.replica().apply(List.of(one.decode()))));
   }
 
-  /// A version with its changes as bytes.
+  /// A version whose changes are encoded.
   private record Encoded(Changeset.Full bare, byte[] changes) {
     static Encoded of(Changeset.Full full) {
       return new Encoded(with(full, List.of()), ChangesetCodec.encode(full.changes()));
@@ -125,17 +128,17 @@ final class Merge extends RemoteWork {
   }
 
   @Override
-  PlainDatabase plainBefore(DatabaseFactory lab) {
+  PlainDatabase preparePlain(DatabaseFactory databases) {
     return switch (kind) {
-      case INSERT -> lab.plain(table());
-      case UPDATE, DELETE -> lab.plainLoaded(table());
+      case INSERT -> databases.plain(table());
+      case UPDATE, DELETE -> databases.plainLoaded(table());
       case REVIVE ->
           PlainDatabase.open(
-              lab.copy(
+              databases.copy(
                   "plain with deletes",
                   path -> {
-                    try (PlainDatabase database = lab.plainLoaded(table())) {
-                      script(Kind.DELETE, lab.scale()).run(database);
+                    try (PlainDatabase database = databases.plainLoaded(table())) {
+                      script(Kind.DELETE, databases.scale()).run(database);
                       database.checkpoint();
                       DatabaseFactory.copy(database.file(), path);
                     }
@@ -144,17 +147,17 @@ final class Merge extends RemoteWork {
   }
 
   @Override
-  ReplicaDatabase replicaBefore(DatabaseFactory lab) {
+  ReplicaDatabase prepareReplica(DatabaseFactory databases) {
     return switch (kind) {
-      case INSERT -> lab.replica(table());
-      case UPDATE, DELETE -> lab.replicaLoaded(table());
+      case INSERT -> databases.replica(table());
+      case UPDATE, DELETE -> databases.replicaLoaded(table());
       case REVIVE ->
           ReplicaDatabase.open(
-              lab.copy(
+              databases.copy(
                   "replica with deletes",
                   path -> {
-                    try (ReplicaDatabase database = lab.replicaLoaded(table())) {
-                      apply(database, script(Kind.DELETE, lab.scale()).wholes(1));
+                    try (ReplicaDatabase database = databases.replicaLoaded(table())) {
+                      apply(database, script(Kind.DELETE, databases.scale()).completeChangesets(1));
                       database.checkpoint();
                       DatabaseFactory.copy(database.file(), path);
                     }
@@ -162,9 +165,9 @@ final class Merge extends RemoteWork {
     };
   }
 
-  /// The author's versions before these are the deletes.
+  /// For resurrections, the remote actor's earlier versions are the deletes.
   @Override
   List<List<Changeset>> arriving(Script script) {
-    return script.wholes(kind == Kind.REVIVE ? 1 + script.batches().size() : 1);
+    return script.completeChangesets(kind == Kind.REVIVE ? 1 + script.batches().size() : 1);
   }
 }

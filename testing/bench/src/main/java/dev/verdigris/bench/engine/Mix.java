@@ -8,21 +8,22 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/// The mixes of Corrosion's benchmark: versions of ten operations, so many of them in a
-/// transaction, on one or four tables of a million rows.
-final class Mix extends RemoteWork {
+/// The workload mixes of Corrosion's benchmark: versions of ten operations, merged in batches into
+/// one or four tables of a million rows.
+final class Mix extends MergeBenchmark {
   private static final int OPERATIONS_PER_VERSION = 10;
   private static final int VERSIONS = 5_000;
   private static final long SEED = 1337;
 
-  /// What the operations are.
+  /// The mix of operations.
   enum Kind {
-    /// New keys behind the others.
+    /// Inserts with keys above the existing ones.
     INSERT(100, 0),
     UPDATE(0, 100),
     DELETE(0, 0),
     MIXED(40, 50),
-    /// The same; each version comes in two pieces, in different transactions.
+    /// Like `MIXED`, but each version arrives in two chunks that are merged in different
+    /// transactions.
     PARTIAL(40, 50);
 
     private final int insertPercent;
@@ -48,7 +49,7 @@ final class Mix extends RemoteWork {
         IntStream.range(0, tables).mapToObj(i -> Table.NAME + (i == 0 ? "" : "_" + i)).toList();
   }
 
-  /// All of them.
+  /// Returns every combination of mix, table count and batch size.
   static List<Mix> all() {
     var all = new ArrayList<Mix>();
     for (Kind kind : Kind.values()) {
@@ -69,7 +70,7 @@ final class Mix extends RemoteWork {
           case UPDATE -> "updates of 3 cells";
           case DELETE -> "deletes";
           case MIXED -> "40 % inserts, 50 % updates, 10 % deletes";
-          case PARTIAL -> "the mixed ones, each version in two pieces";
+          case PARTIAL -> "mixed operations, each version in two chunks";
         };
     return "merge "
         + versionsPerBatch
@@ -92,7 +93,7 @@ final class Mix extends RemoteWork {
 
   @Override
   Script script(Scale scale) {
-    var rows = new RowsOf(scale.of(Rows.LOADED), tables.size());
+    var rows = new OperationGenerator(scale.of(Rows.LOADED), tables.size());
     var operations = new ArrayList<Operation>();
     for (int i = 0; i < scale.of(VERSIONS) * OPERATIONS_PER_VERSION; i++) {
       operations.add(rows.next());
@@ -100,18 +101,18 @@ final class Mix extends RemoteWork {
     return Script.of(operations, OPERATIONS_PER_VERSION, versionsPerBatch);
   }
 
-  /// Chooses rows so that each operation does something.
-  private final class RowsOf {
+  /// Generates operations, choosing rows so that none is a no-op.
+  private final class OperationGenerator {
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final int loaded;
 
-    /// By table and key: 1 for a row that was loaded, 2 and more for one that was updated, 0
-    /// for one that was deleted.
+    /// Indexed by table and key: 1 for a loaded row, 2 or more for an updated row, and 0 for a
+    /// deleted row.
     private final short[][] columnVersions;
 
     private final int[] inserted;
 
-    RowsOf(int loaded, int tableCount) {
+    OperationGenerator(int loaded, int tableCount) {
       this.loaded = loaded;
       columnVersions = new short[tableCount][loaded + 1];
       for (short[] versions : columnVersions) {
@@ -127,7 +128,7 @@ final class Mix extends RemoteWork {
       if (roll < kind.insertPercent) {
         return Operation.insert(name, loaded + ++inserted[table], 1);
       }
-      int id = anyAlive(table);
+      int id = randomExistingRow(table);
       if (roll < kind.insertPercent + kind.updatePercent) {
         return Operation.update(name, id, ++columnVersions[table][id]);
       }
@@ -135,7 +136,7 @@ final class Mix extends RemoteWork {
       return Operation.delete(name, id);
     }
 
-    private int anyAlive(int table) {
+    private int randomExistingRow(int table) {
       int id = 1 + random.nextInt(loaded);
       while (columnVersions[table][id] == 0) {
         id = 1 + random.nextInt(loaded);
@@ -146,19 +147,19 @@ final class Mix extends RemoteWork {
 
   @Override
   List<List<Changeset>> arriving(Script script) {
-    return kind == Kind.PARTIAL ? script.halves() : script.wholes(1);
+    return kind == Kind.PARTIAL ? script.splitChangesets() : script.completeChangesets(1);
   }
 
   @Override
-  PlainDatabase plainBefore(DatabaseFactory lab) {
+  PlainDatabase preparePlain(DatabaseFactory databases) {
     return PlainDatabase.open(
-        lab.copy(
+        databases.copy(
             "plain, tables: " + tables.size(),
             path -> {
               try (PlainDatabase database = PlainDatabase.open(path)) {
                 for (String name : tables) {
                   database.connection().exec(table().ddl(name));
-                  Rows.load(database, name, lab.scale().of(Rows.LOADED));
+                  Rows.load(database, name, databases.scale().of(Rows.LOADED));
                 }
                 database.checkpoint();
               }
@@ -166,15 +167,15 @@ final class Mix extends RemoteWork {
   }
 
   @Override
-  ReplicaDatabase replicaBefore(DatabaseFactory lab) {
+  ReplicaDatabase prepareReplica(DatabaseFactory databases) {
     return ReplicaDatabase.open(
-        lab.copy(
+        databases.copy(
             "replica, tables: " + tables.size(),
             path -> {
               try (ReplicaDatabase database = ReplicaDatabase.open(path)) {
                 for (String name : tables) {
                   database.applySchema(table().ddl(name));
-                  Rows.load(database, name, lab.scale().of(Rows.LOADED));
+                  Rows.load(database, name, databases.scale().of(Rows.LOADED));
                 }
                 database.checkpoint();
               }

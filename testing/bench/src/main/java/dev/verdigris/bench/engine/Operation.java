@@ -9,11 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What another actor did to one row: as changes, and as the statement that comes to the same.
+/// A remote actor's operation on one row, available as changes and as the equivalent SQL statement.
 ///
-/// @param table the table's name
-/// @param causalLength the row's after it
-/// @param columnVersion of the cells it wrote
+///
+/// @param table the table name
+/// @param causalLength the row's causal length after the operation
+/// @param columnVersion the column version of the written cells
 record Operation(
     Kind kind,
     String table,
@@ -55,7 +56,7 @@ record Operation(
         new SqlValue.Int(1664525L * (id + columnVersion) + 1013904223 & 0xffffffffL));
   }
 
-  /// How many changes it makes.
+  /// Returns the number of changes that the operation produces.
   int changeCount() {
     return switch (kind) {
       case INSERT -> causalLength == 1 ? 3 : 4;
@@ -81,7 +82,7 @@ record Operation(
     return new Change(table, key, column, value, columnVersion, causalLength, seq);
   }
 
-  /// What a node that only stores rows would run.
+  /// Runs the equivalent SQL statement, as a database without replication would.
   void run(Database.Session session) {
     String sql =
         switch (kind) {

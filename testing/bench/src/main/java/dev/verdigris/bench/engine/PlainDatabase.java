@@ -8,7 +8,7 @@ import dev.verdigris.store.ReplicaConfig;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// SQLite as it is, set up as a replica sets it up.
+/// A plain SQLite database with the same settings as a replica.
 final class PlainDatabase implements Database {
   private final Connection connection;
   private final Path file;

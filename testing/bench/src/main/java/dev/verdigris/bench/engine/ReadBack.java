@@ -5,7 +5,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
-/// Reading our own versions back, as they are read after each commit and for peers that sync.
+/// Measures reading local versions back, as a node does after each commit and when serving a sync.
 final class ReadBack implements Benchmark {
   private static final int VERSIONS = 50_000;
   private static final int CHANGES = 99_999;
@@ -15,7 +15,11 @@ final class ReadBack implements Benchmark {
   private final boolean small;
   private final Goal goal;
 
-  /// @param small many versions of two changes each, instead of a big one several times
+  /// Creates the benchmark.
+  ///
+  ///
+  /// @param small whether to read many versions of two changes instead of one large version
+  ///     repeatedly
   ReadBack(boolean small, Goal goal) {
     this.small = small;
     this.goal = goal;
@@ -29,13 +33,13 @@ final class ReadBack implements Benchmark {
   @Override
   public String description() {
     return small
-        ? "read back own versions of 2 changes, one by one"
-        : "read back an own version of 100 k changes";
+        ? "read back local versions of 2 changes, one by one"
+        : "read back a local version of 100 k changes";
   }
 
   @Override
   public Table table() {
-    return Table.UPSTREAM;
+    return Table.CORROSION;
   }
 
   @Override
@@ -58,31 +62,31 @@ final class ReadBack implements Benchmark {
   }
 
   @Override
-  public @Nullable Trial plain(DatabaseFactory lab) {
+  public @Nullable Trial plain(DatabaseFactory databases) {
     return null;
   }
 
   @Override
-  public Trial ours(DatabaseFactory lab) {
+  public Trial replicated(DatabaseFactory databases) {
     ReplicaDatabase database =
         ReplicaDatabase.open(
-            lab.copy(
+            databases.copy(
                 name(),
                 path -> {
-                  try (ReplicaDatabase made = ReplicaDatabase.open(path)) {
-                    made.applySchema(table().ddl());
+                  try (ReplicaDatabase created = ReplicaDatabase.open(path)) {
+                    created.applySchema(table().ddl());
                     if (small) {
-                      writeSmall(made, lab.scale());
+                      writeSmall(created, databases.scale());
                     } else {
-                      Rows.load(made, Table.NAME, rows(lab.scale()));
+                      Rows.load(created, Table.NAME, rows(databases.scale()));
                     }
-                    made.checkpoint();
+                    created.checkpoint();
                   }
                 }));
-    return Trial.timed(database, () -> read(database, lab.scale()));
+    return Trial.timed(database, () -> read(database, databases.scale()));
   }
 
-  /// Two cells of a row each.
+  /// Writes versions that each update two cells of one row.
   private static void writeSmall(ReplicaDatabase database, Scale scale) {
     Rows.load(database, Table.NAME, scale.of(VERSIONS));
     for (int id = 1; id <= scale.of(VERSIONS); id++) {
@@ -106,12 +110,13 @@ final class ReadBack implements Benchmark {
       for (int i = 0; i < scale.of(VERSIONS); i++) {
         read(database, new DbVersion(2L + i), changes);
       }
-      InvariantViolation.check(changes[0] == 2L * scale.of(VERSIONS), "all is read back");
+      InvariantViolation.check(
+          changes[0] == 2L * scale.of(VERSIONS), "all changes must be read back");
     } else {
       for (int i = 0; i < READS; i++) {
         read(database, new DbVersion(1), changes);
       }
-      InvariantViolation.check(changes[0] == operations(scale), "all is read back");
+      InvariantViolation.check(changes[0] == operations(scale), "all changes must be read back");
     }
   }
 

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A replica with its default settings.
+/// A replica with default settings.
 final class ReplicaDatabase implements Database {
-  /// Whose it is if it is new.
+  /// The actor ID of a newly created replica.
   static final ActorId OWNER = new ActorId(0, 1);
 
   private final Replica replica;

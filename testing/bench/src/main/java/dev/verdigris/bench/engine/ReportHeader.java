@@ -8,14 +8,15 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// What all results say of themselves.
+/// The metadata common to all reports.
 ///
-/// @param bench which measurement
-/// @param took of the whole run
+///
+/// @param bench the subcommand name
+/// @param took the duration of the whole run
 public record ReportHeader(String bench, Machine machine, Instant start, Duration took) {
   private static final JsonFactory FACTORY = new JsonFactory();
 
-  /// One object: when and where, then the members that `rest` writes.
+  /// Returns a JSON object with this metadata, followed by the properties that `rest` writes.
   public String json(Consumer<JsonGenerator> rest) {
     var out = new StringWriter();
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {

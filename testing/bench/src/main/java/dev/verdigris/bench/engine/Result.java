@@ -5,36 +5,44 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// What came out of a work.
+/// The result of a benchmark.
 ///
-/// @param operations of one round
-/// @param plain null if the work has no plain variant
-/// @param ratio ours to plain in each round, not of the medians; null if there is no plain variant
+///
+/// @param operations the number of operations per round
+/// @param plain null if the benchmark has no plain variant
+/// @param ratio the per-round ratios of replicated to plain cost (not the ratio of the medians), or
+///     null if there is no plain variant
 record Result(
-    Benchmark work, long operations, @Nullable Spread plain, Spread ours, @Nullable Spread ratio) {
-  static Result of(Benchmark work, long operations, List<Round> rounds) {
+    Benchmark benchmark,
+    long operations,
+    @Nullable RoundStats plain,
+    RoundStats replicated,
+    @Nullable RoundStats ratio) {
+  static Result of(Benchmark benchmark, long operations, List<Round> rounds) {
     List<Long> plain = rounds.stream().map(Round::plain).filter(Objects::nonNull).toList();
-    Spread ours = Spread.of(rounds.stream().map(Round::ours).toList());
+    RoundStats replicated = RoundStats.of(rounds.stream().map(Round::replicated).toList());
     return plain.isEmpty()
-        ? new Result(work, operations, null, ours, null)
+        ? new Result(benchmark, operations, null, replicated, null)
         : new Result(
-            work,
+            benchmark,
             operations,
-            Spread.of(plain),
-            ours,
-            Spread.of(
+            RoundStats.of(plain),
+            replicated,
+            RoundStats.of(
                 rounds.stream()
-                    .map(round -> (double) round.ours() / Objects.requireNonNull(round.plain()))
+                    .map(
+                        round ->
+                            (double) round.replicated() / Objects.requireNonNull(round.plain()))
                     .toList()));
   }
 
-  /// Operations per CPU second.
-  double rate(Spread spread) {
-    return operations * (double) TimeUnit.SECONDS.toNanos(1) / Math.max(1, spread.median());
+  /// Returns the operations per CPU second.
+  double rate(RoundStats stats) {
+    return operations * (double) TimeUnit.SECONDS.toNanos(1) / Math.max(1, stats.median());
   }
 
-  /// Null if there is no goal.
+  /// Returns whether the goal is met, or null if there is no goal.
   @Nullable Boolean isMet() {
-    return work.goal().isMet(ratio == null ? null : ratio.median(), rate(ours));
+    return benchmark.goal().isMet(ratio == null ? null : ratio.median(), rate(replicated));
   }
 }

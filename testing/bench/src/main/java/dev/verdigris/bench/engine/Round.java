@@ -2,7 +2,8 @@ package dev.verdigris.bench.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/// What one run of each variant measured, one right after the other.
+/// The measurements of both variants, run back to back.
 ///
-/// @param plain null if the work has no such variant
-record Round(@Nullable Long plain, long ours) {}
+///
+/// @param plain null if the benchmark has no plain variant
+record Round(@Nullable Long plain, long replicated) {}

@@ -1,18 +1,17 @@
 package dev.verdigris.bench.engine;
 
-/// Which rows of a loaded table a statement is about.
+/// Selects the rows of a loaded table that a statement affects.
 enum RowSelection {
-  /// Rows with one or several neighbours between them that are left alone: most pages are
-  /// touched, and plain SQLite has to look at every row.
+  /// Every nth row. Most pages are modified, and plain SQLite must scan every row.
   SPREAD("", "spread over the table", 4),
-  /// Rows that stand together: the fewest pages, and the cheapest case for plain SQLite. What a
-  /// trigger alone costs it there is more than half of what is allowed.
-  RANGE("-range", "neighbours", 6);
+  /// A contiguous key range. This modifies the fewest pages and is the cheapest case for plain
+  /// SQLite, so the overhead of a trigger alone uses more than half of the allowed cost.
+  RANGE("-range", "contiguous", 6);
 
   final String suffix;
   final String description;
 
-  /// How many times as dear as a plain statement ours may be.
+  /// The maximum acceptable ratio of replicated to plain cost.
   final double ratioMax;
 
   RowSelection(String suffix, String description, double ratioMax) {
@@ -21,7 +20,7 @@ enum RowSelection {
     this.description = description;
   }
 
-  /// The condition that `wanted` of the keys from 1 to `loaded` fulfil, or about as many.
+  /// Returns an SQL condition that matches about `wanted` of the keys from 1 to `loaded`.
   String condition(int loaded, int wanted) {
     return switch (this) {
       case SPREAD -> "id % " + Math.max(1, loaded / wanted) + " = 0";

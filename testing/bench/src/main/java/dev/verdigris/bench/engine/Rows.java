@@ -3,15 +3,15 @@ package dev.verdigris.bench.engine;
 import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
 
-/// The rows that works write: as in Corrosion's benchmark, a short text, zero, and a number of 32
-/// bits from a linear congruential generator.
+/// Generates benchmark rows like those of Corrosion's benchmark: a short string, zero, and a 32-bit
+/// number from a linear congruential generator.
 final class Rows {
-  /// Rows of a loaded table, at full scale.
+  /// The number of rows in a loaded table at full scale.
   static final int LOADED = 1_000_000;
 
   private Rows() {}
 
-  /// Fills an empty table with one statement: keys from 1 to `rows`.
+  /// Fills an empty table with keys from 1 to `rows` in one statement.
   static void load(Database database, String table, int rows) {
     database.transact(
         session -> {
@@ -28,7 +28,7 @@ final class Rows {
         });
   }
 
-  /// Inserts rows one by one: keys from `first` to `last`.
+  /// Inserts rows with keys from `first` to `last`, one at a time.
   static void insert(Database.Session session, int first, int last) {
     long seed = first;
     try (Statement statement = session.prepare(Table.INSERT)) {

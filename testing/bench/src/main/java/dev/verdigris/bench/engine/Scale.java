@@ -1,8 +1,8 @@
 package dev.verdigris.bench.engine;
 
-/// The size of all works relative to the goals' own.
+/// The size of the benchmarks relative to the size at which the goals apply.
 record Scale(double factor) {
-  /// `full` at this scale, one at least.
+  /// Returns `full` multiplied by the factor, but at least 1.
   int of(int full) {
     return (int) Math.max(1, Math.round(full * factor));
   }

@@ -10,16 +10,17 @@ import dev.verdigris.model.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What another actor wrote, ready to be merged or to be run as plain statements.
+/// A remote actor's writes, which can be merged as changesets or run as plain statements.
 ///
-/// @param batches what is merged in one transaction each: versions, and their operations
+///
+/// @param batches the operations, grouped by merge transaction and then by version
 record Script(List<List<List<Operation>>> batches) {
-  /// Whose transactions they are.
+  /// The remote actor.
   static final ActorId AUTHOR = new ActorId(0, 2);
 
   private static final Timestamp TIMESTAMP = new Timestamp(1L << 32);
 
-  /// Operations in versions of so many each, in batches of so many versions each.
+  /// Groups operations into versions, and versions into batches, of the given sizes.
   static Script of(List<Operation> operations, int perVersion, int versionsPerBatch) {
     return new Script(groups(groups(operations, perVersion), versionsPerBatch));
   }
@@ -44,25 +45,26 @@ record Script(List<List<List<Operation>>> batches) {
         .sum();
   }
 
-  /// What arrives, by batch; each version whole.
+  /// Returns the changesets by batch, one per version.
   ///
-  /// @param first the author's first version
-  List<List<Changeset>> wholes(long first) {
+  ///
+  /// @param first the number of the first version
+  List<List<Changeset>> completeChangesets(long first) {
     var arriving = new ArrayList<List<Changeset>>();
     long version = first;
     for (List<List<Operation>> batch : batches) {
       var changesets = new ArrayList<Changeset>();
       for (List<Operation> operations : batch) {
-        changesets.add(piece(version++, operations, 0, operations.size()));
+        changesets.add(chunk(version++, operations, 0, operations.size()));
       }
       arriving.add(List.copyOf(changesets));
     }
     return arriving;
   }
 
-  /// What arrives if every version comes in two pieces: those of a batch first without their
-  /// ends, then the ends. Versions of one operation come whole.
-  List<List<Changeset>> halves() {
+  /// Returns the changesets with every version split into two chunks. Each batch becomes a batch of
+  /// first chunks followed by a batch of second chunks. Versions with one operation are not split.
+  List<List<Changeset>> splitChangesets() {
     var arriving = new ArrayList<List<Changeset>>();
     long version = 1;
     for (List<List<Operation>> batch : batches) {
@@ -71,9 +73,9 @@ record Script(List<List<List<Operation>>> batches) {
       for (List<Operation> operations : batch) {
         int half = operations.size() / 2;
         if (half > 0) {
-          beginnings.add(piece(version, operations, 0, half));
+          beginnings.add(chunk(version, operations, 0, half));
         }
-        ends.add(piece(version++, operations, half, operations.size()));
+        ends.add(chunk(version++, operations, half, operations.size()));
       }
       arriving.add(List.copyOf(beginnings));
       arriving.add(List.copyOf(ends));
@@ -81,7 +83,7 @@ record Script(List<List<List<Operation>>> batches) {
     return arriving;
   }
 
-  private static Changeset.Full piece(long version, List<Operation> operations, int from, int to) {
+  private static Changeset.Full chunk(long version, List<Operation> operations, int from, int to) {
     var changes = new ArrayList<Change>();
     for (int seq = from; seq < to; seq++) {
       operations.get(seq).changes(new Seq(seq), changes::add);
@@ -95,7 +97,7 @@ record Script(List<List<List<Operation>>> batches) {
         TIMESTAMP);
   }
 
-  /// Runs the statements, a transaction per batch.
+  /// Runs the statements with one transaction per batch.
   void run(Database database) {
     for (List<List<Operation>> batch : batches) {
       database.transact(

@@ -1,7 +1,7 @@
 package dev.verdigris.bench.engine;
 
-/// Transactions of a few new rows each, one after the other, behind a million rows.
-final class SmallInserts extends LocalWork {
+/// Appends rows to a table of a million rows in small sequential transactions.
+final class SmallInserts extends LocalWriteBenchmark {
   private static final int ROWS = 100_000;
 
   private final int rowsEach;
@@ -13,7 +13,7 @@ final class SmallInserts extends LocalWork {
 
   @Override
   public String description() {
-    return "insert 100 k rows behind 1 M, " + rowsEach + " per transaction";
+    return "insert 100 k rows after 1 M, " + rowsEach + " per transaction";
   }
 
   @Override

@@ -3,8 +3,8 @@ package dev.verdigris.bench.engine;
 import dev.verdigris.sqlite.Statement;
 import java.util.SplittableRandom;
 
-/// Transactions that each change three columns of a few rows anywhere among a million.
-final class SmallUpdates extends LocalWork {
+/// Updates three columns of random rows in a table of a million rows, in small transactions.
+final class SmallUpdates extends LocalWriteBenchmark {
   private static final int ROWS = 100_000;
   private static final long SEED = 1337;
 

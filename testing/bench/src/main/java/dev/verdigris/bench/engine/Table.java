@@ -3,28 +3,28 @@ package dev.verdigris.bench.engine;
 import dev.verdigris.sqlite.Statement;
 import java.util.Locale;
 
-/// The tables that are written to. All have an integer key and three other columns.
+/// The benchmark tables. Each has an integer key and three other columns.
 enum Table {
-  /// As in Corrosion's own benchmark, which the goals are meant for.
-  UPSTREAM(
+  /// The table of Corrosion's benchmark, to which the goals apply.
+  CORROSION(
       "id INTEGER NOT NULL PRIMARY KEY, value TEXT, counter INTEGER, random INTEGER",
       " WITHOUT ROWID"),
-  /// The same columns in the table that SQLite makes if nothing else is said.
+  /// The same columns in an ordinary rowid table.
   ROWID("id INTEGER NOT NULL PRIMARY KEY, value TEXT, counter INTEGER, random INTEGER", ""),
-  /// The same with a unique column beside the key.
+  /// A rowid table with a `UNIQUE` column.
   UNIQUE("id INTEGER NOT NULL PRIMARY KEY, value TEXT UNIQUE, counter INTEGER, random INTEGER", ""),
-  /// The same with a reference to a row of another table.
+  /// A rowid table with a foreign key.
   REFERENCE(
       "id INTEGER NOT NULL PRIMARY KEY, value TEXT, counter INTEGER REFERENCES owner, "
           + "random INTEGER",
       ""),
-  /// Both.
+  /// A rowid table with both a `UNIQUE` column and a foreign key.
   BOTH(
       "id INTEGER NOT NULL PRIMARY KEY, value TEXT UNIQUE, counter INTEGER REFERENCES owner, "
           + "random INTEGER",
       "");
 
-  /// Its name in SQL.
+  /// The SQL table name.
   static final String NAME = "bench";
 
   static final String INSERT =
@@ -46,7 +46,7 @@ enum Table {
     return columns.contains("REFERENCES owner");
   }
 
-  /// Writes what must be there before the first row.
+  /// Inserts the parent row that the foreign key needs, if the table has one.
   void begin(Database database) {
     if (hasOwner()) {
       database.transact(
@@ -58,7 +58,7 @@ enum Table {
     }
   }
 
-  /// The statement that makes such a table under another name.
+  /// Returns the `CREATE TABLE` statement for this table under another name.
   String ddl(String name) {
     return "CREATE TABLE " + name + "(" + columns + ")" + options;
   }

@@ -1,21 +1,22 @@
 package dev.verdigris.bench.engine;
 
-/// A variant of a work made ready, to be run once.
+/// A prepared benchmark variant that runs once.
 interface Trial extends AutoCloseable {
-  /// Does the work.
+  /// Runs the workload.
   ///
-  /// @return what is measured: see [Benchmark#measure]
+  ///
+  /// @return the measured value; see [Benchmark#quantity]
   long run();
 
   @Override
   void close();
 
-  /// A trial that does something to a database and is measured by the CPU time of this thread.
+  /// Returns a trial that measures the CPU time of `work` on the calling thread.
   static Trial timed(Database database, Runnable work) {
     return measured(database, () -> Cpu.nanosOf(work));
   }
 
-  /// A trial that finds its own number.
+  /// Returns a trial whose value is computed by `work`.
   static Trial measured(Database database, Measured work) {
     return new Trial() {
       @Override
@@ -30,7 +31,7 @@ interface Trial extends AutoCloseable {
     };
   }
 
-  /// Finds the number of a trial.
+  /// Runs a workload and returns the measured value.
   @FunctionalInterface
   interface Measured {
     long run();

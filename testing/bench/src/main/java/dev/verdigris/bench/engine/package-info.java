@@ -1,10 +1,8 @@
-/// What replicating costs the database: each work once on plain tables, once on replicated ones.
+/// Measures the overhead of replication by running each benchmark on plain tables and on replicated
+/// tables. Start with `EngineBench.run`, then `Benchmark` and any of its implementations.
 ///
-/// - Not here: the command line (`verdigris.bench`); what a cluster does (`docs/performance.md`).
-/// - Imports: book, intake, model, sqlite, store, time, wire. Imported by: bench.
-/// - Thread: one; the CPU time that counts is that thread's.
-/// - Start at: `EngineBench.run`, then `Benchmark` and any of the works.
-/// - Sources: the tables and mixes of Corrosion's `corro-agent/benches/process_changes.rs`.
+/// Benchmarks run on one thread and, unless they state otherwise, measure that thread's CPU time.
+/// The tables and mixes come from Corrosion's `corro-agent/benches/process_changes.rs`.
 @NullMarked
 package dev.verdigris.bench.engine;
 

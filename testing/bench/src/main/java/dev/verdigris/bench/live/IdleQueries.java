@@ -1,16 +1,16 @@
 package dev.verdigris.bench.live;
 
 import dev.verdigris.bench.engine.Cpu;
-import dev.verdigris.bench.scenario.Figure;
+import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What live queries cost a transaction that they have nothing to do with.
+/// Measures the cost that live queries add to transactions that do not affect them.
 record IdleQueries(int queries, int transactions) implements Scenario {
-  /// Customers whose orders are written.
+  /// The number of customers whose orders are updated.
   private static final int WRITTEN = 10;
 
   @Override
@@ -21,55 +21,55 @@ record IdleQueries(int queries, int transactions) implements Scenario {
   @Override
   public String description() {
     return queries
-        + " live queries on other rows and other tables than "
+        + " live queries on rows and tables that are unaffected by "
         + transactions
-        + " transactions write";
+        + " transactions";
   }
 
   @Override
-  public List<Figure> run(Consumer<String> progress) throws IOException {
+  public List<Measurement> run(Consumer<String> progress) throws IOException {
     int orders = WRITTEN * OrdersFixture.ORDERS_PER_CUSTOMER + queries;
-    try (var market = new OrdersFixture(orders);
-        var audience = new SubscriberThread(market.live())) {
-      audience.follow("SELECT id, stamp FROM orders WHERE customer = 0");
-      var figures = new ArrayList<Figure>();
-      cpuMicros(market, 0); // so that the JVM has compiled what is measured
-      double alone = cpuMicros(market, 1);
-      figures.add(Figure.of("CPU per transaction, one live query", alone, "us"));
+    try (var fixture = new OrdersFixture(orders);
+        var subscriber = new SubscriberThread(fixture.live())) {
+      subscriber.subscribe("SELECT id, stamp FROM orders WHERE customer = 0");
+      var measurements = new ArrayList<Measurement>();
+      cpuMicros(fixture, 0); // warms up the JIT
+      double alone = cpuMicros(fixture, 1);
+      measurements.add(Measurement.of("CPU per transaction, one live query", alone, "us"));
       double before = alone;
       int round = 2;
       for (String table : List.of("customers", "orders")) {
-        progress.accept("following " + queries + " queries on " + table);
+        progress.accept("subscribing to " + queries + " queries on " + table);
         for (int i = 0; i < queries; i++) {
-          audience.follow(
+          subscriber.subscribe(
               table.equals("customers")
                   ? "SELECT * FROM customers WHERE id = " + i
                   : "SELECT *, 1 AS stamp FROM orders WHERE id = "
                       + (WRITTEN * OrdersFixture.ORDERS_PER_CUSTOMER + i));
         }
-        market.live().awaitTold();
-        double now = cpuMicros(market, round++);
-        figures.add(
-            new Figure(
+        fixture.live().awaitTold();
+        double now = cpuMicros(fixture, round++);
+        measurements.add(
+            new Measurement(
                 "CPU per transaction and idle query on " + table,
                 (now - before) * 1e3 / queries,
                 "ns",
                 1_000.0));
         before = now;
       }
-      return figures;
+      return measurements;
     }
   }
 
-  /// CPU time of a transaction, on all threads, until all is told.
-  private double cpuMicros(OrdersFixture market, int round) {
+  /// Returns the CPU time per transaction on all threads, including the publication of events.
+  private double cpuMicros(OrdersFixture fixture, int round) {
     long nanos =
         Cpu.nanosOfAllThreads(
             () -> {
               for (int i = 1; i <= transactions; i++) {
-                market.stamp(i % WRITTEN, 1, (long) round * transactions + i);
+                fixture.stamp(i % WRITTEN, 1, (long) round * transactions + i);
               }
-              market.live().awaitTold();
+              fixture.live().awaitTold();
             });
     return nanos / 1e3 / transactions;
   }

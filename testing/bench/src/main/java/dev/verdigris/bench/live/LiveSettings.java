@@ -2,21 +2,22 @@ package dev.verdigris.bench.live;
 
 import java.util.List;
 
-/// Which scenarios, and how large.
+/// Selects the live query scenarios and their size.
 ///
-/// @param scenarios names; all if empty
-/// @param scale the factor on rows, queries and transactions, above 0; the goals are meant for 1,
-///     other sizes are for quick looks
+///
+/// @param scenarios the names to run, or empty for all
+/// @param scale a positive factor for rows, queries and transactions; the goals apply at 1, and
+///     other values are for quick checks
 public record LiveSettings(List<String> scenarios, double scale) {
   public LiveSettings {
     scenarios = List.copyOf(scenarios);
     if (!(scale > 0)) {
-      throw new IllegalArgumentException("a scale of " + scale);
+      throw new IllegalArgumentException("the scale must be positive, but is " + scale);
     }
     for (String wanted : scenarios) {
       if (!LiveBench.names().contains(wanted)) {
         throw new IllegalArgumentException(
-            "no scenario " + wanted + "; there are " + String.join(", ", LiveBench.names()));
+            "unknown scenario " + wanted + "; choose from " + String.join(", ", LiveBench.names()));
       }
     }
   }
@@ -25,7 +26,7 @@ public record LiveSettings(List<String> scenarios, double scale) {
     return (int) Math.max(1, Math.round(full * scale));
   }
 
-  boolean wants(String name) {
+  boolean isSelected(String name) {
     return scenarios.isEmpty() || scenarios.contains(name);
   }
 }

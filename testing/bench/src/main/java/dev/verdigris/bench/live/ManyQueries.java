@@ -1,12 +1,12 @@
 package dev.verdigris.bench.live;
 
-import dev.verdigris.bench.scenario.Figure;
+import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Distinct live queries, one of them an outer join of three tables over all orders.
+/// Measures many distinct live queries, including a three-table outer join over all orders.
 record ManyQueries(int orders, int queries, int transactions) implements Scenario {
   private static final int TRANSACTIONS_PER_SECOND = 1_000;
 
@@ -26,21 +26,21 @@ record ManyQueries(int orders, int queries, int transactions) implements Scenari
   }
 
   @Override
-  public List<Figure> run(Consumer<String> progress) throws IOException {
-    try (var market = new OrdersFixture(orders);
-        var audience = new SubscriberThread(market.live())) {
-      progress.accept("following " + queries + " queries");
-      audience.follow(
+  public List<Measurement> run(Consumer<String> progress) throws IOException {
+    try (var fixture = new OrdersFixture(orders);
+        var subscriber = new SubscriberThread(fixture.live())) {
+      progress.accept("subscribing to " + queries + " queries");
+      subscriber.subscribe(
           "SELECT o.id, c.name, k.name, o.stamp FROM orders o LEFT JOIN "
               + "customers c ON c.id = o.customer LEFT JOIN countries k ON k.id = c.country");
       for (int i = 1; i < queries; i++) {
-        audience.follow(query(i, i % market.customers()));
+        subscriber.subscribe(query(i, i % fixture.customers()));
       }
-      market.live().awaitTold();
+      fixture.live().awaitTold();
       progress.accept("writing " + transactions + " transactions");
-      int followed = Math.min(queries, market.customers());
-      return new Writing(TRANSACTIONS_PER_SECOND, transactions, followed, 1)
-          .run(market, audience, 0.5, 3);
+      int subscribed = Math.min(queries, fixture.customers());
+      return new OrderWriteLoad(TRANSACTIONS_PER_SECOND, transactions, subscribed, 1)
+          .run(fixture, subscriber, 0.5, 3);
     }
   }
 

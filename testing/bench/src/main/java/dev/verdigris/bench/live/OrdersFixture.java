@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
 
-/// A database of orders, a hundred for each customer, and live queries on it. Ends with its files.
+/// A database with 100 orders per customer, and its live query engine. Closing it deletes its
+/// files.
 final class OrdersFixture implements AutoCloseable {
   static final int ORDERS_PER_CUSTOMER = 100;
   private static final int COUNTRIES = 100;
@@ -33,26 +34,26 @@ final class OrdersFixture implements AutoCloseable {
           "CREATE INDEX orders_customer ON orders(customer)",
           "CREATE INDEX customers_country ON customers(country)");
 
-  private final Path folder;
+  private final Path directory;
   private final Store store;
   private final LiveQueries live;
   private final ConcurrentMap<Long, Long> committedNanos = new ConcurrentHashMap<>();
   private final int customers;
 
   OrdersFixture(int orders) throws IOException {
-    folder = Files.createTempDirectory("verdigris-live");
+    directory = Files.createTempDirectory("verdigris-live");
     customers = Math.max(1, orders / ORDERS_PER_CUSTOMER);
     var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
     store =
         Store.open(
-            StoreConfig.of(ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 1))),
+            StoreConfig.of(ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 1))),
             clock,
             commit -> committedNanos.put(commit.version().value(), System.nanoTime()));
     store.applySchema(Deadline.NONE, SCHEMA);
     fill("countries", COUNTRIES, "'country ' || i");
     fill("customers", customers, "'customer ' || i, i % " + COUNTRIES);
     fill("orders", customers * ORDERS_PER_CUSTOMER, "i / " + ORDERS_PER_CUSTOMER + ", i, 0");
-    live = LiveQueries.open(store, LiveConfig.of(folder.resolve("live")));
+    live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
   }
 
   private void fill(String table, int rows, String values) {
@@ -84,25 +85,27 @@ final class OrdersFixture implements AutoCloseable {
     return store;
   }
 
-  /// For files that shall end with it.
-  Path folder() {
-    return folder;
+  /// Returns the temporary directory, which is deleted on close.
+  Path directory() {
+    return directory;
   }
 
-  /// Runs a statement in a transaction of its own.
+  /// Runs a statement in its own transaction.
   ///
-  /// @return its version
+  ///
+  /// @return the committed version
   long execute(String sql) {
     var commit = store.transact(Deadline.NONE, session -> session.execute(sql)).commit();
     if (commit == null) {
-      throw new IllegalStateException("nothing was changed by " + sql);
+      throw new IllegalStateException("the statement changed no rows: " + sql);
     }
     return commit.version().value();
   }
 
-  /// Marks some orders of a customer, in a transaction of its own.
+  /// Sets the `stamp` column of some of a customer's orders in one transaction.
   ///
-  /// @return its version
+  ///
+  /// @return the committed version
   long stamp(long customer, int orders, long stamp) {
     var commit =
         store
@@ -119,12 +122,12 @@ final class OrdersFixture implements AutoCloseable {
                 })
             .commit();
     if (commit == null) {
-      throw new IllegalStateException("nothing was stamped");
+      throw new IllegalStateException("the stamp update changed no rows");
     }
     return commit.version().value();
   }
 
-  /// When a version was durable.
+  /// Returns when a version was committed.
   long committedNanos(long version) {
     return committedNanos.getOrDefault(version, 0L);
   }
@@ -133,7 +136,7 @@ final class OrdersFixture implements AutoCloseable {
   public void close() {
     live.close();
     store.close();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -13,28 +13,28 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/// One thread that follows many live queries and notes when it hears of each stamp.
+/// A thread that subscribes to many live queries and records when each stamp arrives.
 ///
-/// The queries end with the column `stamp`, so that it is found from the end of the line.
+/// The last column of each query must be `stamp`, because it is parsed from the end of the line.
 final class SubscriberThread implements AutoCloseable {
   private static final byte[] CHANGE = "{\"change\"".getBytes(StandardCharsets.US_ASCII);
 
   private final LiveQueries live;
   private final List<EventStream> streams = new ArrayList<>();
   private final BlockingQueue<EventStream> ready = new LinkedBlockingQueue<>();
-  private final Thread thread = Thread.ofPlatform().name("audience").unstarted(this::listen);
+  private final Thread thread = Thread.ofPlatform().name("subscriber").unstarted(this::listen);
 
-  // Written by the thread, read when it has ended.
+  // Written by the subscriber thread and read after it ends.
   private long[] stamps = new long[1 << 16];
-  private long[] heardNanos = new long[1 << 16];
-  private int heard;
+  private long[] receivedNanos = new long[1 << 16];
+  private int received;
 
   SubscriberThread(LiveQueries live) {
     this.live = live;
     thread.start();
   }
 
-  void follow(String sql) {
+  void subscribe(String sql) {
     EventStream stream = live.subscribe(sql, Statement::expandedSql, new Start.Changes()).events();
     streams.add(stream);
     ready.add(stream);
@@ -46,11 +46,11 @@ final class SubscriberThread implements AutoCloseable {
         EventStream stream = ready.take();
         byte[] lines = stream.next(() -> ready.add(stream));
         while (lines != null) {
-          hear(lines, System.nanoTime());
+          receive(lines, System.nanoTime());
           lines = stream.next(() -> ready.add(stream));
         }
         if (stream.isEnded()) {
-          throw new IllegalStateException("a stream has ended");
+          throw new IllegalStateException("a subscription ended unexpectedly");
         }
       }
     } catch (InterruptedException end) {
@@ -58,22 +58,22 @@ final class SubscriberThread implements AutoCloseable {
     }
   }
 
-  private void hear(byte[] lines, long now) {
+  private void receive(byte[] lines, long now) {
     int start = 0;
     for (int i = 0; i < lines.length; i++) {
       if (lines[i] == '\n') {
         if (Arrays.equals(
             lines, start, Math.min(start + CHANGE.length, i), CHANGE, 0, CHANGE.length)) {
-          note(stamp(lines, i), now);
+          recordEvent(stamp(lines, i), now);
         }
         start = i + 1;
       }
     }
   }
 
-  /// Of a line like `{"change":["update",7,[1,"a",STAMP],12]}`.
+  /// Parses the stamp from a line such as `{"change":["update",7,[1,"a",STAMP],12]}`.
   private static long stamp(byte[] lines, int end) {
-    int at = end - 3; // before ]}
+    int at = end - 3; // skip the closing ]}
     while (lines[at] != ']') {
       at--;
     }
@@ -85,27 +85,28 @@ final class SubscriberThread implements AutoCloseable {
     return stamp;
   }
 
-  private void note(long stamp, long now) {
-    if (heard == stamps.length) {
-      stamps = Arrays.copyOf(stamps, 2 * heard);
-      heardNanos = Arrays.copyOf(heardNanos, 2 * heard);
+  private void recordEvent(long stamp, long now) {
+    if (received == stamps.length) {
+      stamps = Arrays.copyOf(stamps, 2 * received);
+      receivedNanos = Arrays.copyOf(receivedNanos, 2 * received);
     }
-    stamps[heard] = stamp;
-    heardNanos[heard++] = now;
+    stamps[received] = stamp;
+    receivedNanos[received++] = now;
   }
 
-  /// From when a stamp was durable until it was heard of, for every event; ends the audience.
+  /// Stops the thread and returns, for every event, the time from the commit to its arrival.
   ///
-  /// @param durableNanos by stamp; 0 for those that do not count
-  long[] nanosUntilHeard(long[] durableNanos) {
+  ///
+  /// @param durableNanos the commit times by stamp; 0 for stamps to exclude
+  long[] eventLatencyNanos(long[] durableNanos) {
     live.awaitTold();
     while (!ready.isEmpty()) {
       LockSupport.parkNanos(100_000);
     }
     stop();
-    return IntStream.range(0, heard)
+    return IntStream.range(0, received)
         .filter(i -> durableNanos[(int) stamps[i]] != 0)
-        .mapToLong(i -> Math.max(0, heardNanos[i] - durableNanos[(int) stamps[i]]))
+        .mapToLong(i -> Math.max(0, receivedNanos[i] - durableNanos[(int) stamps[i]]))
         .toArray();
   }
 

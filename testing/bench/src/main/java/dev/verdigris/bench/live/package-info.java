@@ -1,11 +1,9 @@
-/// Measures live queries at the engine's own interface, in one process: how soon a commit is an
-/// event, and what a live query costs that has nothing to tell, over HTTP too.
+/// Benchmarks the live query engine in one process: commit-to-event latency and the cost of idle
+/// queries, including over HTTP. Start with `LiveBench.run`, then `ManyQueries`.
+/// `docs/performance.md` explains the results.
 ///
-/// - Not here: streams between nodes (`verdigris.bench.cluster`).
-/// - Imports: http, live, model, store, time, bench.engine, bench.scenario. Imported by: bench.
-/// - Thread: the command's writes; an `SubscriberThread` has a platform thread of its own.
-/// - Start at: `LiveBench.run`, then `ManyQueries`.
-/// - Sources: `docs/performance.md` says how to read the figures.
+/// The command's thread performs the writes, and each `SubscriberThread` has its own platform
+/// thread.
 @NullMarked
 package dev.verdigris.bench.live;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.postgres;
 
-import dev.verdigris.bench.cluster.Api;
+import dev.verdigris.bench.cluster.TransactionClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -8,24 +8,25 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Updates one row after the other over HTTP, each connection as soon as it has its answer.
+/// Updates single rows over HTTP in a closed loop: each connection sends its next request when it
+/// receives a response.
 final class HttpWrites {
-  private final Api api;
+  private final TransactionClient api;
   private final URI node;
   private final int rows;
   private final LongAdder committed = new LongAdder();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
-  HttpWrites(Api api, URI node, int rows) {
+  HttpWrites(TransactionClient api, URI node, int rows) {
     this.api = api;
     this.node = node;
     this.rows = rows;
   }
 
-  /// @return transactions a second
-  double rate(int connections, Duration turn) throws InterruptedException {
+  /// Runs the load and returns the transactions per second.
+  double rate(int connections, Duration duration) throws InterruptedException {
     long began = System.nanoTime();
-    long end = began + turn.toNanos();
+    long end = began + duration.toNanos();
     var running = new CountDownLatch(connections);
     for (int i = 0; i < connections; i++) {
       next(end, running);

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.postgres;
 
-import dev.verdigris.bench.cluster.Api;
+import dev.verdigris.bench.cluster.TransactionClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs `pgbench` against a node and a real PostgreSQL, a few seconds each, in turns, and the same
-/// writes over the node's HTTP API.
+/// Runs `pgbench` alternately against a node and PostgreSQL for a few seconds each, and runs the
+/// same writes through the node's HTTP API.
 public final class PostgresBench {
   private static final int ROWS = 100_000;
   private static final String TABLE =
@@ -27,27 +27,30 @@ public final class PostgresBench {
 
   private static final Pattern RATE = Pattern.compile("tps = ([0-9.]+)");
 
-  /// What is asked for, again and again.
-  private enum Work {
+  /// The statement that the clients repeat.
+  private enum Workload {
     READ("SELECT balance FROM accounts WHERE id = :id;"),
     WRITE("UPDATE accounts SET balance = balance + 1 WHERE id = :id;");
 
     private final String script;
 
-    Work(String statement) {
+    Workload(String statement) {
       script = "\\set id random(1, " + ROWS + ")\n" + statement + "\n";
     }
   }
 
-  /// One line of the table: rates of each round, in transactions a second.
+  /// One row of the report, with the transactions per second of each round.
   ///
-  /// @param other what a node's clients of PostgreSQL are compared with
-  private record Line(String work, String other, List<Double> ours, List<Double> theirs) {
-    /// Of the rounds' own ratios, as the machine's speed changes from one to the next.
+  ///
+  /// @param other the name of what the node's PostgreSQL interface is compared with
+  private record ResultRow(
+      String workload, String other, List<Double> verdigris, List<Double> otherValues) {
+    /// Returns the median of the per-round ratios, because the machine's speed varies between
+    /// rounds.
     double ratio() {
       var ratios = new ArrayList<Double>();
-      for (int i = 0; i < ours.size(); i++) {
-        ratios.add(ours.get(i) / theirs.get(i));
+      for (int i = 0; i < verdigris.size(); i++) {
+        ratios.add(verdigris.get(i) / otherValues.get(i));
       }
       return median(ratios);
     }
@@ -57,70 +60,79 @@ public final class PostgresBench {
     }
   }
 
-  private final Programs programs;
-  private final Path folder;
-  private final Duration turn;
+  private final PostgresBinaries programs;
+  private final Path directory;
+  private final Duration duration;
   private final int rounds;
   private final Consumer<String> progress;
 
   private PostgresBench(
-      Programs programs, Path folder, Duration turn, int rounds, Consumer<String> progress) {
+      PostgresBinaries programs,
+      Path directory,
+      Duration duration,
+      int rounds,
+      Consumer<String> progress) {
     this.programs = programs;
-    this.folder = folder;
-    this.turn = turn;
+    this.directory = directory;
+    this.duration = duration;
     this.rounds = rounds;
     this.progress = progress;
   }
 
-  /// @param turn how long each is measured at a time
-  /// @return a table for people
-  public static String run(Duration turn, int rounds, Consumer<String> progress)
+  /// Runs the benchmark.
+  ///
+  ///
+  /// @param duration the duration of each run
+  /// @return the results as a table
+  public static String run(Duration duration, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
-    try (Scratch scratch = Scratch.make()) {
-      return new PostgresBench(Programs.find(), scratch.folder(), turn, rounds, progress).run();
+    try (TempDirectory tempDirectory = TempDirectory.create()) {
+      return new PostgresBench(
+              PostgresBinaries.find(), tempDirectory.directory(), duration, rounds, progress)
+          .run();
     }
   }
 
   private String run() throws IOException, InterruptedException {
-    for (Work work : Work.values()) {
-      Files.writeString(script(work), work.script);
+    for (Workload workload : Workload.values()) {
+      Files.writeString(script(workload), workload.script);
     }
-    Path ours = Files.createDirectory(folder.resolve("ours"));
-    try (OurNode node = OurNode.start(ours, TABLE, List.of());
+    Path verdigris = Files.createDirectory(directory.resolve("verdigris"));
+    try (VerdigrisNode node = VerdigrisNode.start(verdigris, TABLE, List.of());
         Server peer = RealPostgres.start(programs)) {
       psql(peer, TABLE);
       for (Server server : List.of(node, peer)) {
         psql(server, FILL);
       }
-      var lines = new ArrayList<Line>();
+      var lines = new ArrayList<ResultRow>();
       String name = peer.name().replaceAll(" \\(.*", "");
       for (int clients : List.of(1, 8)) {
-        String at = " at a time, by " + clients + (clients == 1 ? " client" : " clients");
+        String at = ", " + clients + (clients == 1 ? " client" : " clients");
         lines.add(
             compare(
-                "one row read" + at,
+                "single-row reads" + at,
                 name,
-                () -> rate(node, Work.READ, clients),
-                () -> rate(peer, Work.READ, clients)));
+                () -> rate(node, Workload.READ, clients),
+                () -> rate(peer, Workload.READ, clients)));
         lines.add(
             compare(
-                "one row updated" + at,
+                "single-row updates" + at,
                 name,
-                () -> rate(node, Work.WRITE, clients),
-                () -> rate(peer, Work.WRITE, clients)));
+                () -> rate(node, Workload.WRITE, clients),
+                () -> rate(peer, Workload.WRITE, clients)));
         lines.add(
             compare(
-                "one row updated" + at,
-                "our HTTP API",
-                () -> rate(node, Work.WRITE, clients),
+                "single-row updates" + at,
+                "Verdigris HTTP API",
+                () -> rate(node, Workload.WRITE, clients),
                 () -> httpRate(node, clients)));
       }
       return table(lines);
     }
   }
 
-  private Path script(Work work) {
-    return folder.resolve(work.name().toLowerCase(Locale.ROOT) + ".sql");
+  private Path script(Workload workload) {
+    return directory.resolve(workload.name().toLowerCase(Locale.ROOT) + ".sql");
   }
 
   private void psql(Server server, String sql) throws IOException, InterruptedException {
@@ -144,23 +156,24 @@ public final class PostgresBench {
     double rate() throws IOException, InterruptedException;
   }
 
-  /// One round more than is counted, to warm up.
-  private Line compare(String work, String other, Measured ours, Measured theirs)
+  /// Runs one warm-up round followed by the measured rounds.
+  private ResultRow compare(String workload, String other, Measured verdigris, Measured otherValues)
       throws IOException, InterruptedException {
-    var line = new Line(work, other, new ArrayList<>(), new ArrayList<>());
+    var line = new ResultRow(workload, other, new ArrayList<>(), new ArrayList<>());
     for (int round = 0; round <= rounds; round++) {
-      double our = ours.rate();
-      double their = theirs.rate();
-      progress.accept("%s: %.0f a second, %s %.0f".formatted(work, our, other, their));
+      double verdigrisRate = verdigris.rate();
+      double otherRate = otherValues.rate();
+      progress.accept(
+          "%s: %.0f per second, %s %.0f".formatted(workload, verdigrisRate, other, otherRate));
       if (round > 0) {
-        line.ours().add(our);
-        line.theirs().add(their);
+        line.verdigris().add(verdigrisRate);
+        line.otherValues().add(otherRate);
       }
     }
     return line;
   }
 
-  private double rate(Server server, Work work, int clients)
+  private double rate(Server server, Workload workload, int clients)
       throws IOException, InterruptedException {
     String printed =
         programs.run(
@@ -175,37 +188,37 @@ public final class PostgresBench {
             "-M",
             "prepared",
             "-f",
-            script(work).toString(),
+            script(workload).toString(),
             "-c",
             String.valueOf(clients),
             "-T",
-            String.valueOf(turn.toSeconds()),
+            String.valueOf(duration.toSeconds()),
             server.database());
     Matcher rate = RATE.matcher(printed);
     if (!rate.find()) {
-      throw new IllegalStateException("pgbench gives no rate:\n" + printed);
+      throw new IllegalStateException("pgbench printed no tps value:\n" + printed);
     }
     return Double.parseDouble(rate.group(1));
   }
 
-  private double httpRate(OurNode node, int clients) throws InterruptedException {
-    try (var api = new Api("")) {
-      return new HttpWrites(api, node.api(), ROWS).rate(clients, turn);
+  private double httpRate(VerdigrisNode node, int clients) throws InterruptedException {
+    try (var api = new TransactionClient("")) {
+      return new HttpWrites(api, node.api(), ROWS).rate(clients, duration);
     }
   }
 
-  private static String table(List<Line> lines) {
+  private static String table(List<ResultRow> lines) {
     var table =
         new StringBuilder(
-            "a second, medians%n%-42s %8s %8s  %-18s %6s%n"
+            "transactions per second, medians%n%-42s %8s %8s  %-18s %6s%n"
                 .formatted("", "a node", "", "compared with", "ratio"));
-    for (Line line : lines) {
+    for (ResultRow line : lines) {
       table.append(
           "%-42s %8.0f %8.0f  %-18s %6.2f%n"
               .formatted(
-                  line.work(),
-                  Line.median(line.ours()),
-                  Line.median(line.theirs()),
+                  line.workload(),
+                  ResultRow.median(line.verdigris()),
+                  ResultRow.median(line.otherValues()),
                   line.other(),
                   line.ratio()));
     }

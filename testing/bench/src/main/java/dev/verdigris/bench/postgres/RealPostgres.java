@@ -5,29 +5,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A PostgreSQL in a folder of its own, which does not wait for the disk: as a node of ours does
-/// with its default settings, it may lose the last transactions with the power, and only then.
+/// A PostgreSQL server in a temporary directory, with `synchronous_commit` off. Like a Verdigris
+/// node with default settings, it does not wait for `fsync` and can lose its latest transactions on
+/// a power failure.
 public final class RealPostgres implements Server {
   private static final String USER = "bench";
 
-  private final Programs programs;
-  private final Scratch scratch;
+  private final PostgresBinaries programs;
+  private final TempDirectory tempDirectory;
   private final Path data;
   private final int port;
   private final List<String> asUser;
 
-  private RealPostgres(Programs programs, Scratch scratch, int port, List<String> asUser) {
+  private RealPostgres(
+      PostgresBinaries programs, TempDirectory tempDirectory, int port, List<String> asUser) {
     this.programs = programs;
-    this.scratch = scratch;
-    this.data = scratch.folder().resolve("data");
+    this.tempDirectory = tempDirectory;
+    this.data = tempDirectory.directory().resolve("data");
     this.port = port;
     this.asUser = asUser;
   }
 
-  static RealPostgres start(Programs programs) throws IOException, InterruptedException {
-    Scratch scratch = Scratch.make();
-    Path folder = scratch.folder();
-    var server = new RealPostgres(programs, scratch, Server.freePort(), asUser(folder));
+  static RealPostgres start(PostgresBinaries programs) throws IOException, InterruptedException {
+    TempDirectory tempDirectory = TempDirectory.create();
+    Path directory = tempDirectory.directory();
+    var server = new RealPostgres(programs, tempDirectory, Server.freePort(), asUser(directory));
     server.run(
         "initdb",
         "-D",
@@ -46,12 +48,12 @@ public final class RealPostgres implements Server {
         server.data.toString(),
         "-w",
         "-l",
-        folder.resolve("log").toString(),
+        directory.resolve("log").toString(),
         "-o",
         "-p "
             + server.port
             + " -k "
-            + folder
+            + directory
             + " -c listen_addresses="
             + HOST
             + " -c synchronous_commit=off",
@@ -59,18 +61,20 @@ public final class RealPostgres implements Server {
     return server;
   }
 
-  /// It refuses to run as root.
+  /// Prepares to run PostgreSQL as an unprivileged user if necessary, because it does not run as
+  /// root.
   ///
-  /// @param folder given to who runs it instead
-  /// @return the beginning of the command line that makes us that user
-  public static List<String> asUser(Path folder) throws IOException {
+  ///
+  /// @param directory the directory to transfer to that user
+  /// @return the command prefix that switches to that user
+  public static List<String> asUser(Path directory) throws IOException {
     if (!"root".equals(System.getProperty("user.name"))) {
       return List.of();
     }
     String other = "nobody";
     Files.setOwner(
-        folder,
-        folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(other));
+        directory,
+        directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(other));
     return List.of("setpriv", "--reuid=" + other, "--clear-groups", "--");
   }
 
@@ -104,7 +108,7 @@ public final class RealPostgres implements Server {
   public void close() throws IOException {
     try {
       run("pg_ctl", "-D", data.toString(), "-m", "immediate", "-w", "stop");
-      scratch.close();
+      tempDirectory.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("PostgreSQL may still run in " + data, e);

@@ -4,22 +4,22 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 
-/// What clients of PostgreSQL connect to.
+/// A server that accepts PostgreSQL clients.
 interface Server extends AutoCloseable {
-  /// Of all that is measured here.
+  /// The address of every server in these benchmarks.
   String HOST = "127.0.0.1";
 
   int port();
 
   String database();
 
-  /// What it is, with its version.
+  /// Returns the product name and version.
   String name();
 
   @Override
   void close() throws IOException;
 
-  /// A port that nobody has now.
+  /// Returns a currently unused port.
   static int freePort() throws IOException {
     try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HOST))) {
       return socket.getLocalPort();

@@ -8,9 +8,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// A client of PostgreSQL that runs statements, where nobody is asked for a password.
+/// A minimal PostgreSQL client that runs statements on a server with trust authentication.
 ///
-/// Sources: postgresql.org/docs/current/protocol-message-formats.html.
+/// Source: postgresql.org/docs/current/protocol-message-formats.html.
 final class WireSession implements AutoCloseable {
   private static final int PROTOCOL = 3 << 16;
   private static final int LENGTH_BYTES = 4;
@@ -32,7 +32,10 @@ final class WireSession implements AutoCloseable {
     awaitReady();
   }
 
-  /// @throws IllegalStateException if the server refuses
+  /// Runs SQL with the simple query protocol.
+  ///
+  ///
+  /// @throws IllegalStateException if the server returns an error
   void run(String sql) throws IOException {
     byte[] text = (sql + '\0').getBytes(StandardCharsets.UTF_8);
     out.writeByte('Q');

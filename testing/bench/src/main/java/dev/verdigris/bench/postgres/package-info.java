@@ -1,11 +1,8 @@
-/// Measures clients of PostgreSQL at a node and at a real PostgreSQL, in turns, and what one costs
-/// other nodes that leaves a transaction open.
+/// Compares a node's PostgreSQL interface with PostgreSQL itself, and measures how an open client
+/// transaction affects replication. Start with `PostgresBench.run`, then `IdleTransaction.run`.
 ///
-/// - Not here: whether clients can do what they want (`testing/postgres/clients`).
-/// - Imports: bench.cluster, bench.scenario, cli.nodes. Imported by: bench, bench.peers.
-/// - Thread: the command's; programs of PostgreSQL do the work.
-/// - Start at: `PostgresBench.run`, then `IdleTransaction.run`.
-/// - Sources: postgresql.org/docs/current/pgbench.html.
+/// The command's thread coordinates, and PostgreSQL's own tools generate the load. Source:
+/// postgresql.org/docs/current/pgbench.html.
 @NullMarked
 package dev.verdigris.bench.postgres;
 

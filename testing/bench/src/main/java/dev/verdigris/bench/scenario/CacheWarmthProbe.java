@@ -8,9 +8,9 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// What a machine takes from a thread that has slept: the processor's caches, which by then hold
-/// what others left in them. A row that comes alone wakes some ten threads on three nodes, and on a
-/// virtual machine with busy neighbours most of their time is this.
+/// Measures the cost of cold CPU caches after a thread has slept. Replicating a single row wakes
+/// about ten threads on three nodes, and on a virtual machine with noisy neighbors most of their
+/// time goes to cache misses.
 public final class CacheWarmthProbe {
   private static final int LINE_INTS = 16;
   private static final int LINES = 1024;
@@ -19,17 +19,18 @@ public final class CacheWarmthProbe {
 
   private CacheWarmthProbe() {}
 
-  /// Takes a good second. To be measured before anything else runs.
-  public static List<Figure> figures() {
+  /// Runs the probe, which takes just over a second. Call it before starting any other work.
+  public static List<Measurement> measurements() {
     int[] ring = ring();
     double awake = medianMicros(ring, 0);
     double slept = medianMicros(ring, SLEEP_NANOS);
     return List.of(
-        Figure.of("this machine: to read 64 KiB again at once", awake, "us"),
-        Figure.of("this machine: the same after a sleep of 2 ms", slept, "us"));
+        Measurement.of("this machine: reread 64 KiB immediately", awake, "us"),
+        Measurement.of("this machine: reread 64 KiB after a 2 ms sleep", slept, "us"));
   }
 
-  /// Every line of 64 bytes names the next, in an order that no processor foresees.
+  /// Builds a ring in which each 64-byte cache line points to the next, in a random order that
+  /// defeats prefetching.
   private static int[] ring() {
     var order = new ArrayList<Integer>();
     for (int line = 0; line < LINES; line++) {

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A set of durations, of which percentiles are asked.
+/// A sample of durations that provides percentiles.
 public final class Latencies {
   private final long[] sortedNanos;
 
-  /// @param nanos in any order; kept and sorted in place
+  /// Takes ownership of `nanos`, which may be in any order, and sorts it in place.
   public Latencies(long[] nanos) {
     Arrays.sort(nanos);
     sortedNanos = nanos;
@@ -19,10 +19,10 @@ public final class Latencies {
     return sortedNanos.length;
   }
 
-  /// The smallest value that at least `share` of all do not exceed, in milliseconds; NaN if there
-  /// is none.
+  /// Returns the nearest-rank percentile in milliseconds, or NaN if the sample is empty.
   ///
-  /// @param share above 0, at most 1
+  ///
+  /// @param share the quantile, greater than 0 and at most 1
   public double millis(double share) {
     if (sortedNanos.length == 0) {
       return Double.NaN;
@@ -31,14 +31,16 @@ public final class Latencies {
     return sortedNanos[Math.max(1, rank) - 1] / (double) TimeUnit.MILLISECONDS.toNanos(1);
   }
 
-  /// p50, p99 and max.
+  /// Returns the p50, p99 and maximum.
   ///
-  /// @param p50Max goal in milliseconds, or null
-  /// @param p99Max goal in milliseconds, or null
-  public List<Figure> figures(String of, @Nullable Double p50Max, @Nullable Double p99Max) {
+  ///
+  /// @param p50Max the goal in milliseconds, or null
+  /// @param p99Max the goal in milliseconds, or null
+  public List<Measurement> measurements(
+      String of, @Nullable Double p50Max, @Nullable Double p99Max) {
     return List.of(
-        new Figure(of + " p50", millis(0.5), "ms", p50Max),
-        new Figure(of + " p99", millis(0.99), "ms", p99Max),
-        Figure.of(of + " max", millis(1), "ms"));
+        new Measurement(of + " p50", millis(0.5), "ms", p50Max),
+        new Measurement(of + " p99", millis(0.99), "ms", p99Max),
+        Measurement.of(of + " max", millis(1), "ms"));
   }
 }

@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// One thing to find out about a cluster.
+/// A self-contained benchmark that sets up its own cluster or database.
 public interface Scenario {
-  /// By which it is chosen and reported.
+  /// Returns the name used on the command line and in the report.
   String name();
 
-  /// What is done, in a sentence.
+  /// Returns a one-sentence description.
   String description();
 
-  /// Starts a cluster, measures, and stops it.
+  /// Sets up the system under test, measures it and shuts it down.
   ///
-  /// @param progress told in a line what goes on
-  List<Figure> run(Consumer<String> progress) throws IOException, InterruptedException;
+  ///
+  /// @param progress receives progress messages
+  List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException;
 }

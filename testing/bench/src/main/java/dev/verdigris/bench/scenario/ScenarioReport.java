@@ -8,13 +8,14 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
-/// All figures of one run, for machines and for people.
+/// The results of a scenario run, as a table or as JSON.
 public final class ScenarioReport {
-  /// What came out of a scenario.
-  public record Result(String scenario, String description, List<Figure> figures) {
-    /// Runs it.
+  /// The result of one scenario.
+  public record Result(String scenario, String description, List<Measurement> measurements) {
+    /// Runs a scenario.
     ///
-    /// @param progress told in a line what goes on
+    ///
+    /// @param progress receives progress messages
     public static Result of(Scenario scenario, Consumer<String> progress)
         throws IOException, InterruptedException {
       return new Result(scenario.name(), scenario.description(), scenario.run(progress));
@@ -22,22 +23,28 @@ public final class ScenarioReport {
   }
 
   private final double scale;
-  private final ReportHeader envelope;
+  private final ReportHeader reportHeader;
   private final List<Result> results;
   private final Consumer<JsonGenerator> settings;
 
-  /// @param settings writes more members of the object that says how it was measured
+  /// Creates the report.
+  ///
+  ///
+  /// @param settings writes additional properties of the JSON `settings` object
   public ScenarioReport(
-      double scale, ReportHeader envelope, List<Result> results, Consumer<JsonGenerator> settings) {
+      double scale,
+      ReportHeader reportHeader,
+      List<Result> results,
+      Consumer<JsonGenerator> settings) {
     this.scale = scale;
-    this.envelope = envelope;
+    this.reportHeader = reportHeader;
     this.results = List.copyOf(results);
     this.settings = settings;
   }
 
-  /// A block per scenario, a line per figure.
+  /// Returns a table with one block per scenario and one line per measurement.
   public String table() {
-    Machine machine = envelope.machine();
+    Machine machine = reportHeader.machine();
     var text = new StringBuilder();
     text.append(machine.processors())
         .append(" x ")
@@ -53,30 +60,31 @@ public final class ScenarioReport {
           .append(": ")
           .append(result.description())
           .append('\n');
-      result.figures().forEach(figure -> text.append(line(figure)).append('\n'));
+      result.measurements().forEach(measurement -> text.append(line(measurement)).append('\n'));
     }
     return text.toString();
   }
 
-  private static String line(Figure figure) {
-    Boolean met = figure.isMet();
+  private static String line(Measurement measurement) {
+    Boolean met = measurement.isMet();
     String goal =
         met == null
             ? ""
-            : String.format(Locale.ROOT, "  goal %s: %s", figure.max(), met ? "met" : "MISSED");
+            : String.format(
+                Locale.ROOT, "  goal %s: %s", measurement.max(), met ? "met" : "MISSED");
     return String.format(
             Locale.ROOT,
             "  %-50s %12.2f %-3s%s",
-            figure.name(),
-            figure.value(),
-            figure.unit(),
+            measurement.name(),
+            measurement.value(),
+            measurement.unit(),
             goal)
         .stripTrailing();
   }
 
-  /// One object: when, where, how, and a list of results.
+  /// Returns a JSON object with the date, machine, settings and results.
   public String json() {
-    return envelope.json(
+    return reportHeader.json(
         json -> {
           json.writeName("settings");
           json.writeStartObject();
@@ -96,15 +104,15 @@ public final class ScenarioReport {
     json.writeStringProperty("description", result.description());
     json.writeName("figures");
     json.writeStartArray();
-    for (Figure figure : result.figures()) {
+    for (Measurement measurement : result.measurements()) {
       json.writeStartObject();
-      json.writeStringProperty("name", figure.name());
-      json.writeNumberProperty("value", figure.value());
-      json.writeStringProperty("unit", figure.unit());
-      Double max = figure.max();
+      json.writeStringProperty("name", measurement.name());
+      json.writeNumberProperty("value", measurement.value());
+      json.writeStringProperty("unit", measurement.unit());
+      Double max = measurement.max();
       if (max != null) {
         json.writeNumberProperty("goal_max", max);
-        json.writeBooleanProperty("met", figure.value() <= max);
+        json.writeBooleanProperty("met", measurement.value() <= max);
       }
       json.writeEndObject();
     }

@@ -1,12 +1,5 @@
-/// What measurements that tell a story have in common: scenarios, their figures, and the report.
-///
-/// - Not here: the scenarios (`verdigris.bench.cluster`, `verdigris.bench.live`); where figures
-///   come from (`verdigris.bench.engine.Machine`).
-/// - Imports: bench.engine. Imported by: bench, bench.cluster, bench.live,
-///   bench.peers, bench.postgres.
-/// - Thread: values, and functions of whoever calls.
-/// - Start at: `Scenario`, then `ScenarioReport`.
-/// - Sources: none.
+/// Types shared by scenario-based benchmarks: scenarios, measurements and the report. Start with
+/// `Scenario`, then `ScenarioReport`. The package starts no threads.
 @NullMarked
 package dev.verdigris.bench.scenario;
 

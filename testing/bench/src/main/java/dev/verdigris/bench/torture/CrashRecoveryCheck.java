@@ -23,43 +23,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What must hold of a database whose process was killed. What does not is a line for people.
+/// Checks the invariants of a database whose process was killed and describes each violation.
 final class CrashRecoveryCheck {
-  private final Path folder;
+  private final Path directory;
   private final Path file;
-  private final Acknowledged acknowledged;
-  private final List<String> broken = new ArrayList<>();
+  private final AcknowledgedWrites acknowledged;
+  private final List<String> violations = new ArrayList<>();
 
-  private CrashRecoveryCheck(Path folder, Acknowledged acknowledged) {
-    this.folder = folder;
-    this.file = folder.resolve(Layout.FILE);
+  private CrashRecoveryCheck(Path directory, AcknowledgedWrites acknowledged) {
+    this.directory = directory;
+    this.file = directory.resolve(TortureSchema.FILE);
     this.acknowledged = acknowledged;
   }
 
-  /// @param withNewcomer also whether one that gets everything from this node ends up the same
-  /// @return what is wrong; empty if all is well
-  static List<String> check(Path folder, Acknowledged acknowledged, boolean withNewcomer) {
-    var aftermath = new CrashRecoveryCheck(folder, acknowledged);
-    aftermath.run(withNewcomer);
-    return aftermath.broken;
+  /// Runs the checks.
+  ///
+  ///
+  /// @param withSyncCheck whether to also check that a new replica synced from this one has the same
+  ///     content
+  /// @return the violations, or an empty list
+  static List<String> check(
+      Path directory, AcknowledgedWrites acknowledged, boolean withSyncCheck) {
+    var check = new CrashRecoveryCheck(directory, acknowledged);
+    check.run(withSyncCheck);
+    return check.violations;
   }
 
-  private void run(boolean withNewcomer) {
-    try (Replica replica = Replica.open(Layout.replica(folder), Layout.clock())) {
-      books(replica.books());
-      if (withNewcomer) {
-        newcomer(replica);
+  private void run(boolean withSyncCheck) {
+    try (Replica replica = Replica.open(TortureSchema.replica(directory), TortureSchema.clock())) {
+      checkVersions(replica.books());
+      if (withSyncCheck) {
+        checkSyncToNewReplica(replica);
       }
     }
     CheckReport report = DatabaseCheck.run(file, CheckProgress.NONE);
-    report.findings().forEach(finding -> broken.add("check: " + finding));
+    report.findings().forEach(finding -> violations.add("check: " + finding));
     try (Connection connection = Connection.open(file, OpenMode.READ_ONLY)) {
       if (hasTables(connection)) {
-        ledger(connection);
-        remote(connection);
-        columns(connection);
-      } else if (!acknowledged.own().isEmpty()) {
-        broken.add("the tables are gone");
+        checkLedger(connection);
+        checkRemoteVersions(connection);
+        checkColumns(connection);
+      } else if (!acknowledged.localTransactions().isEmpty()) {
+        violations.add("the tables are gone");
       }
     }
   }
@@ -70,11 +75,12 @@ final class CrashRecoveryCheck {
     }
   }
 
-  private void books(Map<ActorId, ActorVersions> books) {
-    long head = books.getOrDefault(Layout.OWN, ActorVersions.EMPTY).head().value();
+  private void checkVersions(Map<ActorId, ActorVersions> versionsByActor) {
+    long head =
+        versionsByActor.getOrDefault(TortureSchema.LOCAL_ACTOR, ActorVersions.EMPTY).head().value();
     if (head < acknowledged.lastVersion()) {
-      broken.add(
-          "own version "
+      violations.add(
+          "local version "
               + acknowledged.lastVersion()
               + " was acknowledged, the head"
               + " is "
@@ -84,24 +90,28 @@ final class CrashRecoveryCheck {
         .merged()
         .forEach(
             (round, versions) -> {
-              RangeSet held = books.getOrDefault(Layout.peer(round), ActorVersions.EMPTY).held();
-              RangeSet missing = versions.minus(held);
+              RangeSet applied =
+                  versionsByActor
+                      .getOrDefault(TortureSchema.peer(round), ActorVersions.EMPTY)
+                      .held();
+              RangeSet missing = versions.minus(applied);
               if (!missing.isEmpty()) {
-                broken.add("merged versions are not held, of round " + round + ": " + missing);
+                violations.add("merged versions are missing from round " + round + ": " + missing);
               }
             });
   }
 
-  /// Every transaction that was acknowledged is there, and all that are there are whole.
-  private void ledger(Connection connection) {
-    var there = new HashSet<String>();
+  /// Checks that every acknowledged transaction is present and that every present transaction is
+  /// complete.
+  private void checkLedger(Connection connection) {
+    var present = new HashSet<String>();
     rows(
         connection,
         "SELECT id, parts, (SELECT count(*) FROM part p WHERE p.id = l.id) " + "FROM ledger l",
         row -> {
-          there.add(String.valueOf(row.columnText(0)));
+          present.add(String.valueOf(row.columnText(0)));
           if (row.columnLong(1) != row.columnLong(2)) {
-            broken.add(
+            violations.add(
                 "transaction "
                     + row.columnText(0)
                     + " has "
@@ -113,22 +123,23 @@ final class CrashRecoveryCheck {
     rows(
         connection,
         "SELECT DISTINCT id FROM part WHERE id NOT IN (SELECT id FROM ledger)",
-        row -> broken.add("rows without their transaction: " + row.columnText(0)));
-    Set<String> lost = new HashSet<>(acknowledged.own());
-    lost.removeAll(there);
-    lost.forEach(id -> broken.add("acknowledged and lost: " + id));
+        row -> violations.add("rows without their transaction: " + row.columnText(0)));
+    Set<String> lost = new HashSet<>(acknowledged.localTransactions());
+    lost.removeAll(present);
+    lost.forEach(id -> violations.add("acknowledged and lost: " + id));
   }
 
-  /// A version of a peer has all of its rows if it is held, and none if it is not.
-  private void remote(Connection connection) {
+  /// Checks that remote versions were applied atomically and that acknowledged ones have their
+  /// rows.
+  private void checkRemoteVersions(Connection connection) {
     var seen = new HashSet<String>();
     rows(
         connection,
         "SELECT id, count(*) FROM remote GROUP BY id",
         row -> {
           seen.add(String.valueOf(row.columnText(0)));
-          if (row.columnLong(1) != Layout.REMOTE_ROWS) {
-            broken.add("version " + row.columnText(0) + " has " + row.columnLong(1) + " rows");
+          if (row.columnLong(1) != TortureSchema.REMOTE_ROWS) {
+            violations.add("version " + row.columnText(0) + " has " + row.columnLong(1) + " rows");
           }
         });
     acknowledged
@@ -137,21 +148,21 @@ final class CrashRecoveryCheck {
             (round, versions) -> {
               for (RangeSet.Range range : versions.ranges()) {
                 for (long version = range.first(); version <= range.last(); version++) {
-                  if (!seen.contains(Layout.remoteId(round, version))) {
-                    broken.add("held without its rows: " + round + "-" + version);
+                  if (!seen.contains(TortureSchema.remoteId(round, version))) {
+                    violations.add("applied version has no rows: " + round + "-" + version);
                   }
                 }
               }
             });
   }
 
-  private void columns(Connection connection) {
+  private void checkColumns(Connection connection) {
     rows(
         connection,
         "SELECT count(*) - 1 FROM pragma_table_info('hot')",
         row -> {
           if (row.columnLong(0) < acknowledged.columns()) {
-            broken.add(
+            violations.add(
                 "the schema had " + acknowledged.columns() + " columns, now " + row.columnLong(0));
           }
         });
@@ -169,39 +180,41 @@ final class CrashRecoveryCheck {
     }
   }
 
-  /// One that gets everything from this node has the same rows and clocks, and the node goes on
-  /// with the next version.
-  private void newcomer(Replica replica) {
+  /// Checks that a new replica synced from this one has the same rows and clocks, and that the next
+  /// local commit gets the next version.
+  private void checkSyncToNewReplica(Replica replica) {
     ReplicaConfig memory = ReplicaConfig.memory(new ActorId(0, 99));
-    try (Replica newcomer = Replica.open(memory, Layout.clock())) {
-      newcomer.applySchema(Layout.schema(Layout.HOT_COLUMNS_MAX));
+    try (Replica newReplica = Replica.open(memory, TortureSchema.clock())) {
+      newReplica.applySchema(TortureSchema.schema(TortureSchema.HOT_COLUMNS_MAX));
       replica
           .books()
           .forEach(
-              (actor, book) -> {
-                var told = new ArrayList<Changeset>();
+              (actor, actorVersions) -> {
+                var changesets = new ArrayList<Changeset>();
                 replica.read(
-                    new Need.Whole(actor, new VersionRange(DbVersion.ZERO.next(), book.head())),
-                    told::add);
-                newcomer.apply(told);
+                    new Need.Whole(
+                        actor, new VersionRange(DbVersion.ZERO.next(), actorVersions.head())),
+                    changesets::add);
+                newReplica.apply(changesets);
               });
-      replica.applySchema(Layout.schema(Layout.HOT_COLUMNS_MAX));
-      if (!newcomer.digest().equals(replica.digest())) {
-        broken.add(
-            "a newcomer has other content: "
-                + newcomer.digest()
+      replica.applySchema(TortureSchema.schema(TortureSchema.HOT_COLUMNS_MAX));
+      if (!newReplica.digest().equals(replica.digest())) {
+        violations.add(
+            "a synced replica has a different digest: "
+                + newReplica.digest()
                 + " instead of "
                 + replica.digest());
       }
     }
-    long head = replica.books().getOrDefault(Layout.OWN, ActorVersions.EMPTY).head().value();
+    long head =
+        replica.books().getOrDefault(TortureSchema.LOCAL_ACTOR, ActorVersions.EMPTY).head().value();
     Commit commit =
         replica
             .transact(
                 session -> session.execute("INSERT INTO ledger VALUES ('after " + head + "', 0)"))
             .commit();
     if (commit == null || commit.version().value() != head + 1) {
-      broken.add("the version after " + head + " is " + commit);
+      violations.add("the version after " + head + " is " + commit);
     }
   }
 }

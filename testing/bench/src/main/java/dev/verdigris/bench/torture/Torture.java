@@ -13,41 +13,47 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a victim, kills it with SIGKILL, checks what it leaves behind, and again.
+/// Repeatedly starts a victim process, kills it with SIGKILL and checks its database.
 public final class Torture {
-  /// Kills of one database. The last one's check is thorough, then a new database is made.
+  /// The number of kills per database. The last kill is followed by a full check and a new
+  /// database.
   private static final int KILLS_PER_DATABASE = 25;
 
-  /// How long a victim works at most before it is killed, in milliseconds.
+  /// The maximum time in milliseconds that a victim runs its workload before it is killed.
   private static final int WORK_MILLIS_MAX = 600;
 
-  /// One of so many victims is killed before it does all it shall do at once, perhaps while it
-  /// opens what the last one left.
+  /// One in this many victims is killed during startup, possibly while recovering from the previous
+  /// kill.
   private static final int KILLED_AT_START = 6;
 
-  /// @param kills how many
-  /// @param seed of the moments and of what the victims do; how far they get is the machine's
-  /// @param folder in which the databases are made; null for the system's one for temporary files
-  public record Settings(int kills, long seed, @Nullable Path folder) {
+  /// The test settings.
+  ///
+  ///
+  /// @param kills the number of kills
+  /// @param seed the seed for the kill times and the workload; progress before each kill still
+  ///     depends on the machine
+  /// @param directory where to create the databases, or null for the system's temporary directory
+  public record Settings(int kills, long seed, @Nullable Path directory) {
     public Settings {
       if (kills < 1) {
-        throw new IllegalArgumentException(kills + " kills");
+        throw new IllegalArgumentException("kills must be at least 1, but is " + kills);
       }
     }
   }
 
-  /// What has come of it.
+  /// The result of a successful run.
   ///
-  /// @param acknowledged and there
-  /// @param idle victims that had acknowledged nothing when they were killed: they were starting
-  public record Result(int kills, Tally acknowledged, int idle) {}
+  ///
+  /// @param acknowledged the operations that were acknowledged and recovered
+  /// @param idle the number of victims killed during startup, before they acknowledged anything
+  public record Result(int kills, OperationCounts acknowledged, int idle) {}
 
   private final Settings settings;
   private final Random random;
   private final Path parent;
   private final Consumer<String> progress;
 
-  /// How long the last victim took that was not killed before: that is the machine's.
+  /// The startup time of the last victim that finished starting, which depends on the machine.
   private int startMillis = 1_000;
 
   private Torture(Settings settings, Path parent, Consumer<String> progress) {
@@ -57,62 +63,65 @@ public final class Torture {
     this.progress = progress;
   }
 
-  /// @param progress gets a line per kill
-  /// @throws IllegalStateException if something was lost or broken; the database is left where it
-  ///     is, and the message says where and what
+  /// Runs the test.
+  ///
+  ///
+  /// @param progress receives one line per kill
+  /// @throws IllegalStateException if data was lost or corrupted; the database is kept, and the
+  ///     message gives its location and the violations
   public static Result run(Settings settings, Consumer<String> progress) throws IOException {
-    Path folder = settings.folder();
+    Path directory = settings.directory();
     Path parent =
-        folder == null
+        directory == null
             ? Files.createTempDirectory("verdigris-torture")
-            : Files.createTempDirectory(folder, "verdigris-torture");
+            : Files.createTempDirectory(directory, "verdigris-torture");
     Result result = new Torture(settings, parent, progress).run();
     Files.delete(parent);
     return result;
   }
 
   private Result run() throws IOException {
-    Tally total = Tally.NONE;
+    OperationCounts total = OperationCounts.NONE;
     int idle = 0;
-    var acknowledged = new Acknowledged();
-    Path folder = Files.createDirectory(parent.resolve("0"));
+    var acknowledged = new AcknowledgedWrites();
+    Path directory = Files.createDirectory(parent.resolve("0"));
     for (int kill = 1; kill <= settings.kills(); kill++) {
-      int before = acknowledged.own().size();
+      int before = acknowledged.localTransactions().size();
       boolean atStart = kill > 1 && random.nextInt(KILLED_AT_START) == 0;
-      int life = random.nextInt(atStart ? startMillis : WORK_MILLIS_MAX);
-      killOne(folder, kill, atStart, life, acknowledged);
-      int now = acknowledged.own().size();
+      int killDelayMillis = random.nextInt(atStart ? startMillis : WORK_MILLIS_MAX);
+      killOne(directory, kill, atStart, killDelayMillis, acknowledged);
+      int now = acknowledged.localTransactions().size();
       idle += now == before ? 1 : 0;
       boolean last = kill % KILLS_PER_DATABASE == 0 || kill == settings.kills();
-      List<String> broken = CrashRecoveryCheck.check(folder, acknowledged, last);
+      List<String> violations = CrashRecoveryCheck.check(directory, acknowledged, last);
       progress.accept(
           "kill "
               + kill
               + " after "
-              + life
+              + killDelayMillis
               + " ms of "
-              + (atStart ? "life, " : "work, ")
+              + (atStart ? "startup, " : "work, ")
               + (now - before)
               + " transactions acknowledged, "
-              + (broken.isEmpty() ? "ok" : broken));
-      if (!broken.isEmpty()) {
+              + (violations.isEmpty() ? "ok" : violations));
+      if (!violations.isEmpty()) {
         throw new IllegalStateException(
             "seed "
                 + settings.seed()
                 + ", kill "
                 + kill
                 + ", database "
-                + folder
+                + directory
                 + ": "
-                + String.join("; ", broken));
+                + String.join("; ", violations));
       }
       if (last) {
-        total = total.plus(acknowledged.tally());
-        delete(folder);
-        folder = parent.resolve(Integer.toString(kill));
-        acknowledged = new Acknowledged();
+        total = total.plus(acknowledged.counts());
+        delete(directory);
+        directory = parent.resolve(Integer.toString(kill));
+        acknowledged = new AcknowledgedWrites();
         if (kill < settings.kills()) {
-          Files.createDirectory(folder);
+          Files.createDirectory(directory);
         }
       }
     }
@@ -120,7 +129,7 @@ public final class Torture {
   }
 
   private void killOne(
-      Path folder, int round, boolean atStart, int millis, Acknowledged acknowledged)
+      Path directory, int round, boolean atStart, int millis, AcknowledgedWrites acknowledged)
       throws IOException {
     long started = System.nanoTime();
     Process victim =
@@ -133,32 +142,32 @@ public final class Torture {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Victim.class.getName(),
-                folder.toString(),
+                directory.toString(),
                 Integer.toString(round),
                 Long.toString(random.nextLong()))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    Thread executioner = Thread.ofPlatform().unstarted(() -> killAfter(victim, millis));
+    Thread killer = Thread.ofPlatform().unstarted(() -> killAfter(victim, millis));
     if (atStart) {
-      executioner.start();
+      killer.start();
     }
-    try (BufferedReader said = victim.inputReader()) {
+    try (BufferedReader output = victim.inputReader()) {
       var line = new StringBuilder();
-      for (int c = said.read(); c >= 0; c = said.read()) {
+      for (int c = output.read(); c >= 0; c = output.read()) {
         if (c == '\n') {
           acknowledged.add(round, line.toString());
           if (!atStart && line.toString().equals("begun")) {
             startMillis = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
-            executioner.start();
+            killer.start();
           }
           line.setLength(0);
-        } else { // what follows the last end of a line is cut off
+        } else { // an unterminated last line is discarded
           line.append((char) c);
         }
       }
     }
     try {
-      executioner.join();
+      killer.join();
       int status = victim.waitFor();
       if (status != 128 + 9) {
         throw new IllegalStateException(
@@ -166,10 +175,10 @@ public final class Torture {
                 + settings.seed()
                 + ", kill "
                 + round
-                + ": the victim ended by itself with "
+                + ": the victim exited unexpectedly with status "
                 + status
                 + ", "
-                + folder);
+                + directory);
       }
     } catch (InterruptedException e) {
       kill(victim);
@@ -187,13 +196,14 @@ public final class Torture {
     }
   }
 
-  /// What the victim has said stays readable, which [Process#destroyForcibly] does not leave.
+  /// Kills the process through its handle, because [Process#destroyForcibly] would close its unread
+  /// output.
   private static void kill(Process victim) {
     victim.toHandle().destroyForcibly();
   }
 
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
       files
           .sorted(Comparator.reverseOrder())
           .forEach(

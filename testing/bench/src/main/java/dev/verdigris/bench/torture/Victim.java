@@ -28,14 +28,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The process that is killed: writes, merges and changes the schema as fast as it can, and says on
-/// its standard output what was acknowledged, a line each, once it was.
+/// The process that is killed. It writes, merges and changes the schema as fast as it can, and
+/// prints one line to standard output after each acknowledged operation:
 ///
-/// - `own ID VERSION ROWS`: a transaction, with the version it got
+///
+/// - `own ID VERSION ROWS`: a local transaction and its version
 /// - `merged FIRST LAST`: versions of this round's peer
-/// - `columns N`: a schema, with so many columns of `hot`
-/// - `copied`: a checkpoint that had something to copy
-/// - `begun`: there was one of each
+/// - `columns N`: a schema in which `hot` has N non-key columns
+/// - `copied`: a checkpoint that copied at least one frame
+/// - `begun`: each of the above has occurred at least once
 public final class Victim {
   private static final int WRITERS = 4;
 
@@ -44,15 +45,15 @@ public final class Victim {
   private final long round;
   private final long seed;
   private final Path file;
-  private final Set<String> saidOf = ConcurrentHashMap.newKeySet();
+  private final Set<String> reportedKinds = ConcurrentHashMap.newKeySet();
   private final AtomicInteger kindsLeft = new AtomicInteger(4); // own, merged, columns, copied
   private int hotColumns;
 
-  private Victim(Path folder, long round, long seed) {
-    this.file = folder.resolve(Layout.FILE);
+  private Victim(Path directory, long round, long seed) {
+    this.file = directory.resolve(TortureSchema.FILE);
     this.round = round;
     this.seed = seed;
-    this.store = Store.open(Layout.store(folder), Layout.clock(), _ -> {});
+    this.store = Store.open(TortureSchema.store(directory), TortureSchema.clock(), _ -> {});
     this.hotColumns =
         store.query(
             Deadline.NONE,
@@ -63,23 +64,24 @@ public final class Victim {
                 return (int) row.columnLong(0);
               }
             });
-    store.applySchema(Deadline.NONE, Layout.schema(hotColumns));
+    store.applySchema(Deadline.NONE, TortureSchema.schema(hotColumns));
   }
 
-  /// @param args folder, round and seed
+  /// Runs the victim. The arguments are the directory, the round and the seed.
   public static void main(String[] args) {
-    // The parent holds the other end of our input: when it is gone, nobody will kill us.
-    Thread.ofPlatform().daemon().start(Victim::endWithParent);
+    // Exit when standard input closes, because the parent is then gone and cannot kill this
+    // process.
+    Thread.ofPlatform().daemon().start(Victim::exitWithParent);
     new Victim(Path.of(args[0]), Long.parseLong(args[1]), Long.parseLong(args[2])).run();
   }
 
-  private static void endWithParent() {
+  private static void exitWithParent() {
     try {
       while (System.in.read() >= 0) {
-        // nothing is ever said
+        // The parent never writes anything.
       }
     } catch (IOException gone) {
-      // as good as the end
+      // Treat an error as end of input.
     }
     Runtime.getRuntime().halt(1);
   }
@@ -91,12 +93,12 @@ public final class Victim {
     }
     Thread.ofPlatform().start(() -> merge(new Random(seed - 1)));
     Thread.ofPlatform().start(() -> changeSchema(new Random(seed - 2)));
-    Thread.ofPlatform().start(() -> copy(new Random(seed - 3)));
+    Thread.ofPlatform().start(() -> runCheckpoints(new Random(seed - 3)));
   }
 
-  private void say(String kind, String what) {
+  private void report(String kind, String what) {
     out.println(kind + what);
-    if (saidOf.add(kind) && kindsLeft.decrementAndGet() == 0) {
+    if (reportedKinds.add(kind) && kindsLeft.decrementAndGet() == 0) {
       out.println("begun");
     }
   }
@@ -106,7 +108,7 @@ public final class Victim {
       String id = round + "-" + writer + "-" + i;
       int parts =
           switch (random.nextInt(100)) {
-            case 0 -> Layout.BULK_ROWS;
+            case 0 -> TortureSchema.BULK_ROWS;
             case 1, 2 -> 500;
             case 3, 4, 5, 6, 7, 8, 9 -> 30;
             case 10, 11, 12, 13, 14, 15, 16, 17, 18, 19 -> 3;
@@ -131,51 +133,53 @@ public final class Victim {
                 return session.execute(hot(random));
               });
       Commit commit = result.commit();
-      say("own", " " + id + " " + (commit == null ? 0 : commit.version().value()) + " " + parts);
+      report("own", " " + id + " " + (commit == null ? 0 : commit.version().value()) + " " + parts);
     }
   }
 
   private static String hot(Random random) {
-    int row = random.nextInt(Layout.HOT_ROWS);
+    int row = random.nextInt(TortureSchema.HOT_ROWS);
     return switch (random.nextInt(6)) {
       case 0 -> "DELETE FROM hot WHERE id = " + row;
       case 1 ->
           "UPDATE OR REPLACE hot SET id = "
-              + random.nextInt(Layout.HOT_ROWS)
+              + random.nextInt(TortureSchema.HOT_ROWS)
               + " WHERE id = "
               + row;
       default -> "INSERT OR REPLACE INTO hot(id) VALUES (" + row + ")";
     };
   }
 
-  /// Makes versions of a peer and has them merged in pieces, late and twice.
+  /// Generates remote versions and merges them in chunks, out of order and with duplicates.
   private void merge(Random random) {
-    ActorId peer = Layout.peer(round);
-    try (Replica source = Replica.open(ReplicaConfig.memory(peer), Layout.clock())) {
-      source.applySchema(Layout.schema(0));
-      var held = new ArrayList<Changeset>();
+    ActorId peer = TortureSchema.peer(round);
+    try (Replica source = Replica.open(ReplicaConfig.memory(peer), TortureSchema.clock())) {
+      source.applySchema(TortureSchema.schema(0));
+      var pending = new ArrayList<Changeset>();
       for (long version = 1; true; version++) {
-        write(source, Layout.remoteId(round, version), random);
-        source.read(new Need.Whole(peer, VersionRange.single(new DbVersion(version))), held::add);
+        write(source, TortureSchema.remoteId(round, version), random);
+        source.read(
+            new Need.Whole(peer, VersionRange.single(new DbVersion(version))), pending::add);
         if (random.nextBoolean()) {
-          Collections.shuffle(held, random);
-          int some = 1 + random.nextInt(held.size());
-          List<Changeset> batch = List.copyOf(held.subList(0, some));
+          Collections.shuffle(pending, random);
+          int some = 1 + random.nextInt(pending.size());
+          List<Changeset> batch = List.copyOf(pending.subList(0, some));
           apply(batch);
-          held.subList(0, random.nextInt(some + 1)).clear();
+          pending.subList(0, random.nextInt(some + 1)).clear();
         }
       }
     }
   }
 
   private static void write(Replica source, String id, Random random) {
-    int filling = random.nextInt(8) == 0 ? 4_000 : 20; // some in several chunks
+    // large values split the version into several chunks
+    int filling = random.nextInt(8) == 0 ? 4_000 : 20;
     source.transact(
         session ->
             session.execute(
                 "WITH c(n) AS (SELECT 1 UNION ALL "
                     + "SELECT n + 1 FROM c WHERE n < "
-                    + Layout.REMOTE_ROWS
+                    + TortureSchema.REMOTE_ROWS
                     + ") INSERT INTO remote "
                     + "SELECT '"
                     + id
@@ -193,11 +197,13 @@ public final class Victim {
             result
                 .books()
                 .forEach(
-                    (_, book) ->
-                        book.held()
+                    (_, actorVersions) ->
+                        actorVersions
+                            .held()
                             .ranges()
                             .forEach(
-                                range -> say("merged", " " + range.first() + " " + range.last())));
+                                range ->
+                                    report("merged", " " + range.first() + " " + range.last())));
           }
           done.countDown();
         });
@@ -208,24 +214,25 @@ public final class Victim {
     }
   }
 
-  /// Adds a column now and then.
+  /// Adds columns at random intervals.
   private void changeSchema(Random random) {
     do {
-      hotColumns = Math.min(hotColumns + 1, Layout.HOT_COLUMNS_MAX);
-      store.applySchema(Deadline.NONE, Layout.schema(hotColumns));
-      say("columns", " " + hotColumns);
+      hotColumns = Math.min(hotColumns + 1, TortureSchema.HOT_COLUMNS_MAX);
+      store.applySchema(Deadline.NONE, TortureSchema.schema(hotColumns));
+      report("columns", " " + hotColumns);
       pause(20 + random.nextInt(200));
-    } while (hotColumns < Layout.HOT_COLUMNS_MAX);
+    } while (hotColumns < TortureSchema.HOT_COLUMNS_MAX);
   }
 
-  /// Makes checkpoints beside the store's own, which come too seldom for so short a life.
-  private void copy(Random random) {
+  /// Runs extra checkpoints, because the store's own are too infrequent for such a short-lived
+  /// process.
+  private void runCheckpoints(Random random) {
     try (Connection connection = Connection.open(file, OpenMode.READ_WRITE)) {
-      connection.exec("SELECT 1 FROM sqlite_schema"); // else it knows of no log
+      connection.exec("SELECT 1 FROM sqlite_schema"); // makes the connection open the WAL
       for (int before = 0; true; ) {
         int copied = connection.checkpoint(Checkpoint.Mode.PASSIVE).copiedFrames();
         if (copied > 0 && copied != before) {
-          say("copied", "");
+          report("copied", "");
         }
         before = copied;
         pause(random.nextInt(50));

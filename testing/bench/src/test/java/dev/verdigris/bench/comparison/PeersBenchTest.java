@@ -15,19 +15,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class PeersBenchTest {
-  /// Takes no part but as a name.
-  private record Absent(String name) implements Product {
+  /// A product that is not installed.
+  private record MissingProduct(String name) implements Product {
     @Override
-    public Cluster start(ProductSandbox site) throws NotInstalled {
-      throw new NotInstalled("apt install it");
+    public Cluster start(ProductSandbox sandbox) throws NotInstalledException {
+      throw new NotInstalledException("apt install it");
     }
   }
 
-  /// Starts, and refuses whatever it is asked.
-  private record Refusing(String name, String version, String promise, List<ServerProcess> nodes)
+  /// A product that starts but rejects every request.
+  private record RejectingProduct(
+      String name, String version, String writeGuarantee, List<ServerProcess> nodes)
       implements Product, Cluster {
     @Override
-    public Cluster start(ProductSandbox site) {
+    public Cluster start(ProductSandbox sandbox) {
       return this;
     }
 
@@ -37,7 +38,7 @@ class PeersBenchTest {
     }
 
     @Override
-    public Watch watch(int group, IntConsumer told) throws IOException {
+    public Watch watch(int group, IntConsumer onRow) throws IOException {
       throw new IOException("too many watchers");
     }
 
@@ -47,7 +48,7 @@ class PeersBenchTest {
     }
 
     @Override
-    public boolean isHeldBySpare(int group, int rows) {
+    public boolean spareHasRows(int group, int rows) {
       return false;
     }
 
@@ -58,47 +59,49 @@ class PeersBenchTest {
     public void close() {}
   }
 
-  private static final List<Product> OTHERS = List.of(new Absent("One"), new Absent("Two"));
+  private static final List<Product> OTHERS =
+      List.of(new MissingProduct("One"), new MissingProduct("Two"));
 
   @TempDir private Path programs;
 
   @Test
-  void oursWorksByItselfAndWhoIsMissingIsLeftOutWithAdvice() throws Exception {
+  void runsVerdigrisAndSkipsMissingProductWithAdvice() throws Exception {
     var only = List.of("one", "join", "transactions", "reads", "events-50", "watchers");
     var progress = new ArrayList<String>();
     String table =
         PeersBench.run(new PeersSettings(only, 0.005, 1, programs), OTHERS, progress::add).table();
     assertThat(progress).contains("starting three nodes of One");
     assertThat(table)
-        .contains("One is left out: apt install it")
+        .contains("One was skipped: apt install it")
         .doesNotContain("Two")
-        .contains("start of an empty node until it holds 5,000 rows")
+        .contains("time for an empty node to replicate 5,000 rows")
         .contains("write to event at the last of 5 watchers");
     assertThat(table.lines().filter(line -> line.endsWith("  1 of 1")))
-        .as("a place in each line")
+        .as("a rank in each row")
         .hasSize(7);
   }
 
   @Test
-  void whatAProductRefusesIsSaidAndTheOthersKeepTheirFigures() throws Exception {
+  void reportsProductFailureAndKeepsOtherResults() throws Exception {
     var settings = new PeersSettings(List.of("join"), 0.001, 1, programs);
     String table =
-        PeersBench.run(settings, List.of(new Refusing("Full", "1", "none", List.of())), _ -> {})
+        PeersBench.run(
+                settings, List.of(new RejectingProduct("Full", "1", "none", List.of())), _ -> {})
             .table();
 
     assertThat(table).contains("Full failed at join: too many rows").contains("1 of 1");
   }
 
   @Test
-  void namesChooseWorksAndProductsEachAmongTheirKind() {
+  void onlyFiltersBenchmarksAndProductsIndependently() {
     var all = new PeersSettings(List.of(), 1, 1, programs);
     assertThat(names(all)).containsExactly("Verdigris", "One", "Two");
     var one = new PeersSettings(List.of("two", "reads"), 1, 1, programs);
     assertThat(names(one)).containsExactly("Verdigris", "Two");
-    assertThat(one.works()).extracting(ComparisonBenchmark::name).containsExactly("reads");
+    assertThat(one.benchmarks()).extracting(ComparisonBenchmark::name).containsExactly("reads");
     var alone = new PeersSettings(List.of("verdigris"), 1, 1, programs);
     assertThat(names(alone)).containsExactly("Verdigris");
-    assertThat(alone.works()).hasSameSizeAs(all.works());
+    assertThat(alone.benchmarks()).hasSameSizeAs(all.benchmarks());
   }
 
   private static List<String> names(PeersSettings settings) {
@@ -106,28 +109,28 @@ class PeersBenchTest {
   }
 
   @Test
-  void aNameThatNobodyHasIsRefused() {
+  void rejectsUnknownName() {
     var settings = new PeersSettings(List.of("three"), 1, 1, programs);
     assertThatThrownBy(() -> settings.check(OTHERS)).hasMessageContaining("two");
   }
 
   @Test
-  void aNameThatTwoHaveIsRefused() {
+  void rejectsDuplicateName() {
     var settings = new PeersSettings(List.of(), 1, 1, programs);
-    assertThatThrownBy(() -> settings.check(List.of(new Absent("VERDIGRIS"))))
-        .hasMessage("the name verdigris is taken");
+    assertThatThrownBy(() -> settings.check(List.of(new MissingProduct("VERDIGRIS"))))
+        .hasMessage("the name verdigris is already in use");
   }
 
   @Test
-  void anotherBuildIsStartedByItsOwnLauncher() throws Exception {
+  void startsAdditionalBuildWithItsLauncher() throws Exception {
     Path launcher = programs.resolve("verdigris");
-    assertThatThrownBy(() -> new OurProduct("before", launcher))
-        .hasMessageContaining("no launcher of a build: " + launcher);
+    assertThatThrownBy(() -> new VerdigrisProduct("before", launcher))
+        .hasMessageContaining("not an executable file: " + launcher);
 
     Files.writeString(launcher, "#!/bin/sh\necho \"too old for $1\"\nexit 1\n");
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
-    try (var site = new ProductSandbox(programs, _ -> {})) {
-      assertThatThrownBy(() -> new OurProduct("before", launcher).start(site))
+    try (var sandbox = new ProductSandbox(programs, _ -> {})) {
+      assertThatThrownBy(() -> new VerdigrisProduct("before", launcher).start(sandbox))
           .hasMessageContaining("too old for agent");
     }
   }

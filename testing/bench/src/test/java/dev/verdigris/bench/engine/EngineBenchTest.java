@@ -19,13 +19,13 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 class EngineBenchTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void everyWorkRunsAndItsFiguresAreInTheJson() throws IOException {
+  void everyBenchmarkRunsAndAppearsInJson() throws IOException {
     var progress = new ArrayList<String>();
     EngineReport report =
-        EngineBench.run(new EngineSettings(List.of(), 2, 0.0003, folder), progress::add);
+        EngineBench.run(new EngineSettings(List.of(), 2, 0.0003, directory), progress::add);
 
     var results = new ArrayList<Map<String, Object>>();
     Map<String, Object> json = parse(report.json(), results);
@@ -54,37 +54,37 @@ class EngineBenchTest {
 
   @Test
   void variantsAreComparedWithinEachRound() {
-    List<Round> onAMachineThatBecomesSlow =
+    List<Round> roundsWithSlowdown =
         List.of(new Round(10L, 20L), new Round(10L, 22L), new Round(100L, 240L));
-    Result result = Result.of(new FileSize(Table.UPSTREAM), 1, onAMachineThatBecomesSlow);
-    assertThat(result.ratio()).isEqualTo(new Spread(2.2, 2, 2.4));
+    Result result = Result.of(new FileSize(Table.CORROSION), 1, roundsWithSlowdown);
+    assertThat(result.ratio()).isEqualTo(new RoundStats(2.2, 2, 2.4));
   }
 
   @Test
-  void nothingIsLeftBehind() throws IOException {
-    EngineBench.run(new EngineSettings(List.of("file*"), 1, 0.0003, folder), _ -> {});
-    try (var left = Files.list(folder)) {
+  void runDeletesItsTemporaryFiles() throws IOException {
+    EngineBench.run(new EngineSettings(List.of("file*"), 1, 0.0003, directory), _ -> {});
+    try (var left = Files.list(directory)) {
       assertThat(left).isEmpty();
     }
   }
 
   @Test
-  void onlyWhatIsWantedRuns() throws IOException {
-    var settings = new EngineSettings(List.of("delete", "file*"), 1, 0.0003, folder);
+  void runsOnlySelectedBenchmarks() throws IOException {
+    var settings = new EngineSettings(List.of("delete", "file*"), 1, 0.0003, directory);
     var results = new ArrayList<Map<String, Object>>();
     parse(EngineBench.run(settings, _ -> {}).json(), results);
     assertThat(results)
         .extracting(result -> result.get("work"))
         .containsExactly("delete", "file", "file-rowid");
-    assertThatThrownBy(() -> new EngineSettings(List.of("nonesuch"), 1, 1, folder))
+    assertThatThrownBy(() -> new EngineSettings(List.of("nonesuch"), 1, 1, directory))
         .hasMessageContaining("nonesuch");
   }
 
   @Test
-  void theReplicaOfALoadedTableHasItsClocks() {
-    try (var lab = new DatabaseFactory(folder, new Scale(0.001));
-        ReplicaDatabase replica = lab.replicaLoaded(Table.UPSTREAM);
-        PlainDatabase plain = lab.plainLoaded(Table.UPSTREAM)) {
+  void loadedReplicaHasRowsAndLocalVersions() {
+    try (var databases = new DatabaseFactory(directory, new Scale(0.001));
+        ReplicaDatabase replica = databases.replicaLoaded(Table.CORROSION);
+        PlainDatabase plain = databases.plainLoaded(Table.CORROSION)) {
       assertThat(count(replica, Table.NAME)).isEqualTo(1000).isEqualTo(count(plain, Table.NAME));
       assertThat(replica.replica().books().get(ReplicaDatabase.OWNER)).isNotNull();
     }
@@ -106,7 +106,8 @@ class EngineBenchTest {
     return (Double) Objects.requireNonNull(result.get(name), name);
   }
 
-  /// The top level's own values; each result with the names of nested values joined by dots.
+  /// Returns the top-level values and adds each result to `results`, joining nested property names
+  /// with dots.
   private static Map<String, Object> parse(String text, List<Map<String, Object>> results) {
     Map<String, Object> top = new LinkedHashMap<>();
     try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class LiveBenchTest {
   @Test
-  void aTinyRunHasFiguresOfAllScenarios() throws Exception {
+  void smallRunReportsEveryScenario() throws Exception {
     String table = LiveBench.run(new LiveSettings(List.of(), 0.002), _ -> {}).table();
     assertThat(table)
         .contains(LiveBench.names())

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class IdleTransactionTest {
-  /// The client's commit at the end of its turn would fail if others had not gone on beside it.
+  /// The client's final commit would fail if replication had to abort its transaction to proceed.
   @Test
-  void rowsArriveWhereAClientThinksWithinATransactionThatItCanCommit() throws Exception {
+  void rowsReplicateWhileClientIsIdleInTransaction() throws Exception {
     var progress = new ArrayList<String>();
     var result = IdleTransaction.run(Duration.ofSeconds(1), 1, progress::add);
     assertThat(progress).hasSize(2);
@@ -19,6 +19,6 @@ class IdleTransactionTest {
     assertThat(result.without().count()).isEqualTo(50);
     assertThat(result.with().count()).isEqualTo(50);
     assertThat(result.with().millis(0.5)).isPositive().isLessThan(500);
-    assertThat(result.table()).contains("a client there thinks within one");
+    assertThat(result.table()).contains("client idle in transaction");
   }
 }

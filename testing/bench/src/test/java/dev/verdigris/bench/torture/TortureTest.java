@@ -10,21 +10,22 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The short form of `bench/run torture`.
+/// A short version of `bench/run torture`.
 @Order(2)
 class TortureTest {
   private static final int KILLS = 4;
 
-  /// The second victim dies while it starts, the others at work.
+  /// With this seed, the second victim is killed during startup and the others under load.
   private static final long SEED = 36;
 
   @Test
-  void nothingAcknowledgedIsLostAndAllAgreesAfterKills(@TempDir Path folder) throws IOException {
+  void acknowledgedWritesSurviveKills(@TempDir Path directory) throws IOException {
     var progress = new ArrayList<String>();
-    Torture.Result result = Torture.run(new Torture.Settings(KILLS, SEED, folder), progress::add);
+    Torture.Result result =
+        Torture.run(new Torture.Settings(KILLS, SEED, directory), progress::add);
     assertThat(result.kills()).isEqualTo(KILLS);
-    Tally done = result.acknowledged();
-    assertThat(List.of(done.own(), done.merged(), done.schemas(), done.checkpoints()))
+    OperationCounts done = result.acknowledged();
+    assertThat(List.of(done.localTransactions(), done.merged(), done.schemas(), done.checkpoints()))
         .as("%s", progress)
         .allMatch(count -> count > 0);
     assertThat(progress).hasSize(KILLS).allMatch(line -> line.endsWith("ok"));

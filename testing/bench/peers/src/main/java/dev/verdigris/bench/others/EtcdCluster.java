@@ -1,9 +1,9 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.ProductSandbox;
 import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.bench.comparison.Site;
 import dev.verdigris.cli.nodes.Waiting;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -32,17 +32,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 
-/// Three nodes of etcd; the first leads. A row's key is `group/number`.
+/// A three-node etcd cluster whose first node is the leader. Row keys have the form `group/number`.
 final class EtcdCluster implements Cluster {
-  /// What etcd takes by default.
+  /// The default limit that etcd sets on operations per transaction.
   private static final int ROWS_PER_TRANSACTION = 128;
 
-  private static final int TRANSACTIONS_UNDER_WAY = 32;
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
+  private static final int TRANSACTIONS_IN_FLIGHT = 32;
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// @param port for clients
-  /// @param peerPort for the other nodes
+  /// One etcd node.
+  ///
+  ///
+  /// @param port the client port
+  /// @param peerPort the port for traffic between nodes
   record Node(String name, ServerProcess process, Path config, Path data, int port, int peerPort) {
     String url() {
       return "http://127.0.0.1:" + port;
@@ -52,12 +55,16 @@ final class EtcdCluster implements Cluster {
       return "http://127.0.0.1:" + peerPort;
     }
 
-    /// Stays with this node. It cuts clients off that ask too often whether it still lives.
+    /// Connects to this node only. Idle keepalives are off because etcd disconnects clients that
+    /// send too many.
     Client connect() {
       return Client.builder().endpoints(url()).keepaliveWithoutCalls(false).build();
     }
 
-    /// @param state `new` for a new cluster, `existing` for one that it joins
+    /// Writes the node's configuration file.
+    ///
+    ///
+    /// @param state `new` to create a cluster, `existing` to join one
     void configure(String state, List<Node> all) throws IOException {
       Files.writeString(
           config,
@@ -89,7 +96,7 @@ final class EtcdCluster implements Cluster {
   private final List<Node> nodes;
   private final List<Client> clients;
 
-  /// Whether a new node has not answered yet.
+  /// Whether a replacement node has yet to respond.
   private volatile boolean isJoining;
 
   private EtcdCluster(String version, List<Node> nodes) {
@@ -105,32 +112,32 @@ final class EtcdCluster implements Cluster {
       node.process().start();
     }
     var byLeader = new ArrayList<Node>();
-    boolean isLed =
+    boolean hasLeader =
         Waiting.until(
             () -> {
               nodes.forEach(node -> node.process().requireRunning());
               byLeader.clear();
               nodes.forEach(
                   node -> {
-                    if (leads(node)) {
+                    if (isLeader(node)) {
                       byLeader.addFirst(node);
                     } else {
                       byLeader.addLast(node);
                     }
                   });
-              return leads(byLeader.getFirst());
+              return isLeader(byLeader.getFirst());
             },
             PAUSE,
-            ANSWER_MAX);
-    if (!isLed) {
+            RESPONSE_TIMEOUT);
+    if (!hasLeader) {
       throw nodes.getFirst().process().failed("has no leader");
     }
     return new EtcdCluster(version, List.copyOf(byLeader));
   }
 
-  private static boolean leads(Node node) {
+  private static boolean isLeader(Node node) {
     try (Client client = node.connect()) {
-      StatusResponse status = answer(client.getMaintenanceClient().statusMember(node.url()));
+      StatusResponse status = await(client.getMaintenanceClient().statusMember(node.url()));
       return status.getLeader() == status.getHeader().getMemberId();
     } catch (IOException _) {
       return false;
@@ -140,12 +147,12 @@ final class EtcdCluster implements Cluster {
     }
   }
 
-  private static <T> T answer(CompletableFuture<T> answer)
+  private static <T> T await(CompletableFuture<T> response)
       throws IOException, InterruptedException {
     try {
-      return answer.get(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
+      return response.get(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException failure) {
-      throw new IOException("etcd does not do it", failure);
+      throw new IOException("etcd request failed or timed out", failure);
     }
   }
 
@@ -163,10 +170,9 @@ final class EtcdCluster implements Cluster {
   }
 
   @Override
-  public String promise() {
-    return "answers when two of three nodes have it (Raft). unsafe-no-fsync does not wait for"
-        + " the disk; serializable reads are answered by the node itself. Clients share a"
-        + " connection";
+  public String writeGuarantee() {
+    return "acknowledges a write once two of three nodes have it (Raft). unsafe-no-fsync disables"
+               + " fsync; serializable reads are served locally. Clients share a connection";
   }
 
   @Override
@@ -181,16 +187,16 @@ final class EtcdCluster implements Cluster {
 
   private record EtcdSession(KV rows) implements Session {
     private static final ByteSequence ROW = bytes(VALUE);
-    private static final GetOption ITSELF = GetOption.builder().withSerializable(true).build();
+    private static final GetOption LOCAL_READ = GetOption.builder().withSerializable(true).build();
 
     @Override
     public void write(int group, int number) throws IOException, InterruptedException {
-      answer(rows.put(key(group, number), ROW));
+      await(rows.put(key(group, number), ROW));
     }
 
     @Override
     public void transact(int group, int first, int count) throws IOException, InterruptedException {
-      answer(begin(group, first, count));
+      await(begin(group, first, count));
     }
 
     CompletableFuture<?> begin(int group, int first, int count) {
@@ -203,7 +209,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void read(int group, int number) throws IOException, InterruptedException {
-      var found = answer(rows.get(key(group, number), ITSELF)).getKvs();
+      var found = await(rows.get(key(group, number), LOCAL_READ)).getKvs();
       if (found.size() != 1 || !found.getFirst().getValue().equals(ROW)) {
         throw new IOException("read " + found);
       }
@@ -211,13 +217,13 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void close() {
-      // The connection is that of all.
+      // All sessions share one connection, which stays open.
     }
   }
 
   @Override
-  public Watch watch(int group, IntConsumer told) throws InterruptedException {
-    var begun = new CountDownLatch(1);
+  public Watch watch(int group, IntConsumer onRow) throws InterruptedException {
+    var started = new CountDownLatch(1);
     ByteSequence prefix = bytes(group + "/");
     Watcher watcher =
         clients
@@ -228,7 +234,7 @@ final class EtcdCluster implements Cluster {
                 WatchOption.builder().isPrefix(true).withCreateNotify(true).build(),
                 response -> {
                   if (response.isCreatedNotify()) {
-                    begun.countDown();
+                    started.countDown();
                   }
                   response
                       .getEvents()
@@ -236,11 +242,11 @@ final class EtcdCluster implements Cluster {
                           event -> {
                             String key =
                                 event.getKeyValue().getKey().toString(StandardCharsets.UTF_8);
-                            told.accept(Integer.parseInt(key.substring(key.indexOf('/') + 1)));
+                            onRow.accept(Integer.parseInt(key.substring(key.indexOf('/') + 1)));
                           });
                 });
-    if (!begun.await(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS)) {
-      throw nodes.get(1).process().failed("does not begin to tell of rows");
+    if (!started.await(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      throw nodes.get(1).process().failed("did not confirm the watch");
     }
     return watcher::close;
   }
@@ -248,23 +254,23 @@ final class EtcdCluster implements Cluster {
   @Override
   public void fill(int group, int rows) throws IOException, InterruptedException {
     var session = new EtcdSession(clients.getFirst().getKVClient());
-    var underWay = new ArrayDeque<CompletableFuture<?>>();
+    var inFlight = new ArrayDeque<CompletableFuture<?>>();
     for (int from = 0; from < rows; from += ROWS_PER_TRANSACTION) {
-      underWay.add(session.begin(group, from, Math.min(ROWS_PER_TRANSACTION, rows - from)));
-      if (underWay.size() == TRANSACTIONS_UNDER_WAY) {
-        answer(underWay.remove());
+      inFlight.add(session.begin(group, from, Math.min(ROWS_PER_TRANSACTION, rows - from)));
+      if (inFlight.size() == TRANSACTIONS_IN_FLIGHT) {
+        await(inFlight.remove());
       }
     }
-    for (CompletableFuture<?> last : underWay) {
-      answer(last);
+    for (CompletableFuture<?> last : inFlight) {
+      await(last);
     }
   }
 
   @Override
-  public boolean isHeldBySpare(int group, int rows) {
+  public boolean spareHasRows(int group, int rows) {
     try {
-      long held =
-          answer(
+      long rowCount =
+          await(
                   clients
                       .getLast()
                       .getKVClient()
@@ -277,7 +283,7 @@ final class EtcdCluster implements Cluster {
                               .build()))
               .getCount();
       isJoining = false;
-      return held == rows;
+      return rowCount == rows;
     } catch (IOException _) {
       return false;
     } catch (InterruptedException _) {
@@ -286,26 +292,27 @@ final class EtcdCluster implements Cluster {
     }
   }
 
-  /// The others are told that the old one is gone and a new one comes.
+  /// Removes the old member from the cluster and registers a new one before starting it.
   @Override
   public void replaceSpare() throws IOException, InterruptedException {
     Node spare = nodes.getLast();
     var members = clients.getFirst().getClusterClient();
-    for (Member member : answer(members.listMember()).getMembers()) {
+    for (Member member : await(members.listMember()).getMembers()) {
       if (member.getName().equals(spare.name())) {
-        answer(members.removeMember(member.getId()));
+        await(members.removeMember(member.getId()));
       }
     }
-    answer(members.addMember(List.of(URI.create(spare.peerUrl()))));
-    Site.delete(spare.data());
+    await(members.addMember(List.of(URI.create(spare.peerUrl()))));
+    ProductSandbox.delete(spare.data());
     spare.configure("existing", nodes);
     spare.process().start();
     isJoining = true;
     Thread.ofVirtual().name("etcd-nudge").start(this::writeWhileJoining);
   }
 
-  /// A node that has got a snapshot refuses its own announcement with "too many requests" until
-  /// it has applied one more write. In a cluster at rest it would never come to serve.
+  /// Keeps writing until the new node responds. A node that has received a snapshot rejects its own
+  /// announcement with "too many requests" until it has applied one more write, so it would never
+  /// start serving in an idle cluster.
   private void writeWhileJoining() {
     try (Session session = connect()) {
       while (isJoining && nodes.getLast().process().isRunning()) {
@@ -313,7 +320,7 @@ final class EtcdCluster implements Cluster {
         Thread.sleep(PAUSE);
       }
     } catch (IOException | InterruptedException _) {
-      // Who waits for the node says that it does not come.
+      // The caller that waits for the node reports the failure.
     }
   }
 

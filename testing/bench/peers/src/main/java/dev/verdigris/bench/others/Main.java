@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Starts `bench/run` with the products that `peers` compares Verdigris with.
+/// The entry point of `bench/run peers`, which registers the products to compare Verdigris with.
 final class Main {
-  /// Of etcd's client, which tells everybody how it speaks TCP. Kept, or its level is forgotten.
+  /// The logger of etcd's client, which logs its TCP transport at startup. The strong reference
+  /// keeps the configured level from being garbage-collected.
   private static final Logger GRPC = Logger.getLogger("io.grpc");
 
   private Main() {}

@@ -1,9 +1,9 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
-import dev.verdigris.bench.comparison.NotInstalled;
+import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
-import dev.verdigris.bench.comparison.Site;
+import dev.verdigris.bench.comparison.ProductSandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The key-value store of NATS JetStream, with its Java client `jnats`.
+/// Runs the NATS JetStream key-value store and accesses it with its Java client, `jnats`.
 final class Nats implements Product {
   private static final String MODULE = "github.com/nats-io/nats-server/v2";
   private static final String VERSION = "v2.15.3";
@@ -22,19 +22,21 @@ final class Nats implements Product {
   }
 
   @Override
-  public Cluster start(Site site) throws IOException, InterruptedException, NotInstalled {
-    Path program = program(site);
+  public Cluster start(ProductSandbox sandbox)
+      throws IOException, InterruptedException, NotInstalledException {
+    Path program = program(sandbox);
     String version =
-        site.run(new ProcessBuilder(program.toString(), "--version"))
+        sandbox
+            .run(new ProcessBuilder(program.toString(), "--version"))
             .strip()
             .replace("nats-server: v", "");
-    List<Integer> ports = Site.freePorts(3 * Cluster.NODES);
+    List<Integer> ports = ProductSandbox.freePorts(3 * Cluster.NODES);
     List<Integer> routes = ports.subList(2 * Cluster.NODES, 3 * Cluster.NODES);
     var nodes = new ArrayList<NatsCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {
       String name = "node" + i;
-      Path data = site.folder().resolve(name);
-      Path config = site.folder().resolve(name + ".conf");
+      Path data = sandbox.directory().resolve(name);
+      Path config = sandbox.directory().resolve(name + ".conf");
       int port = ports.get(2 * i);
       int monitor = ports.get(2 * i + 1);
       Files.writeString(
@@ -60,7 +62,7 @@ final class Nats implements Product {
       nodes.add(
           new NatsCluster.Node(
               name,
-              site.server(
+              sandbox.server(
                   name + ".log",
                   "TERM",
                   List.of(program.toString(), "--config", config.toString())),
@@ -71,14 +73,15 @@ final class Nats implements Product {
     return NatsCluster.start(version, nodes);
   }
 
-  private static Path program(Site site) throws IOException, InterruptedException, NotInstalled {
-    Optional<Path> found = Installed.onPath("nats-server");
+  private static Path program(ProductSandbox sandbox)
+      throws IOException, InterruptedException, NotInstalledException {
+    Optional<Path> found = ProgramInstaller.onPath("nats-server");
     if (found.isEmpty()) {
-      found = Installed.byGo(site, "nats-server", MODULE, VERSION);
+      found = ProgramInstaller.byGo(sandbox, "nats-server", MODULE, VERSION);
     }
     return found.orElseThrow(
         () ->
-            new NotInstalled(
+            new NotInstalledException(
                 "install nats-server (apt install" + " nats-server) or Go, and add it to PATH"));
   }
 }

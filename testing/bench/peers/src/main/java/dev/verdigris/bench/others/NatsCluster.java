@@ -1,9 +1,9 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.ProductSandbox;
 import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.bench.comparison.Site;
 import dev.verdigris.cli.nodes.Waiting;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
@@ -34,34 +34,37 @@ import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Three nodes of NATS with a bucket that all of them keep; the first leads it. A row's key is
-/// `group.number`.
+/// A three-node NATS cluster with one bucket, replicated to all nodes and led by the first. Row
+/// keys have the form `group.number`.
 final class NatsCluster implements Cluster {
   private static final String BUCKET = "items";
-  private static final int WRITES_UNDER_WAY = 2_000;
+  private static final int WRITES_IN_FLIGHT = 2_000;
 
-  /// NATS allows 1,000 unless told, which leaves the work with 1,000 none to spare.
+  /// The NATS default of 1,000 consumers leaves no headroom for the benchmark with 1,000 watchers.
   private static final int WATCHERS_MAX = 100_000;
 
-  private static final Duration START_MAX = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Pattern MESSAGES = Pattern.compile("(?m)^  \"messages\": (\\d+)");
 
-  /// @param port for clients
-  /// @param monitor for HTTP
+  /// One NATS node.
+  ///
+  ///
+  /// @param port the client port
+  /// @param monitor the HTTP monitoring port
   record Node(String name, ServerProcess process, Path data, int port, int monitor) {
-    /// Stays with this node.
+    /// Connects to this node only, ignoring discovered servers.
     Connection connect() throws IOException, InterruptedException {
       return io.nats.client.Nats.connect(
           Options.builder().server("nats://127.0.0.1:" + port).ignoreDiscoveredServers().build());
     }
 
-    /// How many rows it holds itself; -1 if it does not answer.
+    /// Returns the number of rows stored on this node, or -1 if it does not respond.
     long rows() {
-      try (InputStream answer =
+      try (InputStream response =
           URI.create("http://127.0.0.1:" + monitor + "/jsz").toURL().openStream()) {
         Matcher messages =
-            MESSAGES.matcher(new String(answer.readAllBytes(), StandardCharsets.UTF_8));
+            MESSAGES.matcher(new String(response.readAllBytes(), StandardCharsets.UTF_8));
         return messages.find() ? Long.parseLong(messages.group(1)) : -1;
       } catch (IOException _) {
         return -1;
@@ -72,17 +75,17 @@ final class NatsCluster implements Cluster {
   private final String version;
   private final List<Node> nodes;
 
-  /// To the first node.
+  /// The connection to the first node.
   private final Connection writer;
 
-  /// To the second.
-  private final Connection follower;
+  /// The connection to the second node.
+  private final Connection subscriber;
 
   private NatsCluster(String version, List<Node> nodes) throws IOException, InterruptedException {
     this.version = version;
     this.nodes = nodes;
     this.writer = nodes.getFirst().connect();
-    this.follower = nodes.get(1).connect();
+    this.subscriber = nodes.get(1).connect();
     allowWatchers(writer.jetStreamManagement());
   }
 
@@ -90,8 +93,8 @@ final class NatsCluster implements Cluster {
     try {
       StreamConfiguration usual = streams.getStreamInfo("KV_" + BUCKET).getConfiguration();
       streams.updateStream(StreamConfiguration.builder(usual).maxConsumers(WATCHERS_MAX).build());
-    } catch (JetStreamApiException refusal) {
-      throw new IOException(refusal);
+    } catch (JetStreamApiException failure) {
+      throw new IOException(failure);
     }
   }
 
@@ -101,27 +104,28 @@ final class NatsCluster implements Cluster {
       node.process().start();
     }
     var byLeader = new ArrayList<Node>();
-    boolean isLed =
+    boolean hasLeader =
         Waiting.until(
             () -> {
               nodes.forEach(node -> node.process().requireRunning());
-              String leader = makeBucket(nodes.getFirst());
+              String leader = createBucket(nodes.getFirst());
               byLeader.clear();
               nodes.forEach(
                   node -> byLeader.add(node.name().equals(leader) ? 0 : byLeader.size(), node));
               return !leader.isEmpty();
             },
             PAUSE,
-            START_MAX);
-    if (!isLed) {
-      throw nodes.getFirst().process().failed("makes no bucket");
+            START_TIMEOUT);
+    if (!hasLeader) {
+      throw nodes.getFirst().process().failed("did not create the bucket");
     }
     return new NatsCluster(version, List.copyOf(byLeader));
   }
 
-  /// @return the node that leads it; empty if the nodes are not ready
-  @SuppressWarnings("try") // to close a connection is to wait
-  private static String makeBucket(Node node) {
+  /// Creates the bucket and returns the name of its leader, or an empty string if the nodes are not
+  /// ready.
+  @SuppressWarnings("try") // Connection.close() can throw InterruptedException
+  private static String createBucket(Node node) {
     try (Connection connection = node.connect()) {
       connection
           .keyValueManagement()
@@ -156,10 +160,10 @@ final class NatsCluster implements Cluster {
   }
 
   @Override
-  public String promise() {
-    return "answers when two of three nodes have it (Raft), and syncs the disk every two"
-        + " minutes, both by default; any of them answers reads. No transactions of several"
-        + " rows. Clients share a connection";
+  public String writeGuarantee() {
+    return "acknowledges a write once two of three nodes have it (Raft) and calls fsync every two"
+               + " minutes, both by default; any node serves reads. No multi-row transactions."
+               + " Clients share a connection";
   }
 
   @Override
@@ -179,14 +183,14 @@ final class NatsCluster implements Cluster {
     public void write(int group, int number) throws IOException {
       try {
         rows.put(key(group, number), ROW);
-      } catch (JetStreamApiException refusal) {
-        throw new IOException(refusal);
+      } catch (JetStreamApiException failure) {
+        throw new IOException(failure);
       }
     }
 
     @Override
     public void transact(int group, int first, int count) {
-      throw new UnsupportedOperationException("there is no such thing");
+      throw new UnsupportedOperationException("NATS has no multi-row transactions");
     }
 
     @Override
@@ -196,14 +200,14 @@ final class NatsCluster implements Cluster {
         if (found == null || !VALUE.equals(found.getValueAsString())) {
           throw new IOException("read " + found);
         }
-      } catch (JetStreamApiException refusal) {
-        throw new IOException(refusal);
+      } catch (JetStreamApiException failure) {
+        throw new IOException(failure);
       }
     }
 
     @Override
     public void close() {
-      // The connection is that of all.
+      // All sessions share one connection, which stays open.
     }
   }
 
@@ -213,57 +217,59 @@ final class NatsCluster implements Cluster {
   }
 
   @Override
-  public Watch watch(int group, IntConsumer told) throws IOException, InterruptedException {
+  public Watch watch(int group, IntConsumer onRow) throws IOException, InterruptedException {
     var watcher =
         new KeyValueWatcher() {
           @Override
           public void watch(KeyValueEntry entry) {
             String key = entry.getKey();
-            told.accept(Integer.parseInt(key.substring(key.indexOf('.') + 1)));
+            onRow.accept(Integer.parseInt(key.substring(key.indexOf('.') + 1)));
           }
 
           @Override
           public void endOfData() {
-            // There is none yet.
+            // The watch covers updates only, so there is no initial data.
           }
         };
     try {
       NatsKeyValueWatchSubscription watch =
-          follower.keyValue(BUCKET).watch(group + ".*", watcher, KeyValueWatchOption.UPDATES_ONLY);
+          subscriber
+              .keyValue(BUCKET)
+              .watch(group + ".*", watcher, KeyValueWatchOption.UPDATES_ONLY);
       return watch::unsubscribe;
-    } catch (JetStreamApiException refusal) {
-      throw new IOException(refusal);
+    } catch (JetStreamApiException failure) {
+      throw new IOException(failure);
     }
   }
 
   @Override
   public void fill(int group, int rows) throws IOException {
     JetStream stream = writer.jetStream();
-    var underWay = new ArrayDeque<CompletableFuture<PublishAck>>();
+    var inFlight = new ArrayDeque<CompletableFuture<PublishAck>>();
     try {
       for (int number = 0; number < rows; number++) {
-        underWay.add(
+        inFlight.add(
             stream.publishAsync("$KV." + BUCKET + "." + key(group, number), NatsSession.ROW));
-        if (underWay.size() == WRITES_UNDER_WAY) {
-          underWay.remove().join();
+        if (inFlight.size() == WRITES_IN_FLIGHT) {
+          inFlight.remove().join();
         }
       }
-      underWay.forEach(CompletableFuture::join);
+      inFlight.forEach(CompletableFuture::join);
     } catch (CompletionException failure) {
       throw new IOException(failure);
     }
   }
 
-  /// The group does not matter: a node holds all rows that the first one does, or not.
+  /// Compares the total row counts of the spare node and the first node, regardless of the group.
   @Override
-  public boolean isHeldBySpare(int group, int rows) {
-    long held = nodes.getLast().rows();
-    return held >= rows && held == nodes.getFirst().rows();
+  public boolean spareHasRows(int group, int rows) {
+    long rowCount = nodes.getLast().rows();
+    return rowCount >= rows && rowCount == nodes.getFirst().rows();
   }
 
   @Override
   public void replaceSpare() throws IOException {
-    Site.delete(nodes.getLast().data());
+    ProductSandbox.delete(nodes.getLast().data());
     nodes.getLast().process().start();
   }
 
@@ -271,7 +277,7 @@ final class NatsCluster implements Cluster {
   public void close() {
     try {
       writer.close();
-      follower.close();
+      subscriber.close();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

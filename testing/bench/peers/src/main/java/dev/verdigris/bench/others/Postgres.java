@@ -1,10 +1,10 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
-import dev.verdigris.bench.comparison.NotInstalled;
+import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
-import dev.verdigris.bench.comparison.Site;
-import dev.verdigris.bench.postgres.Programs;
+import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.bench.postgres.PostgresBinaries;
 import dev.verdigris.bench.postgres.RealPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// PostgreSQL with two replicas, and its Java client `pgjdbc`.
+/// Runs PostgreSQL with two replicas and accesses it with its Java client, `pgjdbc`.
 final class Postgres implements Product {
-  /// A watcher has a connection of its own.
+  /// Each watcher needs its own connection.
   private static final int CONNECTIONS = 1_200;
 
   @Override
@@ -23,20 +23,21 @@ final class Postgres implements Product {
   }
 
   @Override
-  public Cluster start(Site site) throws IOException, InterruptedException, NotInstalled {
-    Programs programs = programs(site);
+  public Cluster start(ProductSandbox sandbox)
+      throws IOException, InterruptedException, NotInstalledException {
+    PostgresBinaries programs = programs(sandbox);
     String version =
         programs
             .run(List.of(), "postgres", "--version")
             .strip()
             .replaceAll(".*\\(PostgreSQL\\) ([\\d.]+).*", "$1");
-    List<String> asUser = RealPostgres.asUser(site.folder());
-    List<Integer> ports = Site.freePorts(Cluster.NODES);
+    List<String> asUser = RealPostgres.asUser(sandbox.directory());
+    List<Integer> ports = ProductSandbox.freePorts(Cluster.NODES);
     var nodes = new ArrayList<PostgresCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {
-      Path data = site.folder().resolve("node" + i);
+      Path data = sandbox.directory().resolve("node" + i);
       var command = new ArrayList<>(asUser);
-      command.add(programs.folder().resolve("postgres").toString());
+      command.add(programs.directory().resolve("postgres").toString());
       command.addAll(
           List.of(
               "-D",
@@ -44,7 +45,7 @@ final class Postgres implements Product {
               "-p",
               String.valueOf(ports.get(i)),
               "-k",
-              site.folder().toString(),
+              sandbox.directory().toString(),
               "-c",
               "listen_addresses=127.0.0.1",
               "-c",
@@ -55,20 +56,20 @@ final class Postgres implements Product {
               "wal_keep_size=2GB"));
       nodes.add(
           new PostgresCluster.Node(
-              site.server("node" + i + ".log", "INT", command), data, ports.get(i)));
+              sandbox.server("node" + i + ".log", "INT", command), data, ports.get(i)));
     }
     return PostgresCluster.start(version, programs, asUser, nodes);
   }
 
-  private static Programs programs(Site site)
-      throws IOException, InterruptedException, NotInstalled {
+  private static PostgresBinaries programs(ProductSandbox sandbox)
+      throws IOException, InterruptedException, NotInstalledException {
     try {
-      return Programs.find();
+      return PostgresBinaries.find();
     } catch (IllegalStateException missing) {
-      return Installed.byConda(site, "postgresql")
-          .filter(folder -> Files.isExecutable(folder.resolve("postgres")))
-          .map(Programs::new)
-          .orElseThrow(() -> new NotInstalled(missing.getMessage()));
+      return ProgramInstaller.byConda(sandbox, "postgresql")
+          .filter(directory -> Files.isExecutable(directory.resolve("postgres")))
+          .map(PostgresBinaries::new)
+          .orElseThrow(() -> new NotInstalledException(missing.getMessage()));
     }
   }
 }

@@ -1,10 +1,10 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.ProductSandbox;
 import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.bench.comparison.Site;
-import dev.verdigris.bench.postgres.Programs;
+import dev.verdigris.bench.postgres.PostgresBinaries;
 import dev.verdigris.cli.nodes.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,14 +22,13 @@ import java.util.function.IntConsumer;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
-/// A primary of PostgreSQL and two replicas that stream from it. The key of a row is its group and
-/// its number in one.
+/// A PostgreSQL primary with two streaming replicas. A row's key combines its group and its number.
 ///
-/// Replicas tell nobody of changes. So watchers listen at the primary, as they would from another
-/// machine, and who writes what is watched notifies them in the same statement.
+/// Replicas do not deliver notifications. Watchers therefore `LISTEN` on the primary, as they would
+/// from another machine, and the statement that writes a watched row also notifies them.
 final class PostgresCluster implements Cluster {
   private static final String USER = "bench";
-  private static final Duration START_MAX = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   record Node(ServerProcess process, Path data, int port) {
@@ -38,7 +37,7 @@ final class PostgresCluster implements Cluster {
           "jdbc:postgresql://127.0.0.1:" + port + "/postgres", USER, "");
     }
 
-    boolean answers() {
+    boolean responds() {
       try (Connection connection = connect()) {
         return connection.isValid(0);
       } catch (SQLException _) {
@@ -48,22 +47,25 @@ final class PostgresCluster implements Cluster {
   }
 
   private final String version;
-  private final Programs programs;
+  private final PostgresBinaries programs;
   private final List<String> asUser;
   private final List<Node> nodes;
   private final Set<Integer> watched = ConcurrentHashMap.newKeySet();
 
   private PostgresCluster(
-      String version, Programs programs, List<String> asUser, List<Node> nodes) {
+      String version, PostgresBinaries programs, List<String> asUser, List<Node> nodes) {
     this.version = version;
     this.programs = programs;
     this.asUser = asUser;
     this.nodes = List.copyOf(nodes);
   }
 
-  /// @param asUser the beginning of each command line
+  /// Initializes and starts the cluster.
+  ///
+  ///
+  /// @param asUser the command prefix that switches to an unprivileged user
   static PostgresCluster start(
-      String version, Programs programs, List<String> asUser, List<Node> nodes)
+      String version, PostgresBinaries programs, List<String> asUser, List<Node> nodes)
       throws IOException, InterruptedException {
     var cluster = new PostgresCluster(version, programs, asUser, nodes);
     Node primary = nodes.getFirst();
@@ -81,30 +83,30 @@ final class PostgresCluster implements Cluster {
         "--no-locale",
         "--no-sync");
     primary.process().start();
-    awaitAnswer(primary);
+    awaitReady(primary);
     cluster.execute("CREATE TABLE items (id BIGINT PRIMARY KEY, value TEXT)");
     for (Node replica : nodes.subList(1, NODES)) {
       cluster.copyTo(replica);
-      awaitAnswer(replica);
+      awaitReady(replica);
     }
     return cluster;
   }
 
-  private static void awaitAnswer(Node node) throws InterruptedException {
-    boolean answers =
+  private static void awaitReady(Node node) throws InterruptedException {
+    boolean responds =
         Waiting.until(
             () -> {
               node.process().requireRunning();
-              return node.answers();
+              return node.responds();
             },
             PAUSE,
-            START_MAX);
-    if (!answers) {
-      throw node.process().failed("does not answer");
+            START_TIMEOUT);
+    if (!responds) {
+      throw node.process().failed("does not respond");
     }
   }
 
-  /// Makes a replica of what the primary has, and starts it.
+  /// Creates a replica from a base backup of the primary and starts it.
   private void copyTo(Node replica) throws IOException, InterruptedException {
     programs.run(
         asUser,
@@ -143,10 +145,10 @@ final class PostgresCluster implements Cluster {
   }
 
   @Override
-  public String promise() {
-    return "answers when the primary has committed; two replicas follow. synchronous_commit ="
-        + " off does not wait for the disk. Replicas tell nobody of changes: events are"
-        + " those of LISTEN at the primary";
+  public String writeGuarantee() {
+    return "acknowledges a write once the primary has committed; two replicas stream from it."
+               + " synchronous_commit = off does not wait for fsync. Replicas deliver no"
+               + " notifications, so events come from LISTEN on the primary";
   }
 
   @Override
@@ -216,7 +218,7 @@ final class PostgresCluster implements Cluster {
         select.setLong(1, key(group, number));
         try (ResultSet found = select.executeQuery()) {
           if (!found.next() || !VALUE.equals(found.getString(1))) {
-            throw new IOException("read something else");
+            throw new IOException("the row is missing or has an unexpected value");
           }
         }
       } catch (SQLException failure) {
@@ -232,35 +234,35 @@ final class PostgresCluster implements Cluster {
 
   private static void close(Connection connection) {
     try {
-      connection.abort(Runnable::run); // also while a thread waits for notifications
+      connection.abort(Runnable::run); // works even while a thread waits for notifications
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
     }
   }
 
   @Override
-  public Watch watch(int group, IntConsumer told) throws IOException {
+  public Watch watch(int group, IntConsumer onRow) throws IOException {
     watched.add(group);
     try {
       Connection connection = nodes.getFirst().connect();
       try (Statement listen = connection.createStatement()) {
         listen.execute("LISTEN items");
       }
-      Thread.ofVirtual().name("watch").start(() -> listen(connection, group, told));
+      Thread.ofVirtual().name("watch").start(() -> listen(connection, group, onRow));
       return () -> close(connection);
     } catch (SQLException failure) {
       throw new IOException(failure);
     }
   }
 
-  private static void listen(Connection connection, int group, IntConsumer told) {
+  private static void listen(Connection connection, int group, IntConsumer onRow) {
     try {
       PGConnection notified = connection.unwrap(PGConnection.class);
       while (true) {
         for (PGNotification notification : notified.getNotifications(0)) {
           long key = Long.parseLong(notification.getParameter());
           if (key >>> Integer.SIZE == group) {
-            told.accept((int) key);
+            onRow.accept((int) key);
           }
         }
       }
@@ -282,7 +284,7 @@ final class PostgresCluster implements Cluster {
   }
 
   @Override
-  public boolean isHeldBySpare(int group, int rows) {
+  public boolean spareHasRows(int group, int rows) {
     try (Connection connection = nodes.getLast().connect();
         Statement statement = connection.createStatement();
         ResultSet count =
@@ -300,12 +302,12 @@ final class PostgresCluster implements Cluster {
 
   @Override
   public void replaceSpare() throws IOException, InterruptedException {
-    Site.delete(nodes.getLast().data());
+    ProductSandbox.delete(nodes.getLast().data());
     copyTo(nodes.getLast());
   }
 
   @Override
   public void close() {
-    // Connections end with their sessions and watches.
+    // Sessions and watches close their own connections.
   }
 }

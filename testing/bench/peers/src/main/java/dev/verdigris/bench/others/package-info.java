@@ -1,12 +1,9 @@
-/// The products that Verdigris is compared with: where their programs come from, how three nodes of
-/// each are set up, and what their makers' own clients do.
+/// Adapters for the products that Verdigris is compared with. Each one locates or installs the
+/// product, sets up three nodes and accesses them with the official client. The workloads are in
+/// `dev.verdigris.bench.comparison`. Start with `Main.main`, then `Etcd` and `EtcdCluster`.
 ///
-/// - Not here: what they are made to do (`verdigris.bench.peers`).
-/// - Imports: bench, bench.peers, bench.postgres, cli.nodes. Imported by: nobody.
-/// - Thread: whoever calls; each watcher of PostgreSQL has one of its own.
-/// - Start at: `Main.main`, then `Etcd` and `EtcdCluster`.
-/// - Sources: etcd.io/docs/latest/op-guide/configuration,
-///   docs.nats.io/reference/2.14/config/jetstream.
+/// Methods run on the calling thread, and each PostgreSQL watcher has its own thread. Sources:
+/// etcd.io/docs/latest/op-guide/configuration, docs.nats.io/reference/2.14/config/jetstream.
 @NullMarked
 package dev.verdigris.bench.others;
 

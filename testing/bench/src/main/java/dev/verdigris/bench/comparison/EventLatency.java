@@ -1,0 +1,90 @@
+package dev.verdigris.bench.comparison;
+
+import dev.verdigris.bench.scenario.Latencies;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
+
+/// Measures, at a fixed write rate, the latency from a write to the event on another node, and the
+/// CPU time of all nodes.
+record EventLatency(int perSecond, Duration duration) implements ComparisonBenchmark {
+  private static final int CALLERS = 16;
+  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(60);
+
+  @Override
+  public String name() {
+    return "events-" + perSecond;
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    String at = ", " + perSecond + " writes/s";
+    return List.of(
+        Metric.lowerIsBetter("write to event at another node, p50" + at, "ms"),
+        Metric.lowerIsBetter("write to event at another node, p99" + at, "ms"),
+        Metric.lowerIsBetter("CPU time of all nodes per write" + at, "us"));
+  }
+
+  @Override
+  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+    int rows = Math.max(1, Math.toIntExact(duration.toMillis() * perSecond / 1_000));
+    var eventNanos = new AtomicLongArray(rows + 1); // the extra row is written before timing starts
+    var left = new CountDownLatch(rows + 1);
+    var started = new long[rows];
+    try (var _ =
+        cluster.watch(
+            group,
+            number -> {
+              if (eventNanos.compareAndSet(number, 0, System.nanoTime())) {
+                left.countDown();
+              }
+            })) {
+      try (Session first = cluster.connect()) {
+        first.write(group, rows);
+      }
+      try (var clients = new ConcurrentClients(cluster, CALLERS, group, rows)) {
+        double before = ResourceUsage.cpuSeconds(cluster.nodes());
+        long begin = System.nanoTime();
+        clients.run(
+            (session, caller) -> {
+              for (int row = caller; row < rows; row += CALLERS) {
+                started[row] = await(begin + TimeUnit.SECONDS.toNanos(row) / perSecond);
+                session.write(group, row);
+              }
+            });
+        if (!left.await(EVENT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+          throw new IllegalStateException(
+              left.getCount()
+                  + " of "
+                  + rows
+                  + " rows produced no event within "
+                  + EVENT_TIMEOUT.toSeconds()
+                  + " s");
+        }
+        double cpu = ResourceUsage.cpuSeconds(cluster.nodes()) - before;
+        var nanos = new long[rows];
+        for (int row = 0; row < rows; row++) {
+          nanos[row] = eventNanos.get(row) - started[row];
+        }
+        var latencies = new Latencies(nanos);
+        return new double[] {latencies.millis(0.5), latencies.millis(0.99), cpu * 1e6 / rows};
+      }
+    }
+  }
+
+  /// Waits until `due` and returns the start time to measure from. That is `due` if the previous
+  /// response delayed the client, or the actual wake-up time if the operating system woke it late.
+  private static long await(long due) {
+    if (System.nanoTime() - due >= 0) {
+      return due;
+    }
+    while (due - System.nanoTime() > 0) {
+      LockSupport.parkNanos(due - System.nanoTime());
+    }
+    return System.nanoTime();
+  }
+}
