@@ -2,8 +2,8 @@ package dev.verdigris.cli.sim;
 
 import dev.verdigris.sim.FleetConfig;
 import dev.verdigris.sim.FleetReport;
-import dev.verdigris.sim.figures.Distribution;
-import dev.verdigris.sim.figures.Traffic;
+import dev.verdigris.sim.stats.Distribution;
+import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;

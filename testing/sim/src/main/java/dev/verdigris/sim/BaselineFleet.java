@@ -2,10 +2,10 @@ package dev.verdigris.sim;
 
 import dev.verdigris.sim.baseline.BaselineHarness;
 import dev.verdigris.sim.baseline.BaselineProtocol;
-import dev.verdigris.sim.figures.Deliveries;
-import dev.verdigris.sim.figures.Membership;
-import dev.verdigris.sim.figures.Queues;
-import dev.verdigris.sim.figures.Traffic;
+import dev.verdigris.sim.stats.Deliveries;
+import dev.verdigris.sim.stats.Membership;
+import dev.verdigris.sim.stats.Queues;
+import dev.verdigris.sim.stats.Traffic;
 import dev.verdigris.sim.network.NetworkConditions;
 import dev.verdigris.sim.network.SimNetwork;
 import dev.verdigris.sim.schedule.Schedule;

@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.check.LazyAssert;
-import dev.verdigris.sim.figures.Queues;
+import dev.verdigris.sim.stats.Queues;
 import dev.verdigris.store.ContentDigest;
 import java.time.Duration;
 import java.util.ArrayList;

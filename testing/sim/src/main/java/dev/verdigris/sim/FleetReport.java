@@ -1,9 +1,9 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.sim.figures.Distribution;
-import dev.verdigris.sim.figures.Membership;
-import dev.verdigris.sim.figures.Queues;
-import dev.verdigris.sim.figures.Traffic;
+import dev.verdigris.sim.stats.Distribution;
+import dev.verdigris.sim.stats.Membership;
+import dev.verdigris.sim.stats.Queues;
+import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

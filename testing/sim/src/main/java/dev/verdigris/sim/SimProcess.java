@@ -15,7 +15,7 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.sim.check.LazyAssert;
-import dev.verdigris.sim.figures.Queues;
+import dev.verdigris.sim.stats.Queues;
 import dev.verdigris.sim.network.SimStream;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.statemachine.NodeStateMachine;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.verdigris.sim.FleetConfig.Load;
 import dev.verdigris.sim.FleetConfig.Protocol;
 import dev.verdigris.sim.FleetConfig.Trouble;
-import dev.verdigris.sim.figures.Traffic;
+import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Order;

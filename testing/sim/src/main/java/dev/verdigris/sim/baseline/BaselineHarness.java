@@ -1,7 +1,7 @@
 package dev.verdigris.sim.baseline;
 
-import dev.verdigris.sim.figures.Deliveries;
-import dev.verdigris.sim.figures.Traffic;
+import dev.verdigris.sim.stats.Deliveries;
+import dev.verdigris.sim.stats.Traffic;
 import dev.verdigris.sim.network.SimNetwork;
 import dev.verdigris.sim.schedule.Schedule;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.verdigris.sim.figures;
+package dev.verdigris.sim.stats;
 
 /// The longest queues seen at any node.
 ///

@@ -6,6 +6,6 @@
 /// - Start at: `Deliveries`, then `Distribution`.
 /// - Sources: none; the definitions of the figures are in `docs/simulator.md`.
 @NullMarked
-package dev.verdigris.sim.figures;
+package dev.verdigris.sim.stats;
 
 import org.jspecify.annotations.NullMarked;

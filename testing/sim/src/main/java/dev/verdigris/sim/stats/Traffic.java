@@ -1,4 +1,4 @@
-package dev.verdigris.sim.figures;
+package dev.verdigris.sim.stats;
 
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
