@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-sim</artifactId>
   <name>Verdigris sim</name>
-  <description>Simulated network, faults, checkers.</description>
+  <description>A deterministic cluster simulator with fault injection and invariant checks.</description>
 
   <dependencies>
     <dependency>
@@ -33,7 +33,7 @@
         <configuration>
           <excludes>
             <exclude>**/*$*</exclude>
-            <!-- Run by `testing/sim/clusters`, or here when asked for with -Dtest. -->
+            <!-- These run in `testing/sim/clusters`, or here when selected with -Dtest. -->
             <exclude>dev/verdigris/sim/*Test.java</exclude>
           </excludes>
         </configuration>

@@ -13,17 +13,17 @@
   <artifactId>verdigris-sim-clusters</artifactId>
   <packaging>pom</packaging>
   <name>Verdigris sim clusters</name>
-  <description>Runs those tests of `sim` that simulate whole clusters.</description>
+  <description>Runs the tests of `sim` that simulate whole clusters.</description>
 
-  <!-- They only compute, for a tenth of the build's time. As nothing depends on this module, they do so
-       beside the last ones, which wait for each other, for nodes and for disks. -->
+  <!-- These tests are CPU-bound and take about 10 % of the build time. Nothing depends on this
+       module, so they run in parallel with the last modules, which mostly wait for nodes and disks. -->
 
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-sim</artifactId>
     </dependency>
-    <!-- Only for the order: there is less to wait for before. -->
+    <!-- Only delays this module until the late part of the build, when CPU time is available. -->
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-agent</artifactId>

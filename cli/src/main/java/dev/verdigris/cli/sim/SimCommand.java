@@ -148,7 +148,7 @@ public final class SimCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     FleetConfig config = config();
     FleetReport report = Fleet.run(config, seed);
-    FleetConfig baselineConfig = scenario.against(config);
+    FleetConfig baselineConfig = scenario.baselineFor(config);
     FleetReport baseline = baselineConfig == null ? null : Fleet.run(baselineConfig, seed);
     if (json) {
       out.print(PrettyJson.of(SimOutput.json(report, baseline)) + "\n");
@@ -168,7 +168,7 @@ public final class SimCommand implements Callable<Integer> {
   private FleetConfig config() {
     FleetConfig defaults = scenario.config();
     FleetConfig.Load load = defaults.load();
-    FleetConfig.Trouble faultDefaults = defaults.trouble();
+    FleetConfig.FaultConfig faultDefaults = defaults.faultConfig();
     int count = orDefault(nodes, defaults.nodes());
     try {
       return new FleetConfig(
@@ -181,9 +181,9 @@ public final class SimCommand implements Callable<Integer> {
               orDefault(messages, load.messages() * count / defaults.nodes()),
               orDefault(rows, load.rows()),
               seconds(warmUpSeconds, load.warmUp()),
-              seconds(seconds, load.atLeast()),
-              load.drainMax()),
-          new FleetConfig.Trouble(
+              seconds(seconds, load.minDuration()),
+              load.drainTimeout()),
+          new FleetConfig.FaultConfig(
               orDefault(loss, faultDefaults.loss()),
               orDefault(crash, faultDefaults.crashed()),
               orDefault(rejoin, faultDefaults.rejoining()),

@@ -28,7 +28,7 @@ final class SimOutput {
                 config.nodes(),
                 config.protocol(),
                 config.map(),
-                share(config.trouble().loss()),
+                share(config.faultConfig().loss()),
                 report.seed()));
     text.append(
         "%d transactions of %d rows, %.4g per second\n"
@@ -55,7 +55,7 @@ final class SimOutput {
         "%.1f virtual s in %.1f s of CPU time, %.3g x"
             .formatted(
                 report.virtual().toMillis() / MILLIS_PER_SECOND,
-                report.took().toMillis() / MILLIS_PER_SECOND,
+                report.cpuTime().toMillis() / MILLIS_PER_SECOND,
                 report.speed()));
     return text.toString();
   }
@@ -98,13 +98,14 @@ final class SimOutput {
         text,
         "false suspicions, false deaths",
         "%d, %d".formatted(report.members().falseSuspicions(), report.members().falseDowns()));
-    if (report.config().trouble().starved() > 0) {
+    if (report.config().faultConfig().starved() > 0) {
       row(
           text,
           "false deaths of healthy nodes",
           "%d, verdicts: %d"
               .formatted(
-                  report.members().falseDownsOfWell(), report.members().falseVerdictsOnWell()));
+                  report.members().falseDownsOfHealthy(),
+                  report.members().falseVerdictsOnHealthy()));
     }
   }
 
@@ -172,7 +173,7 @@ final class SimOutput {
     json.put("nodes", config.nodes());
     json.put("protocol", config.protocol().toString());
     json.put("map", config.map().toString());
-    json.put("loss", config.trouble().loss());
+    json.put("loss", config.faultConfig().loss());
     json.put("seed", report.seed());
     json.put("transactions", config.load().messages());
     json.put("rows", config.load().rows());
@@ -195,14 +196,14 @@ final class SimOutput {
     json.put("crash_detected_s", json(report.members().detection()));
     json.put("false_suspicions", report.members().falseSuspicions());
     json.put("false_deaths", report.members().falseDowns());
-    json.put("false_deaths_of_well", report.members().falseDownsOfWell());
-    json.put("false_verdicts_on_well", report.members().falseVerdictsOnWell());
+    json.put("false_deaths_of_well", report.members().falseDownsOfHealthy());
+    json.put("false_verdicts_on_well", report.members().falseVerdictsOnHealthy());
     json.put("to_send_max", report.queues().pending());
     json.put("to_apply_max", report.queues().waiting());
     Duration recovery = report.recovery();
     json.put("recovery_ms", recovery == null ? "none" : recovery.toMillis());
     json.put("virtual_ms", report.virtual().toMillis());
-    json.put("processor_ms", report.took().toMillis());
+    json.put("processor_ms", report.cpuTime().toMillis());
     json.put("events", report.events());
     return json;
   }

@@ -7,29 +7,29 @@ import dev.verdigris.protocol.Effect;
 import java.util.List;
 import java.util.SortedMap;
 
-/// Bugs put in on purpose between a node and what it works on, so that tests can show which check
-/// finds them. The default is none.
+/// Injects deliberate bugs between a node and its environment, so that tests can verify that the
+/// checks detect them. The default methods change nothing.
 interface BugInjection {
   BugInjection NONE = new BugInjection() {};
 
-  /// What is done of what node `host` wants done: none of it, other things, or more.
-  default List<Effect> done(int host, Effect effect) {
+  /// Returns the effects to perform in place of one that `host` requested. The list may be empty.
+  default List<Effect> filterEffect(int host, Effect effect) {
     return List.of(effect);
   }
 
-  /// What reaches the database of a batch.
-  default List<Changeset> applied(int host, List<Changeset> batch) {
+  /// Returns the changesets that reach the database in place of `batch`.
+  default List<Changeset> filterBatch(int host, List<Changeset> batch) {
     return batch;
   }
 
-  /// What the database of `host` gets to run of a client's transaction.
-  default List<Workload.Sql> sent(int host, List<Workload.Sql> statements) {
+  /// Returns the statements that the database of `host` runs in place of a client's transaction.
+  default List<Workload.Sql> filterStatements(int host, List<Workload.Sql> statements) {
     return statements;
   }
 
-  /// What the node is told about what the database holds.
-  default SortedMap<ActorId, ActorVersions> published(
-      int host, SortedMap<ActorId, ActorVersions> books) {
-    return books;
+  /// Returns the version vector entries that are reported to the node in place of the real ones.
+  default SortedMap<ActorId, ActorVersions> filterVersions(
+      int host, SortedMap<ActorId, ActorVersions> versionVector) {
+    return versionVector;
   }
 }

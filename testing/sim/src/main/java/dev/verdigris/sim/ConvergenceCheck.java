@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.check.LazyAssert;
-import dev.verdigris.sim.stats.Queues;
+import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.store.ContentDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,24 +13,26 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// When a cluster has come to rest, and what must be true then.
+/// Waits for a cluster to converge and checks the result.
 ///
-/// Liveness first: once faults are over, everything arrives everywhere within a bound, and
-/// membership says what is. Safety after it: all nodes show the same rows, those of the model.
+/// Liveness is checked first: after the faults end, every change must reach every node within a
+/// time limit, and membership must be accurate. Safety is checked next: all nodes must have the
+/// same rows as the model.
 final class ConvergenceCheck {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /// How long a cluster at rest goes on, to see that nothing moves any more.
-  private static final Duration AFTERMATH = Duration.ofSeconds(3);
+  /// How long a converged cluster keeps running, to confirm that it is stable.
+  private static final Duration TRAILING_RUN_TIME = Duration.ofSeconds(3);
 
-  /// For so long the last moments of a fault may disturb a rest that was found: a ping that was
-  /// lost then is a suspicion a little later.
-  private static final Duration LEFTOVERS = Duration.ofSeconds(15);
+  /// How long the aftereffects of a fault may still disturb convergence. For example, a lost ping
+  /// causes a suspicion shortly afterward.
+  private static final Duration FAULT_AFTEREFFECTS_MAX = Duration.ofSeconds(15);
 
-  /// Nodes whose rows are compared with the model; the others' with theirs, by digest.
+  /// The number of nodes whose rows are compared with the model. The other nodes are compared by
+  /// digest.
   private static final int NODES_READ = 3;
 
-  /// Timers that run for a node whatever the number of its peers.
+  /// The number of timers that a node may run in addition to one per peer.
   private static final int TIMERS_OF_NODE_MAX = 16;
 
   private static final Duration SESSION_AGE_MAX = Duration.ofMinutes(2);
@@ -38,40 +40,42 @@ final class ConvergenceCheck {
   private final World world;
   private final Duration max;
 
-  /// @param max virtual time after which the cluster must have come to rest
+  /// Creates a check that requires convergence within `max` of virtual time.
   ConvergenceCheck(World world, Duration max) {
     this.world = world;
     this.max = max;
   }
 
-  /// Runs until the cluster is at rest, then checks it.
+  /// Runs until the cluster has converged, then checks it.
   void await() {
-    long begun = world.schedule.elapsedNanos();
+    long startNanos = world.schedule.elapsedNanos();
     @Nullable String after;
     do {
-      settle(begun + max.toNanos());
-      world.run(AFTERMATH);
-      after = unrest();
-    } while (after != null && world.schedule.elapsedNanos() - begun < LEFTOVERS.toNanos());
-    @Nullable String unrest = after;
-    LazyAssert.hold(unrest == null, () -> "rest did not last: " + unrest);
+      runUntilConverged(startNanos + max.toNanos());
+      world.run(TRAILING_RUN_TIME);
+      after = divergence();
+    } while (after != null
+        && world.schedule.elapsedNanos() - startNanos < FAULT_AFTEREFFECTS_MAX.toNanos());
+    @Nullable String divergence = after;
+    LazyAssert.check(
+        divergence == null, () -> "the cluster diverged after converging: " + divergence);
     check();
   }
 
-  private void settle(long endNanos) {
-    @Nullable String unrest = unrest();
-    while (unrest != null) {
-      String still = unrest;
-      LazyAssert.hold(
+  private void runUntilConverged(long endNanos) {
+    @Nullable String divergence = divergence();
+    while (divergence != null) {
+      String reason = divergence;
+      LazyAssert.check(
           world.schedule.elapsedNanos() < endNanos,
-          () -> "no rest within " + max.toSeconds() + " s: " + still);
+          () -> "no convergence within " + max.toSeconds() + " s: " + reason);
       world.run(POLL);
-      unrest = unrest();
+      divergence = divergence();
     }
   }
 
-  /// What has not come to rest yet, in words; null if all has.
-  private @Nullable String unrest() {
+  /// Describes why the cluster has not converged, or returns null if it has.
+  private @Nullable String divergence() {
     List<SimHost> up = world.hosts.stream().filter(SimHost::isUp).toList();
     for (SimHost host : up) {
       if (host.process() != null && host.process().isWriting()) {
@@ -81,7 +85,7 @@ final class ConvergenceCheck {
       if (missing != null) {
         return missing;
       }
-      @Nullable String wrong = wrongBelief(host);
+      @Nullable String wrong = wrongMemberState(host);
       if (wrong != null) {
         return wrong;
       }
@@ -90,36 +94,43 @@ final class ConvergenceCheck {
   }
 
   private @Nullable String missing(SimHost host, List<SimHost> up) {
-    SortedMap<ActorId, ActorVersions> books = host.books();
+    SortedMap<ActorId, ActorVersions> versionVector = host.versionVector();
     for (SimHost writer : world.hosts) {
-      ActorVersions has = books.getOrDefault(writer.actor, ActorVersions.EMPTY);
-      // What only a host that is down has, nobody can have: then all must have the same.
-      ActorVersions owed =
+      ActorVersions actual = versionVector.getOrDefault(writer.actor, ActorVersions.EMPTY);
+      // Changes that only a stopped host has are unavailable, so the running hosts need only agree
+      // with each other.
+      ActorVersions expected =
           writer.isUp()
-              ? world.ledger.owed(writer.actor)
-              : up.getFirst().books().getOrDefault(writer.actor, ActorVersions.EMPTY);
-      if (!has.equals(owed) || !has.isComplete()) {
-        return host + " lacks changes of " + writer + ": holds " + has + ", should " + owed;
+              ? world.ledger.expected(writer.actor)
+              : up.getFirst().versionVector().getOrDefault(writer.actor, ActorVersions.EMPTY);
+      if (!actual.equals(expected) || !actual.isComplete()) {
+        return host
+            + " is missing changes of "
+            + writer
+            + ": has "
+            + actual
+            + ", expected "
+            + expected;
       }
     }
     return null;
   }
 
-  private @Nullable String wrongBelief(SimHost host) {
+  private @Nullable String wrongMemberState(SimHost host) {
     SimProcess process = host.process();
     if (process == null) {
       return null;
     }
-    Map<ActorId, Liveness> beliefs = process.beliefs();
+    Map<ActorId, Liveness> memberStates = process.memberStates();
     for (SimHost other : world.hosts) {
-      @Nullable Liveness belief = beliefs.get(other.actor);
-      boolean right =
+      @Nullable Liveness memberState = memberStates.get(other.actor);
+      boolean correct =
           other == host
               || (other.isUp()
-                  ? belief == Liveness.ALIVE
-                  : belief == null || belief == Liveness.DOWN);
-      if (!right) {
-        return host + " holds " + other + " for " + (belief == null ? "unknown" : belief);
+                  ? memberState == Liveness.ALIVE
+                  : memberState == null || memberState == Liveness.DOWN);
+      if (!correct) {
+        return host + " sees " + other + " as " + (memberState == null ? "unknown" : memberState);
       }
     }
     return null;
@@ -127,26 +138,26 @@ final class ConvergenceCheck {
 
   private void check() {
     List<SimHost> up = world.hosts.stream().filter(SimHost::isUp).toList();
-    boolean everyone = up.size() == world.hosts.size();
+    boolean allHostsUp = up.size() == world.hosts.size();
     for (SimHost host : sample(up)) {
-      if (everyone) {
-        world.ledger.checkAtRest(host);
+      if (allHostsUp) {
+        world.ledger.checkConverged(host);
       } else {
-        world.ledger.checkClaims(host);
+        world.ledger.checkInvariants(host);
       }
     }
     ContentDigest first = up.getFirst().store.digest();
     for (SimHost host : up) {
       ContentDigest digest = host.store.digest();
-      LazyAssert.hold(
+      LazyAssert.check(
           digest.rows() == first.rows() && digest.rowCount() == first.rowCount(),
           () ->
               host
                   + " and "
                   + up.getFirst()
-                  + " hold the same versions but "
+                  + " have the same versions but digest "
                   + digest
-                  + " is not "
+                  + " differs from "
                   + first);
       checkNothingLeaks(host);
     }
@@ -164,10 +175,10 @@ final class ConvergenceCheck {
     SimProcess process = host.process();
     if (process != null) {
       int timersMax = TIMERS_OF_NODE_MAX + world.hosts.size();
-      LazyAssert.hold(
+      LazyAssert.check(
           process.timerCount() <= timersMax,
           () -> host + " runs " + process.timerCount() + " timers");
-      LazyAssert.hold(
+      LazyAssert.check(
           process.sessionCount() == process.openSyncs(),
           () ->
               host
@@ -176,11 +187,11 @@ final class ConvergenceCheck {
                   + " streams for "
                   + process.openSyncs()
                   + " syncs");
-      Queues queues = process.queues();
-      LazyAssert.hold(queues.equals(Queues.EMPTY), () -> host + " still queues " + queues);
-      LazyAssert.hold(
+      QueueLengths queues = process.queues();
+      LazyAssert.check(queues.equals(QueueLengths.EMPTY), () -> host + " still queues " + queues);
+      LazyAssert.check(
           process.oldestSession().compareTo(SESSION_AGE_MAX) < 0,
-          () -> host + " keeps a session open since " + process.oldestSession().toSeconds() + " s");
+          () -> host + " has had a session open for " + process.oldestSession().toSeconds() + " s");
     }
   }
 }

@@ -5,16 +5,16 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.sim.baseline.OurBroadcast;
 import dev.verdigris.sim.baseline.PlainGossip;
 import dev.verdigris.sim.baseline.PlainPlumtree;
-import dev.verdigris.sim.fault.Chaos;
-import dev.verdigris.sim.stats.Deliveries;
-import dev.verdigris.sim.stats.Membership;
-import dev.verdigris.sim.stats.Queues;
-import dev.verdigris.sim.stats.Traffic;
+import dev.verdigris.sim.baseline.VerdigrisBroadcast;
+import dev.verdigris.sim.fault.FaultInjector;
 import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.sim.schedule.SeededRandom;
+import dev.verdigris.sim.stats.Deliveries;
+import dev.verdigris.sim.stats.MembershipStats;
+import dev.verdigris.sim.stats.QueueLengths;
+import dev.verdigris.sim.stats.Traffic;
 import dev.verdigris.time.HybridClock;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -28,53 +28,54 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A large cluster of production nodes without databases, measured: who holds what is decided as in
-/// production, what the rows say is not kept.
+/// Measures a large cluster of production nodes without databases. Version vectors follow the
+/// production rules, but row contents are not stored.
 ///
-/// It begins as one cluster: every node remembers the others and how far they are. Belongs to one
-/// thread.
+/// The cluster starts fully formed: every node already knows the other members and their round-trip
+/// times. Not thread-safe.
 public final class Fleet {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration REJOIN_AFTER = Duration.ofSeconds(5);
   private static final Duration FLAP_MIN = Duration.ofSeconds(1);
   private static final Duration FLAP_MAX = Duration.ofSeconds(4);
 
-  /// Pauses and runs of a starved node, as in the interval experiments of the Lifeguard paper.
+  /// The pause and run durations of a CPU-starved node, as in the interval experiments of the
+  /// Lifeguard paper.
   private static final double PAUSE_MIN_MILLIS = 128;
 
   private static final double PAUSE_DOUBLINGS = 6;
   private static final Duration RUN_MIN = Duration.ofMillis(1);
   private static final Duration RUN_MAX = Duration.ofMillis(1_024);
 
-  /// Beyond so many nodes each knows a random part of the others only: the tables of all nodes
-  /// would not fit in memory.
+  /// In larger clusters, each node knows only a random subset of about this many members, because
+  /// full member tables would not fit in memory.
   static final int MEMBERS_KNOWN_MAX = 2_000;
 
   private final FleetConfig config;
   private final long seed;
-  private final SeededRandom chance;
+  private final SeededRandom seededRandom;
   private final World world;
-  private final LatencyModel terrain;
+  private final LatencyModel latencyModel;
   private final Deliveries deliveries;
   private final Traffic traffic = new Traffic();
-  private final Membership membership = new Membership();
-  private final Measure measure;
-  private Queues queues = Queues.EMPTY;
+  private final MembershipStats membership = new MembershipStats();
+  private final FleetObserver observer;
+  private QueueLengths queues = QueueLengths.EMPTY;
   private @Nullable Duration recovery;
 
-  /// Whether nodes still crash and come back.
+  /// Whether the flapping nodes are still crashing and restarting.
   private boolean flapping = true;
 
   private final List<Workload.Sql> rows;
 
-  /// Nodes that were down at some time: they owe nothing and are owed nothing.
-  private final BitSet troubled = new BitSet();
+  /// The nodes that have crashed at least once, which are excluded from the delivery statistics.
+  private final BitSet everCrashed = new BitSet();
 
-  /// Runs a fleet, or a model of one, from its beginning to its end.
+  /// Runs a complete simulation with the configured protocol.
   public static FleetReport run(FleetConfig config, long seed) {
     return switch (config.protocol()) {
       case OURS -> new Fleet(config, seed).run();
-      case OUR_BROADCAST -> new BaselineFleet(config, seed, OurBroadcast::new).run();
+      case OUR_BROADCAST -> new BaselineFleet(config, seed, VerdigrisBroadcast::new).run();
       case PLAIN_GOSSIP -> new BaselineFleet(config, seed, PlainGossip::new).run();
       case PLAIN_PLUMTREE -> new BaselineFleet(config, seed, PlainPlumtree::new).run();
     };
@@ -83,51 +84,54 @@ public final class Fleet {
   private Fleet(FleetConfig config, long seed) {
     this.config = config;
     this.seed = seed;
-    chance = new SeededRandom(seed);
-    terrain = config.map().terrain(config.nodes(), chance);
+    seededRandom = new SeededRandom(seed);
+    latencyModel = config.map().latencyModel(config.nodes(), seededRandom);
     deliveries = new Deliveries(config.load().messages(), config.nodes());
-    measure = new Measure(terrain, deliveries, traffic, membership);
-    var archive = new Archive();
-    var setting =
-        new Setting(
-            terrain,
+    observer = new FleetObserver(latencyModel, deliveries, traffic, membership);
+    var archive = new TransactionArchive();
+    var worldConfig =
+        new WorldConfig(
+            latencyModel,
             config.node(),
             ServiceTimes.MEASURED,
             (_, actor) -> new ModelStore(actor, archive, List.of()),
             false,
             false,
-            measure,
+            observer,
             BugInjection.NONE);
-    world = new World(setting, chance);
-    measure.watch(world);
-    world.network.weather(world.network.weather().withLoss(config.trouble().loss()));
+    world = new World(worldConfig, seededRandom);
+    observer.attach(world);
+    world.network.setConditions(world.network.conditions().withLoss(config.faultConfig().loss()));
     rows = Collections.nCopies(config.load().rows(), Workload.Sql.of("INSERT"));
   }
 
   private FleetReport run() {
-    long begun = processorNanos();
-    form();
-    trouble();
+    long startNanos = cpuNanos();
+    formCluster();
+    scheduleNodeFaults();
     FleetConfig.Load load = config.load();
     write(load.warmUp(), load.warmUpMessages(), false);
-    pass(load.warmUp());
+    advance(load.warmUp());
     Map<Traffic.Kind, Traffic.Amount> before = traffic.amounts();
-    Duration busy = load.busy().compareTo(load.atLeast()) < 0 ? load.atLeast() : load.busy();
-    faults(busy);
+    Duration workloadDuration =
+        load.workloadDuration().compareTo(load.minDuration()) < 0
+            ? load.minDuration()
+            : load.workloadDuration();
+    injectFaults(workloadDuration);
     long start = world.schedule.elapsedNanos();
-    write(load.busy(), load.messages(), true);
-    pass(busy);
-    endTrouble();
+    write(load.workloadDuration(), load.messages(), true);
+    advance(workloadDuration);
+    endFaults();
     drain();
     return report(
         before,
         Duration.ofNanos(world.schedule.elapsedNanos() - start),
-        Duration.ofNanos(processorNanos() - begun));
+        Duration.ofNanos(cpuNanos() - startNanos));
   }
 
-  /// Lets time pass, and looks at the queues now and then.
-  private void pass(Duration howLong) {
-    long end = world.schedule.elapsedNanos() + howLong.toNanos();
+  /// Advances virtual time and samples the queue lengths periodically.
+  private void advance(Duration duration) {
+    long end = world.schedule.elapsedNanos() + duration.toNanos();
     while (world.schedule.elapsedNanos() < end) {
       long left = end - world.schedule.elapsedNanos();
       world.run(Duration.ofNanos(Math.min(left, POLL.toNanos())));
@@ -140,18 +144,18 @@ public final class Fleet {
     }
   }
 
-  static long processorNanos() {
+  static long cpuNanos() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }
 
   private FleetReport report(
-      Map<Traffic.Kind, Traffic.Amount> before, Duration measured, Duration took) {
+      Map<Traffic.Kind, Traffic.Amount> before, Duration measured, Duration cpuTime) {
     return new FleetReport(
         config,
         seed,
-        deliveries.perNode(this::counts),
-        deliveries.allNodes(this::counts),
-        deliveries.share(this::counts),
+        deliveries.perNode(this::isLive),
+        deliveries.allNodes(this::isLive),
+        deliveries.share(this::isLive),
         deliveries.extraCopies(),
         deliveries.sendsPerDelivery(),
         deliveries.longHaulShare(),
@@ -161,18 +165,18 @@ public final class Fleet {
         queues,
         recovery,
         world.schedule.elapsed(),
-        took,
+        cpuTime,
         world.trace.events());
   }
 
-  /// Whether a node is owed every transaction.
-  private boolean counts(int node) {
-    return !troubled.get(node);
+  /// Returns whether a node is expected to receive every transaction.
+  private boolean isLive(int node) {
+    return !everCrashed.get(node);
   }
 
-  // A formed cluster.
+  // Cluster formation.
 
-  private void form() {
+  private void formCluster() {
     var birth = new HybridClock(world::trueUnixNanos).now();
     var updates = new ArrayList<MemberUpdate>();
     for (SimHost host : world.hosts) {
@@ -180,10 +184,10 @@ public final class Fleet {
           new MemberUpdate(
               new Identity(host.actor, host.address, birth, ClusterId.DEFAULT), 0, Liveness.ALIVE));
     }
-    RandomGenerator random = chance.stream("views");
+    RandomGenerator random = seededRandom.stream("views");
     var shared = new HashMap<Long, List<RememberedMember>>();
     for (SimHost host : world.hosts) {
-      host.store.remember(view(host, updates, shared, random));
+      host.store.saveMembers(view(host, updates, shared, random));
     }
     world.hosts.forEach(world::start);
   }
@@ -198,17 +202,17 @@ public final class Fleet {
       if (other != host
           && (config.nodes() <= MEMBERS_KNOWN_MAX
               || random.nextInt(config.nodes()) < MEMBERS_KNOWN_MAX)) {
-        long rttNanos = 2 * terrain.oneWayNanos(host.index, other.index);
+        long rttNanos = 2 * latencyModel.oneWayNanos(host.index, other.index);
         List<RememberedMember> byHost =
             shared.computeIfAbsent(
                 rttNanos, _ -> new ArrayList<>(Collections.nCopies(config.nodes(), null)));
-        members.add(remembered(byHost, updates.get(other.index), other.index, rttNanos));
+        members.add(cachedMember(byHost, updates.get(other.index), other.index, rttNanos));
       }
     }
     return members;
   }
 
-  private static RememberedMember remembered(
+  private static RememberedMember cachedMember(
       List<RememberedMember> byHost, MemberUpdate update, int host, long rttNanos) {
     RememberedMember known = byHost.get(host);
     if (known == null) {
@@ -218,15 +222,15 @@ public final class Fleet {
     return known;
   }
 
-  // What is written.
+  // Workload.
 
-  /// Spreads transactions evenly over a time from now, by every node in turn.
+  /// Schedules transactions evenly over the next `time`, on the nodes in round-robin order.
   private void write(Duration time, int count, boolean measured) {
-    var turns = new ArrayList<>(world.hosts);
-    Collections.shuffle(turns, Random.from(chance.stream("turns " + measured)));
+    var writerOrder = new ArrayList<>(world.hosts);
+    Collections.shuffle(writerOrder, Random.from(seededRandom.stream("turns " + measured)));
     for (int i = 0; i < count; i++) {
       int message = measured ? i : config.load().messages() + i;
-      SimHost host = turns.get(i % turns.size());
+      SimHost host = writerOrder.get(i % writerOrder.size());
       schedule(time.toNanos() * i / Math.max(1, count), () -> write(host, message));
     }
   }
@@ -238,37 +242,37 @@ public final class Fleet {
   private void write(SimHost host, int message) {
     SimProcess process = host.process();
     if (process != null) {
-      measure.asked(host, message);
+      observer.submitted(host, message);
       process.transact(rows);
     }
   }
 
-  /// Lets time pass until every measured transaction is where it is owed, and, if there was
-  /// trouble that ends, until nothing of it is left.
+  /// Advances virtual time until every measured transaction is delivered and the cluster has
+  /// recovered from any temporary faults.
   private void drain() {
     long start = world.schedule.elapsedNanos();
-    long end = start + config.load().drainMax().toNanos();
+    long end = start + config.load().drainTimeout().toNanos();
     int message = 0;
-    boolean over = !endsTrouble();
-    while ((message < deliveries.messages() || !over) && world.schedule.elapsedNanos() < end) {
-      if (message < deliveries.messages() && deliveries.missing(message, this::counts) == 0) {
+    boolean recovered = !hasTemporaryFaults();
+    while ((message < deliveries.messages() || !recovered) && world.schedule.elapsedNanos() < end) {
+      if (message < deliveries.messages() && deliveries.missing(message, this::isLive) == 0) {
         message++;
-      } else if (!over && isRecovered()) {
-        over = true;
+      } else if (!recovered && isRecovered()) {
+        recovered = true;
         recovery = Duration.ofNanos(world.schedule.elapsedNanos() - start);
       } else {
-        pass(POLL);
+        advance(POLL);
       }
     }
   }
 
-  private boolean endsTrouble() {
-    return config.trouble().flapping() > 0
-        || config.trouble().rejoining() > 0
-        || !config.trouble().faults().isEmpty();
+  private boolean hasTemporaryFaults() {
+    return config.faultConfig().flapping() > 0
+        || config.faultConfig().rejoining() > 0
+        || !config.faultConfig().faults().isEmpty();
   }
 
-  /// Whether all nodes that are up hold the same and know each other.
+  /// Returns whether all running nodes have the same versions and know each other.
   private boolean isRecovered() {
     List<SimHost> up = world.hosts.stream().filter(SimHost::isUp).toList();
     long digest = up.getFirst().store.digest().rows();
@@ -281,23 +285,23 @@ public final class Fleet {
     return process != null && process.stats().peers() == others;
   }
 
-  // What goes wrong.
+  // Faults.
 
-  private void trouble() {
-    RandomGenerator random = chance.stream("trouble");
+  private void scheduleNodeFaults() {
+    RandomGenerator random = seededRandom.stream("trouble");
     List<SimHost> shuffled = shuffled(random);
     List<SimHost> starved =
-        shuffled.subList(0, (int) Math.round(config.trouble().starved() * config.nodes()));
+        shuffled.subList(0, (int) Math.round(config.faultConfig().starved() * config.nodes()));
     starved.forEach(
         host -> {
           host.isStarved = true;
           starve(host, random);
         });
     List<SimHost> flapping =
-        shuffled.subList(config.nodes() - config.trouble().flapping(), config.nodes());
+        shuffled.subList(config.nodes() - config.faultConfig().flapping(), config.nodes());
     flapping.forEach(
         host -> {
-          troubled.set(host.index);
+          everCrashed.set(host.index);
           flap(host, random);
         });
   }
@@ -336,32 +340,35 @@ public final class Fleet {
         });
   }
 
-  private void endTrouble() {
+  private void endFaults() {
     flapping = false;
-    if (config.trouble().flapping() > 0) {
-      world.hosts.stream().filter(host -> troubled.get(host.index)).forEach(this::restart);
+    if (config.faultConfig().flapping() > 0) {
+      world.hosts.stream().filter(host -> everCrashed.get(host.index)).forEach(this::restart);
     }
   }
 
-  private void faults(Duration busy) {
+  private void injectFaults(Duration workloadDuration) {
     var hosts = new HostFaults(world, this::crash, this::restart, _ -> {});
-    var chaos = new Chaos(world.schedule, world.network, hosts, busy);
-    config.trouble().faults().forEach(fault -> chaos.begin(fault, chance.of("faults")));
-    crashes(busy);
+    var faultInjector = new FaultInjector(world.schedule, world.network, hosts, workloadDuration);
+    config
+        .faultConfig()
+        .faults()
+        .forEach(fault -> faultInjector.begin(fault, seededRandom.of("faults")));
+    scheduleCrashes(workloadDuration);
   }
 
-  private void crashes(Duration busy) {
-    if (config.trouble().crashed() == 0) {
+  private void scheduleCrashes(Duration workloadDuration) {
+    if (config.faultConfig().crashed() == 0) {
       return;
     }
     schedule(
-        busy.toNanos() / 3,
+        workloadDuration.toNanos() / 3,
         () -> {
           List<SimHost> crashed =
-              shuffled(chance.stream("crashes"))
-                  .subList(0, (int) Math.round(config.trouble().crashed() * config.nodes()));
+              shuffled(seededRandom.stream("crashes"))
+                  .subList(0, (int) Math.round(config.faultConfig().crashed() * config.nodes()));
           crashed.forEach(this::crash);
-          int rejoining = (int) Math.round(config.trouble().rejoining() * crashed.size());
+          int rejoining = (int) Math.round(config.faultConfig().rejoining() * crashed.size());
           schedule(
               REJOIN_AFTER.toNanos(), () -> crashed.subList(0, rejoining).forEach(this::restart));
         });
@@ -369,8 +376,8 @@ public final class Fleet {
 
   private void crash(SimHost host) {
     if (host.isUp()) {
-      troubled.set(host.index);
-      measure.crashed(host);
+      everCrashed.set(host.index);
+      observer.crashed(host);
       membership.crashed(host.index, world.schedule.elapsedNanos());
       world.crash(host);
     }

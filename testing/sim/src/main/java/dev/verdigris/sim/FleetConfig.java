@@ -12,74 +12,86 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What a fleet is and what is done to it, besides its seed.
+/// The configuration of a [Fleet] run, apart from its seed.
 ///
-/// @param nodes 2 to 10,000
-/// @param map how far they are from each other
-/// @param protocol how they tell each other
-/// @param node of every node that runs the production protocols
-/// @param load what is written
-/// @param trouble what goes wrong
+///
+/// @param nodes the number of nodes, from 2 to 10,000
+/// @param map the latency model
+/// @param protocol the replication protocol
+/// @param node the configuration of each node that runs the production protocols
+/// @param load the write workload
+/// @param faultConfig the faults to inject
 public record FleetConfig(
-    int nodes, Map map, Protocol protocol, ProtocolConfig node, Load load, Trouble trouble) {
+    int nodes,
+    Map map,
+    Protocol protocol,
+    ProtocolConfig node,
+    Load load,
+    FaultConfig faultConfig) {
   public static final int NODES_MAX = 10_000;
 
-  /// How far nodes are from each other.
+  /// The latency model between nodes.
   public enum Map {
     /// Nineteen regions of a global network.
     GEO19,
-    /// One data centre.
+    /// A single data center.
     LAN,
-    /// 100 ms between any two.
+    /// 100 ms between any two nodes.
     GLOMERS;
 
-    LatencyModel terrain(int nodes, SeededRandom chance) {
+    LatencyModel latencyModel(int nodes, SeededRandom seededRandom) {
       return switch (this) {
-        case GEO19 -> new GeoLatency(nodes, chance.stream("places"));
+        case GEO19 -> new GeoLatency(nodes, seededRandom.stream("places"));
         case LAN -> UniformLatency.lan(nodes);
         case GLOMERS -> UniformLatency.glomers(nodes);
       };
     }
 
-    /// As it is written on a command line.
+    /// Returns the name used on the command line.
     @Override
     public String toString() {
-      return words(this);
+      return commandLineName(this);
     }
   }
 
-  /// How nodes tell each other.
+  /// The protocol that disseminates changes.
   public enum Protocol {
-    /// The production node.
+    /// The complete production node.
     OURS,
-    /// Its broadcast alone.
+    /// Only the production broadcast layer.
     OUR_BROADCAST,
     /// A model of Corrosion's random gossip, for comparison.
     PLAIN_GOSSIP,
     /// A model of Corrosion's Plumtree, for comparison.
     PLAIN_PLUMTREE;
 
-    /// As it is written on a command line.
+    /// Returns the name used on the command line.
     @Override
     public String toString() {
-      return words(this);
+      return commandLineName(this);
     }
   }
 
-  private static String words(Enum<?> name) {
+  private static String commandLineName(Enum<?> name) {
     return name.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// What is written: by every node in turn, at even intervals.
+  /// The write workload. Nodes write in round-robin order at even intervals.
   ///
-  /// @param rate transactions per second of all nodes together
-  /// @param messages how many transactions are measured
-  /// @param rows of each transaction
-  /// @param warmUp how long the same goes on before anything is measured
-  /// @param atLeast how long the measured part lasts even if fewer transactions take less
-  /// @param drainMax how long to wait for what has not arrived, after the last transaction
+  ///
+  /// @param rate the total number of transactions per second
+  /// @param messages the number of measured transactions
+  /// @param rows the number of rows per transaction
+  /// @param warmUp how long the workload runs before the measurement
+  /// @param minDuration the minimum duration of the measurement
+  /// @param drainTimeout how long to wait for outstanding deliveries after the last transaction
   public record Load(
-      double rate, int messages, int rows, Duration warmUp, Duration atLeast, Duration drainMax) {
+      double rate,
+      int messages,
+      int rows,
+      Duration warmUp,
+      Duration minDuration,
+      Duration drainTimeout) {
     private static final double NANOS_PER_SECOND = 1e9;
 
     public Load {
@@ -88,26 +100,26 @@ public record FleetConfig(
       require(rows >= 1, "rows");
     }
 
-    /// One row each, after five seconds of the same.
+    /// Returns a workload of one-row transactions with a five-second warm-up.
     public static Load of(double rate, int messages) {
       return new Load(
           rate, messages, 1, Duration.ofSeconds(5), Duration.ZERO, Duration.ofSeconds(60));
     }
 
-    public Load withRows(int ofEach) {
-      return new Load(rate, messages, ofEach, warmUp, atLeast, drainMax);
+    public Load withRows(int rowsPerTransaction) {
+      return new Load(rate, messages, rowsPerTransaction, warmUp, minDuration, drainTimeout);
     }
 
-    public Load withWarmUp(Duration howLong) {
-      return new Load(rate, messages, rows, howLong, atLeast, drainMax);
+    public Load withWarmUp(Duration duration) {
+      return new Load(rate, messages, rows, duration, minDuration, drainTimeout);
     }
 
-    public Load lasting(Duration least) {
-      return new Load(rate, messages, rows, warmUp, least, drainMax);
+    public Load withMinDuration(Duration minimum) {
+      return new Load(rate, messages, rows, warmUp, minimum, drainTimeout);
     }
 
-    /// How long the measured transactions take to be written.
-    Duration busy() {
+    /// Returns the time needed to write the measured transactions.
+    Duration workloadDuration() {
       return Duration.ofNanos((long) (messages / rate * NANOS_PER_SECOND));
     }
 
@@ -116,92 +128,103 @@ public record FleetConfig(
     }
   }
 
-  /// What goes wrong.
+  /// The faults to inject.
   ///
-  /// @param loss share of packets lost, 0 to less than 1
-  /// @param crashed share of the nodes that crash at once, a third into the measured part
-  /// @param rejoining share of the crashed that come back at once, five seconds later
-  /// @param flapping how many nodes crash and come back all the time
-  /// @param starved share of the nodes that get processor time now and then only
-  /// @param faults that come and go during the measured part
-  public record Trouble(
+  ///
+  /// @param loss the fraction of packets lost, at least 0 and less than 1
+  /// @param crashed the fraction of nodes that crash together, one third into the measurement
+  /// @param rejoining the fraction of the crashed nodes that restart together five seconds later
+  /// @param flapping the number of nodes that crash and restart continuously
+  /// @param starved the fraction of nodes that get CPU time only intermittently
+  /// @param faults additional faults that start and stop during the measurement
+  public record FaultConfig(
       double loss,
       double crashed,
       double rejoining,
       int flapping,
       double starved,
       Set<Fault> faults) {
-    public static final Trouble NONE = new Trouble(0, 0, 0, 0, 0, Set.of());
+    public static final FaultConfig NONE = new FaultConfig(0, 0, 0, 0, 0, Set.of());
 
-    public Trouble {
+    public FaultConfig {
       faults = Collections.unmodifiableSortedSet(new TreeSet<>(faults));
       require(loss >= 0 && loss < 1, "loss");
       require(crashed >= 0 && crashed < 1, "crashed");
       require(rejoining >= 0 && rejoining <= 1, "rejoining");
       require(flapping >= 0, "flapping");
       require(starved >= 0 && starved <= 1, "starved");
-      require(faults.stream().noneMatch(Fault::needsRows), "a fault that needs rows");
+      if (faults.stream().anyMatch(Fault::needsRows)) {
+        throw new IllegalArgumentException(
+            "this simulation stores no rows; remove the faults "
+                + faults.stream().filter(Fault::needsRows).toList());
+      }
     }
 
-    public static Trouble loss(double share) {
+    public static FaultConfig loss(double share) {
       return NONE.withLoss(share);
     }
 
-    public Trouble withLoss(double share) {
-      return new Trouble(share, crashed, rejoining, flapping, starved, faults);
+    public FaultConfig withLoss(double share) {
+      return new FaultConfig(share, crashed, rejoining, flapping, starved, faults);
     }
 
-    public Trouble withCrash(double share, double rejoiningShare) {
-      return new Trouble(loss, share, rejoiningShare, flapping, starved, faults);
+    public FaultConfig withCrash(double share, double rejoiningShare) {
+      return new FaultConfig(loss, share, rejoiningShare, flapping, starved, faults);
     }
 
-    public Trouble withFlapping(int nodes) {
-      return new Trouble(loss, crashed, rejoining, nodes, starved, faults);
+    public FaultConfig withFlapping(int nodes) {
+      return new FaultConfig(loss, crashed, rejoining, nodes, starved, faults);
     }
 
-    public Trouble withStarved(double share) {
-      return new Trouble(loss, crashed, rejoining, flapping, share, faults);
+    public FaultConfig withStarved(double share) {
+      return new FaultConfig(loss, crashed, rejoining, flapping, share, faults);
     }
 
-    public Trouble withFaults(Set<Fault> some) {
-      return new Trouble(loss, crashed, rejoining, flapping, starved, some);
+    public FaultConfig withFaults(Set<Fault> newFaults) {
+      return new FaultConfig(loss, crashed, rejoining, flapping, starved, newFaults);
     }
   }
 
-  /// Every node commits one transaction, 200 a second, on the nineteen regions.
+  /// Returns a configuration on the 19-region map in which every node commits one transaction, at a
+  /// total of 200 per second.
   public static FleetConfig geo19(int nodes) {
     return new FleetConfig(
-        nodes, Map.GEO19, Protocol.OURS, ProtocolConfig.DEFAULT, Load.of(200, nodes), Trouble.NONE);
+        nodes,
+        Map.GEO19,
+        Protocol.OURS,
+        ProtocolConfig.DEFAULT,
+        Load.of(200, nodes),
+        FaultConfig.NONE);
   }
 
   public FleetConfig {
     require(nodes >= 2 && nodes <= NODES_MAX, "nodes");
-    require(trouble.flapping() < nodes, "flapping");
+    require(faultConfig.flapping() < nodes, "flapping");
   }
 
-  private static void require(boolean holds, String what) {
-    if (!holds) {
+  private static void require(boolean condition, String what) {
+    if (!condition) {
       throw new IllegalArgumentException(what + " is out of range");
     }
   }
 
   public FleetConfig on(Map other) {
-    return new FleetConfig(nodes, other, protocol, node, load, trouble);
+    return new FleetConfig(nodes, other, protocol, node, load, faultConfig);
   }
 
   public FleetConfig with(Protocol other) {
-    return new FleetConfig(nodes, map, other, node, load, trouble);
+    return new FleetConfig(nodes, map, other, node, load, faultConfig);
   }
 
   public FleetConfig with(ProtocolConfig other) {
-    return new FleetConfig(nodes, map, protocol, other, load, trouble);
+    return new FleetConfig(nodes, map, protocol, other, load, faultConfig);
   }
 
   public FleetConfig with(Load other) {
-    return new FleetConfig(nodes, map, protocol, node, other, trouble);
+    return new FleetConfig(nodes, map, protocol, node, other, faultConfig);
   }
 
-  public FleetConfig with(Trouble other) {
+  public FleetConfig with(FaultConfig other) {
     return new FleetConfig(nodes, map, protocol, node, load, other);
   }
 }

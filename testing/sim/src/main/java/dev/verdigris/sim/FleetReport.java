@@ -1,32 +1,34 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.sim.stats.Distribution;
-import dev.verdigris.sim.stats.Membership;
-import dev.verdigris.sim.stats.Queues;
+import dev.verdigris.sim.stats.MembershipStats;
+import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a run of a [Fleet] showed.
+/// The results of a [Fleet] run.
 ///
-/// @param config of the run
-/// @param seed of the run
-/// @param perNode commit to applied, in milliseconds, per transaction and node
-/// @param allNodes commit to applied at the last node, in milliseconds, per transaction
-/// @param delivered share of the living nodes reached, 0 to 1
-/// @param extraCopies copies received beyond the first, per transaction and node
-/// @param sendsPerDelivery payloads sent per node reached by one
-/// @param longHaulShare of the payloads sent, those over links of more than 150 ms round trip
-/// @param traffic by kind, while measured transactions were under way
-/// @param measured how long, in virtual time, that was
-/// @param members what nodes held of each other
-/// @param queues the longest, at any node
-/// @param recovery from the end of all trouble until every node held everything and knew all
-///     others; null if it did not within the time given
-/// @param virtual how long the run took on its own clock
-/// @param took processor time
-/// @param events inputs handled by all nodes
+///
+/// @param config the run's configuration
+/// @param seed the run's seed
+/// @param perNode the commit-to-apply latency in milliseconds, per transaction and node
+/// @param allNodes the commit-to-apply latency at the last node in milliseconds, per transaction
+/// @param delivered the fraction of deliveries to live nodes that completed, from 0 to 1
+/// @param extraCopies the duplicates received per transaction and node
+/// @param sendsPerDelivery the payloads sent per node that a payload reached
+/// @param longHaulShare the fraction of payloads sent over links with a round-trip time above 150
+///     ms
+/// @param traffic the traffic by kind during the measurement
+/// @param measured the virtual duration of the measurement
+/// @param members the failure detection statistics
+/// @param queues the maximum queue lengths on any node
+/// @param recovery the time from the end of the faults until every node had all changes and knew
+///     all members, or null if that did not happen within the limit
+/// @param virtual the virtual duration of the run
+/// @param cpuTime the CPU time of the run
+/// @param events the number of inputs handled by all nodes
 public record FleetReport(
     FleetConfig config,
     long seed,
@@ -38,14 +40,14 @@ public record FleetReport(
     double longHaulShare,
     Map<Traffic.Kind, Traffic.Amount> traffic,
     Duration measured,
-    Membership.Report members,
-    Queues queues,
+    MembershipStats.Report members,
+    QueueLengths queues,
     @Nullable Duration recovery,
     Duration virtual,
-    Duration took,
+    Duration cpuTime,
     long events) {
-  /// Virtual time per processor time.
+  /// Returns the ratio of virtual time to CPU time.
   public double speed() {
-    return (double) virtual.toNanos() / Math.max(1, took.toNanos());
+    return (double) virtual.toNanos() / Math.max(1, cpuTime.toNanos());
   }
 }

@@ -4,14 +4,17 @@ import dev.verdigris.sim.fault.FaultyHosts;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// What faults do to the hosts of a world.
+/// Applies faults to the hosts of a [World].
 final class HostFaults implements FaultyHosts {
   private final World world;
   private final Consumer<SimHost> crash;
   private final Consumer<SimHost> restart;
   private final Consumer<SimHost> changed;
 
-  /// @param changed what a host does that has just got another schema
+  /// Creates the adapter.
+  ///
+  ///
+  /// @param changed called after a host's schema has changed
   HostFaults(
       World world, Consumer<SimHost> crash, Consumer<SimHost> restart, Consumer<SimHost> changed) {
     this.world = world;
@@ -41,8 +44,8 @@ final class HostFaults implements FaultyHosts {
   }
 
   @Override
-  public void refuseChanges(int host, boolean refuses) {
-    world.hosts.get(host).store.refuseChanges(refuses);
+  public void rejectChanges(int host, boolean rejects) {
+    world.hosts.get(host).store.rejectChanges(rejects);
   }
 
   @Override
@@ -64,7 +67,7 @@ final class HostFaults implements FaultyHosts {
 
   @Override
   public void failApplies(int host, double share) {
-    world.hosts.get(host).failingApplies = share;
+    world.hosts.get(host).applyFailureRate = share;
   }
 
   @Override

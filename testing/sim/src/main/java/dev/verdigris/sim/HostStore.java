@@ -19,105 +19,110 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The database of one host, which outlives the host's processes.
+/// The database of one host, which survives restarts of the host's process.
 ///
-/// All but [#open] and [#crash] need a process.
+/// All methods except [#open] and [#crash] require a running process.
 interface HostStore extends AutoCloseable {
-  /// A process begins; `clock` is its own.
+  /// Opens the database for a new process that uses `clock`.
   void open(HybridClock clock);
 
-  /// The process has ended. What it committed stays.
+  /// Simulates a process crash. Committed data is kept.
   void crash();
 
-  /// The process has ended with the power: what was merged since the last transaction of the
-  /// host's own is gone as well.
+  /// Simulates a power failure, which also loses everything merged since the last local
+  /// transaction.
   default void losePower() {
     crash();
   }
 
-  /// Whether the database refuses some changes from now on; at any time.
-  default void refuseChanges(boolean refuses) {
-    throw new UnsupportedOperationException("there are no rows");
+  /// Sets whether the database rejects certain changes. May be called while the host is down.
+  default void rejectChanges(boolean rejects) {
+    throw new UnsupportedOperationException("this store has no rows");
   }
 
-  /// Gives the database the tables and columns of [Workload#SCHEMA_LATER]; at any time.
+  /// Migrates the database to [Workload#MIGRATED_SCHEMA]. May be called while the host is down.
   default void changeSchema() {
-    throw new UnsupportedOperationException("there are no rows");
+    throw new UnsupportedOperationException("this store has no rows");
   }
 
-  /// Whether the rows show all that is held.
+  /// Returns whether the visible rows reflect all applied versions and can be compared with the
+  /// model.
   ///
-  /// @param schemaChanged whether some host has [changed][#changeSchema] its schema
+  ///
+  /// @param schemaChanged whether any host has [changed][#changeSchema] its schema
   default boolean isComparable(boolean schemaChanged) {
     return true;
   }
 
-  /// Commits a transaction of the host's own.
+  /// Commits a local transaction.
   ///
-  /// @return null if it changed nothing, or was refused
+  ///
+  /// @return the commit, or null if the transaction changed nothing or was rejected
   @Nullable Commit transact(List<Workload.Sql> statements);
 
-  /// @return what is held now of the actors that the batch moved
+  /// Applies remote changesets and returns the version vector entries that changed.
   SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch);
 
-  /// What was written by [#apply], as others have deleted what rows of the host refer to.
-  default List<Commit> takeSettled() {
+  /// Returns and clears the local commits that [#apply] made to resolve rows whose foreign key
+  /// parent was deleted remotely.
+  default List<Commit> takeOrphanCommits() {
     return List.of();
   }
 
-  /// See [dev.verdigris.store.Replica#settleOrphans].
-  default @Nullable Commit settle(Duration patience) {
+  /// Resolves orphaned rows as [dev.verdigris.store.Replica#settleOrphans] does.
+  default @Nullable Commit resolveOrphans(Duration gracePeriod) {
     return null;
   }
 
-  /// Whether versions are parked.
+  /// Returns whether any versions are parked.
   default boolean hasParked() {
     return false;
   }
 
-  SortedMap<ActorId, ActorVersions> books();
+  SortedMap<ActorId, ActorVersions> versionVector();
 
-  /// The chunks of a transaction of the host's own.
+  /// Returns the chunks of a local transaction.
   List<Changeset.Full> read(DbVersion own);
 
   void read(Need need, ChunkSink sink);
 
-  void remember(List<RememberedMember> members);
+  void saveMembers(List<RememberedMember> members);
 
-  List<RememberedMember> remembered();
+  List<RememberedMember> loadMembers();
 
-  default void keep(TombstoneGcState standing) {}
+  default void saveGcState(TombstoneGcState gcState) {}
 
-  default TombstoneGcState standing() {
+  default TombstoneGcState loadGcState() {
     return TombstoneGcState.NEW;
   }
 
-  /// Removes the tombstones of deletions from before this.
+  /// Garbage-collects the tombstones of deletions older than `before`.
   ///
-  /// @return the causal length with which rows begin from now on
-  default long forget(long before) {
+  ///
+  /// @return the initial causal length of new rows from now on
+  default long collectTombstones(long before) {
     return 1;
   }
 
-  /// See [Effect.BeginLives].
-  default List<Commit> beginLives(long from) {
-    throw new UnsupportedOperationException("there are no rows");
+  /// Performs [Effect.BeginLives].
+  default List<Commit> raiseInitialCausalLength(long from) {
+    throw new UnsupportedOperationException("this store has no rows");
   }
 
-  /// Sets the database aside and begins another one; between two processes.
-  default void beginAnew(ActorId fresh, TombstoneGcState standing) {
-    throw new UnsupportedOperationException("there are no rows");
+  /// Retires the database and creates an empty one for a new actor. The host must be down.
+  default void restartAsNewActor(ActorId newActor, TombstoneGcState gcState) {
+    throw new UnsupportedOperationException("this store has no rows");
   }
 
-  /// Writes again what only the database that was set aside has, if there is one.
-  default List<Commit> writeAgain() {
+  /// Replays the local writes that exist only in retired databases.
+  default List<Commit> replayLocalWrites() {
     return List.of();
   }
 
-  /// Everything a client can see.
+  /// Returns all rows that a client can see.
   SortedMap<RowKey, SortedMap<String, SqlValue>> rows();
 
-  /// The rows of a query, each value as text.
+  /// Runs a query and returns each value as a string.
   List<List<@Nullable String>> query(String sql);
 
   ContentDigest digest();

@@ -5,7 +5,7 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncMessage;
 
-/// Numbers that stand for inputs in a [Trace]: of what kind, and how much is in them.
+/// Encodes the kind and size of an input as a number for the [Trace].
 final class InputCodes {
   static final long START = -1;
   static final long CRASH = -2;
@@ -22,8 +22,8 @@ final class InputCodes {
       case Input.TimerFired _ -> kind(21, 0);
       case Input.Committed(var own, _) -> kind(22, own.head().value());
       case Input.Produced(var chunk) -> kind(23, chunk.changes().size());
-      case Input.Applied(var books, _) -> kind(24, books.size());
-      case Input.BooksRead(var books) -> kind(35, books.size());
+      case Input.Applied(var versionVector, _) -> kind(24, versionVector.size());
+      case Input.BooksRead(var versionVector) -> kind(35, versionVector.size());
       case Input.ApplyFailed _ -> kind(31, 0);
       case Input.SyncAccepted(_, var first, _) -> kind(25, first.digest() & 0xffff);
       case Input.SyncReceived(_, var message) -> of(message);

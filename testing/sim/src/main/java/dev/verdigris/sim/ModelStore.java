@@ -28,35 +28,40 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Books without rows: what is held is decided by the production rules, what it says is not kept.
+/// A store with a version vector but no rows. It applies the production rules to decide which
+/// versions it has.
 ///
-/// Changesets are shared with all other hosts through the [Archive], and so is the book of an actor
-/// of which nothing is missing. A transaction has as many rows as it has statements.
+/// All hosts share changesets and gap-free version vector entries through the [TransactionArchive]. Each
+/// statement of a transaction counts as one row.
 final class ModelStore implements HostStore {
   private final ActorId actor;
-  private final Archive archive;
+  private final TransactionArchive archive;
 
-  /// Looked up for every delivery; walked only as a sorted copy.
-  private final HashMap<ActorId, ActorVersions> books = new HashMap<>();
+  /// A hash map because every delivery looks it up. It is iterated only through a sorted copy, for
+  /// determinism.
+  private final HashMap<ActorId, ActorVersions> versionVector = new HashMap<>();
 
-  private List<RememberedMember> remembered;
+  private List<RememberedMember> savedMembers;
   private @Nullable HybridClock clock;
 
-  /// @param remembered the members known before the first process begins
-  ModelStore(ActorId actor, Archive archive, List<RememberedMember> remembered) {
+  /// Creates the store.
+  ///
+  ///
+  /// @param savedMembers the members known before the first process starts
+  ModelStore(ActorId actor, TransactionArchive archive, List<RememberedMember> savedMembers) {
     this.actor = actor;
     this.archive = archive;
-    this.remembered = remembered;
+    this.savedMembers = savedMembers;
   }
 
-  /// Begins with a history.
-  void hold(ActorId of, ActorVersions book) {
-    books.put(of, book);
+  /// Preloads the versions of an actor.
+  void preload(ActorId of, ActorVersions actorVersions) {
+    versionVector.put(of, actorVersions);
   }
 
   @Override
-  public void open(HybridClock ofProcess) {
-    clock = ofProcess;
+  public void open(HybridClock processClock) {
+    clock = processClock;
   }
 
   @Override
@@ -72,27 +77,27 @@ final class ModelStore implements HostStore {
     DbVersion version = get(actor).head().next();
     Timestamp now = clock.now();
     List<Changeset.Full> chunks = archive.commit(actor, version, statements.size(), now);
-    ActorVersions book = archive.complete(version);
-    books.put(actor, book);
-    return new Commit(book, version, chunks.getLast().lastSeq(), now, null);
+    ActorVersions actorVersions = archive.complete(version);
+    versionVector.put(actor, actorVersions);
+    return new Commit(actorVersions, version, chunks.getLast().lastSeq(), now, null);
   }
 
   private ActorVersions get(ActorId of) {
-    return books.getOrDefault(of, ActorVersions.EMPTY);
+    return versionVector.getOrDefault(of, ActorVersions.EMPTY);
   }
 
   @Override
   public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
-    var moved = new TreeMap<ActorId, ActorVersions>();
+    var updated = new TreeMap<ActorId, ActorVersions>();
     for (Changeset changeset : batch) {
       ActorVersions before = get(changeset.actor());
       ActorVersions after = with(before, changeset);
       if (!after.equals(before)) {
-        books.put(changeset.actor(), after);
-        moved.put(changeset.actor(), after);
+        versionVector.put(changeset.actor(), after);
+        updated.put(changeset.actor(), after);
       }
     }
-    return moved;
+    return updated;
   }
 
   private ActorVersions with(ActorVersions before, Changeset changeset) {
@@ -101,14 +106,15 @@ final class ModelStore implements HostStore {
             && full.isWhole()
             && before.isComplete()
             && full.version().value() == before.head().value() + 1;
-    ActorVersions after = next ? archive.complete(before.head().next()) : placed(before, changeset);
+    ActorVersions after =
+        next ? archive.complete(before.head().next()) : applyTo(before, changeset);
     return after.isComplete() ? archive.complete(after.head()) : after;
   }
 
-  private static ActorVersions placed(ActorVersions before, Changeset changeset) {
-    var book =
+  private static ActorVersions applyTo(ActorVersions before, Changeset changeset) {
+    var actorVersions =
         new VersionVector(new TreeMap<>(Collections.singletonMap(changeset.actor(), before)));
-    PendingVersionVector draft = book.draft();
+    PendingVersionVector draft = actorVersions.draft();
     if (draft.place(changeset) instanceof ApplyDecision.ToStore placement) {
       draft.stored(placement);
     }
@@ -116,8 +122,8 @@ final class ModelStore implements HostStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> books() {
-    return new TreeMap<>(books);
+  public SortedMap<ActorId, ActorVersions> versionVector() {
+    return new TreeMap<>(versionVector);
   }
 
   @Override
@@ -127,21 +133,22 @@ final class ModelStore implements HostStore {
 
   @Override
   public void read(Need need, ChunkSink sink) {
-    ActorVersions book = get(need.actor());
+    ActorVersions actorVersions = get(need.actor());
     switch (need) {
       case Need.Whole(var of, VersionRange versions) -> {
-        long last = Math.min(versions.last().value(), book.head().value());
+        long last = Math.min(versions.last().value(), actorVersions.head().value());
         for (long version = versions.first().value(); version <= last; version++) {
-          if (book.holds(new DbVersion(version))) {
+          if (actorVersions.holds(new DbVersion(version))) {
             archive.read(of, version).forEach(sink::accept);
           }
         }
       }
       case Need.Part(var of, var version, var seqs) -> {
-        if (!version.isAfter(book.head()) && !book.gaps().contains(version.value())) {
-          Partial partial = book.partials().get(version);
+        if (!version.isAfter(actorVersions.head())
+            && !actorVersions.gaps().contains(version.value())) {
+          Partial partial = actorVersions.partials().get(version);
           for (Changeset.Full chunk : archive.read(of, version.value())) {
-            if (asksFor(seqs, chunk.seqs())
+            if (isRequested(seqs, chunk.seqs())
                 && (partial == null || covers(partial.held(), chunk.seqs()))) {
               sink.accept(chunk);
             }
@@ -151,7 +158,7 @@ final class ModelStore implements HostStore {
     }
   }
 
-  private static boolean asksFor(RangeSet seqs, SeqRange chunk) {
+  private static boolean isRequested(RangeSet seqs, SeqRange chunk) {
     return seqs.intersects(chunk.first().value(), chunk.last().value());
   }
 
@@ -160,13 +167,13 @@ final class ModelStore implements HostStore {
   }
 
   @Override
-  public void remember(List<RememberedMember> members) {
-    remembered = members;
+  public void saveMembers(List<RememberedMember> members) {
+    savedMembers = members;
   }
 
   @Override
-  public List<RememberedMember> remembered() {
-    return remembered;
+  public List<RememberedMember> loadMembers() {
+    return savedMembers;
   }
 
   @Override
@@ -176,13 +183,13 @@ final class ModelStore implements HostStore {
 
   @Override
   public List<List<@Nullable String>> query(String sql) {
-    throw new UnsupportedOperationException("there are no rows");
+    throw new UnsupportedOperationException("this store has no rows");
   }
 
-  /// Of the books, for want of rows.
+  /// Returns a digest of the version vector, because there are no rows.
   @Override
   public ContentDigest digest() {
-    return new ContentDigest(books.size(), new SyncState(books()).digest(), 0, 0);
+    return new ContentDigest(versionVector.size(), new SyncState(versionVector()).digest(), 0, 0);
   }
 
   @Override

@@ -2,15 +2,16 @@ package dev.verdigris.sim;
 
 import java.time.Duration;
 
-/// What the work of a process takes on its host, besides what the network takes.
+/// The virtual time that a process spends on local work, excluding network latency.
 ///
-/// @param commit committing a transaction or a batch, however small
-/// @param commitPerRow the same, for each row in it
-/// @param produce reading a transaction back, between its commit and its broadcast
-/// @param readNeed reading one need of a sync
-/// @param readPerRow either of both, for each row in it
-/// @param handle taking one input in, decoding included
-/// @param send putting one message on the wire, encoding included
+///
+/// @param commit the fixed cost of committing a transaction or a batch
+/// @param commitPerRow the additional commit cost per row
+/// @param produce the fixed cost of reading a transaction back before broadcasting it
+/// @param readNeed the fixed cost of reading one requested range during a sync
+/// @param readPerRow the additional cost per row for both kinds of read
+/// @param handle the cost of decoding and handling one input
+/// @param send the cost of encoding and sending one message
 record ServiceTimes(
     Duration commit,
     Duration commitPerRow,
@@ -19,7 +20,7 @@ record ServiceTimes(
     Duration readPerRow,
     Duration handle,
     Duration send) {
-  /// Coarse, so that faults meet: a writer is often busy.
+  /// Coarse times that keep the writer busy, so that faults often overlap with writes.
   static final ServiceTimes COARSE =
       new ServiceTimes(
           Duration.ofMillis(1),
@@ -30,7 +31,7 @@ record ServiceTimes(
           Duration.ZERO,
           Duration.ZERO);
 
-  /// As measured; see `docs/simulator.md`.
+  /// Times measured on real nodes; see `docs/simulator.md`.
   static final ServiceTimes MEASURED =
       new ServiceTimes(
           Duration.ofNanos(250_000),
@@ -41,7 +42,7 @@ record ServiceTimes(
           Duration.ofNanos(10_000),
           Duration.ofNanos(20_000));
 
-  /// Reading a transaction back, between its commit and its broadcast.
+  /// Returns the time to read back a transaction of `rows` rows before broadcasting it.
   Duration produce(long rows) {
     return produce.plus(readPerRow.multipliedBy(rows));
   }

@@ -2,8 +2,8 @@ package dev.verdigris.sim;
 
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
-import dev.verdigris.sim.fault.Chaos;
 import dev.verdigris.sim.fault.Fault;
+import dev.verdigris.sim.fault.FaultInjector;
 import dev.verdigris.sim.fault.FaultyHosts;
 import dev.verdigris.sim.network.RegionLatency;
 import dev.verdigris.sim.schedule.Schedule;
@@ -16,176 +16,181 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster that exists in virtual time only: what it does is a function of its seed, its
-/// configuration and the calls of the test.
+/// A cluster that runs in virtual time. Its behavior is determined by its seed, its configuration
+/// and the test's calls.
 ///
-/// Every failure, whether a check found it or the code threw it, ends the run as a
-/// [SimulationFailure] that says how to see it again. Belongs to one platform thread.
+/// A failed check or any other exception ends the run with a [SimulationFailure] that explains how
+/// to reproduce it. Confined to one platform thread.
 public final class SimCluster implements AutoCloseable {
   private static final Duration START_SPREAD = Duration.ofSeconds(1);
 
-  /// Between two looks at rows without a parent, and for how long those of others are left to
-  /// them; each node waits for a time of its own.
-  private static final Duration SETTLING = Duration.ofSeconds(5);
+  /// The interval between scans for orphaned rows. Each node also waits a different multiple of it
+  /// before resolving orphans written by other nodes.
+  private static final Duration ORPHAN_SCAN_INTERVAL = Duration.ofSeconds(5);
 
-  /// How long nodes do not hear each other while their clients change tables.
-  private static final Duration APART = Duration.ofMillis(500);
+  /// How long nodes stay partitioned while their clients run DDL.
+  private static final Duration PARTITION_DURATION = Duration.ofMillis(500);
 
   private final SimConfig config;
   private final long seed;
   private final World world;
   private final Schedule schedule;
-  private final ConvergenceCheck rest;
+  private final ConvergenceCheck convergence;
   private final Workload workload;
   private final List<Schedule.Entry> starts = new ArrayList<>();
 
-  /// Starts all nodes within the first second.
+  /// Creates a cluster whose nodes all start within the first virtual second.
   public SimCluster(SimConfig config, long seed) {
     this(config, seed, BugInjection.NONE);
   }
 
-  SimCluster(SimConfig config, long seed, BugInjection tampering) {
-    this(config, ProtocolConfig.DEFAULT, seed, tampering);
+  SimCluster(SimConfig config, long seed, BugInjection bugInjection) {
+    this(config, ProtocolConfig.DEFAULT, seed, bugInjection);
   }
 
-  SimCluster(SimConfig config, ProtocolConfig nodes, long seed, BugInjection tampering) {
+  SimCluster(SimConfig config, ProtocolConfig nodes, long seed, BugInjection bugInjection) {
     this.config = config;
     this.seed = seed;
-    var chance = new SeededRandom(seed);
-    var terrain = new RegionLatency(config.nodes(), chance.of("network").stream("places"));
+    var seededRandom = new SeededRandom(seed);
+    var latencyModel =
+        new RegionLatency(config.nodes(), seededRandom.of("network").stream("places"));
     world =
         new World(
-            new Setting(
-                terrain,
+            new WorldConfig(
+                latencyModel,
                 nodes,
                 ServiceTimes.COARSE,
                 (host, actor) ->
                     new SqliteStore(
                         actor,
-                        config.clientsTables(),
-                        config.changesTables() && host == config.nodes() - 1),
+                        config.clientDdl(),
+                        config.usesClientDdl() && host == config.nodes() - 1),
                 config.encoded(),
                 true,
                 SimObserver.NONE,
-                tampering),
-            chance);
+                bugInjection),
+            seededRandom);
     schedule = world.schedule;
-    rest = new ConvergenceCheck(world, config.restMax());
-    workload = new Workload(world.chance.stream("workload"));
-    RandomGenerator delays = world.chance.stream("starts");
+    convergence = new ConvergenceCheck(world, config.convergenceTimeout());
+    workload = new Workload(world.seededRandom.stream("workload"));
+    RandomGenerator delays = world.seededRandom.stream("starts");
     for (SimHost host : world.hosts) {
       starts.add(
           schedule.after(
               SeededRandom.between(Duration.ZERO, START_SPREAD, delays), () -> start(host)));
     }
-    if (config.changesTables()) {
-      schedule.after(SETTLING, this::settle);
+    if (config.usesClientDdl()) {
+      schedule.after(ORPHAN_SCAN_INTERVAL, this::resolveOrphans);
     }
   }
 
-  private void settle() {
+  private void resolveOrphans() {
     for (SimHost host : world.hosts) {
       SimProcess process = host.process();
       if (process != null) {
-        process.settle(SETTLING.multipliedBy(1 + host.index));
+        process.resolveOrphans(ORPHAN_SCAN_INTERVAL.multipliedBy(1 + host.index));
       }
     }
-    schedule.after(SETTLING, this::settle);
+    schedule.after(ORPHAN_SCAN_INTERVAL, this::resolveOrphans);
   }
 
-  // The whole run of a seed.
+  // A complete run.
 
-  /// Runs the configured workload and faults, then lets the cluster come to rest and checks it.
-  public SimStats runToRest() {
+  /// Runs the configured workload and faults, then waits for convergence and checks the result.
+  public SimStats runWorkload() {
     run(START_SPREAD);
-    Chaos chaos = chaos(config.busy());
+    FaultInjector faultInjector = faultInjector(config.workloadDuration());
     for (Fault fault : config.faults()) {
-      chaos.begin(fault, world.chance.of("faults"));
+      faultInjector.begin(fault, world.seededRandom.of("faults"));
     }
-    if (config.changesTables()) {
-      schedulePartings();
+    if (config.usesClientDdl()) {
+      schedulePartitions();
     } else {
       scheduleWrites();
     }
-    run(config.busy());
-    runToAgreement();
+    run(config.workloadDuration());
+    awaitConvergence();
     return stats();
   }
 
   private void scheduleWrites() {
-    RandomGenerator times = world.chance.stream("writes");
+    RandomGenerator times = world.seededRandom.stream("writes");
     int large = config.largeRows() == 0 ? -1 : times.nextInt(config.writes());
     for (int i = 0; i < config.writes(); i++) {
       int host = times.nextInt(config.nodes());
       List<Workload.Sql> statements =
-          i == large ? workload.lot(config.largeRows()) : workload.transaction();
+          i == large ? workload.bulkInsert(config.largeRows()) : workload.transaction();
       schedule.after(
-          SeededRandom.between(Duration.ZERO, config.busy(), times), () -> write(host, statements));
+          SeededRandom.between(Duration.ZERO, config.workloadDuration(), times),
+          () -> write(host, statements));
     }
   }
 
-  /// Again and again all nodes part, each writes, and they meet.
-  private void schedulePartings() {
-    RandomGenerator times = world.chance.stream("writes");
+  /// Schedules repeated episodes in which all nodes are isolated, write and reconnect.
+  private void schedulePartitions() {
+    RandomGenerator times = world.seededRandom.stream("writes");
     Integer[] all = IntStream.range(0, config.nodes()).boxed().toArray(Integer[]::new);
     for (int written = 0; written < config.writes(); written += config.nodes()) {
-      Duration at = SeededRandom.between(Duration.ZERO, config.busy().minus(APART), times);
+      Duration at =
+          SeededRandom.between(
+              Duration.ZERO, config.workloadDuration().minus(PARTITION_DURATION), times);
       schedule.after(
           at,
           () -> {
             List.of(all).forEach(this::isolate);
-            List<List<Workload.Sql>> transactions = workload.apart(config.nodes());
+            List<List<Workload.Sql>> transactions = workload.duringPartition(config.nodes());
             for (int i = 0; i < transactions.size(); i++) {
               write(i % config.nodes(), transactions.get(i));
             }
           });
       schedule.after(
-          at.plus(APART),
+          at.plus(PARTITION_DURATION),
           () -> {
             List.of(all).forEach(this::heal);
-            write(1, workload.meeting());
+            write(1, workload.afterPartition());
           });
     }
   }
 
   public SimStats stats() {
-    Tally tally = world.tally;
+    EventCounters counters = world.counters;
     return new SimStats(
         world.trace.events(),
         world.network.packets(),
         schedule.elapsed().toMillis(),
         world.ledger.commits(),
-        tally.batches,
-        tally.suspicions,
-        tally.syncs,
-        tally.crashes,
+        counters.batches,
+        counters.suspicions,
+        counters.syncs,
+        counters.crashes,
         world.trace.hash());
   }
 
-  // What a test does and sees.
+  // Operations for tests.
 
-  /// Lets virtual time pass.
-  public void run(Duration howLong) {
-    guarded(() -> world.run(howLong));
+  /// Advances virtual time.
+  public void run(Duration duration) {
+    guarded(() -> world.run(duration));
   }
 
-  /// Lets virtual time pass until nothing is missing at any node that is up and membership is
-  /// settled, then checks that all nodes show what was written.
+  /// Advances virtual time until every running node has all changes and membership is stable, then
+  /// checks the rows on all nodes.
   ///
-  /// @throws SimulationFailure if that takes more than [SimConfig#restMax], or they do not
-  public void runToAgreement() {
-    guarded(rest::await);
+  ///
+  /// @throws SimulationFailure if that takes longer than [SimConfig#convergenceTimeout] or the rows are wrong
+  public void awaitConvergence() {
+    guarded(convergence::await);
   }
 
-  /// Queues a transaction of one statement at a node; lost if the node is down or goes down
-  /// before it commits.
+  /// Submits a single-statement transaction to a node. It is lost if the node is down or crashes
+  /// before the commit.
   public void write(int host, String sql, Object... values) {
     write(host, List.of(Workload.Sql.of(sql, values)));
   }
 
-  /// Queues a transaction of so many rows that no other transaction touches.
-  public void writeLot(int host, int rows) {
-    write(host, workload.lot(rows));
+  /// Submits a transaction that inserts `rows` rows that no other transaction touches.
+  public void writeLargeTransaction(int host, int rows) {
+    write(host, workload.bulkInsert(rows));
   }
 
   private void write(int host, List<Workload.Sql> statements) {
@@ -195,19 +200,19 @@ public final class SimCluster implements AutoCloseable {
     }
   }
 
-  /// The rows of a query at one node, each value as text.
+  /// Runs a query on one node and returns each value as a string.
   public List<List<@Nullable String>> query(int host, String sql) {
     return world.hosts.get(host).store.query(sql);
   }
 
-  /// Cuts these hosts off from all others, but not from each other.
+  /// Partitions these hosts from all others, leaving them connected to each other.
   public void isolate(Integer... group) {
     forEachLinkOut(List.of(group), world.network::cut);
   }
 
-  /// Undoes [#isolate] of the same hosts.
+  /// Undoes [#isolate] for the same hosts.
   public void heal(Integer... group) {
-    forEachLinkOut(List.of(group), world.network::mend);
+    forEachLinkOut(List.of(group), world.network::restore);
   }
 
   private interface LinkAction {
@@ -225,13 +230,13 @@ public final class SimCluster implements AutoCloseable {
     }
   }
 
-  /// Ends a node at once, or keeps it from starting. What it has committed stays.
+  /// Crashes a node or cancels its initial start. Committed data is kept.
   public void crash(int host) {
     starts.get(host).cancel();
     world.crash(world.hosts.get(host));
   }
 
-  /// Has a node say goodbye; it goes on until [#crash].
+  /// Makes a node announce that it is leaving. Its process runs until [#crash] is called.
   public void leave(int host) {
     SimProcess process = world.hosts.get(host).process();
     if (process != null) {
@@ -239,35 +244,39 @@ public final class SimCluster implements AutoCloseable {
     }
   }
 
-  /// What a node believes of another; null if it does not know it.
+  /// Returns the state of `other` in the member table of `host`, or null if it is unknown there.
+  ///
   ///
   /// @throws IllegalStateException if the node is down
-  public @Nullable Liveness belief(int host, int other) {
+  public @Nullable Liveness memberState(int host, int other) {
     SimProcess process = world.hosts.get(host).process();
     if (process == null) {
       throw new IllegalStateException("node " + host + " is down");
     }
-    return process.beliefs().get(world.hosts.get(other).actor);
+    return process.memberStates().get(world.hosts.get(other).actor);
   }
 
   public void restart(int host) {
     guarded(() -> start(world.hosts.get(host)));
   }
 
-  /// Moves the wall clock of a host.
+  /// Shifts a host's wall clock.
   public void shiftClock(int host, Duration by) {
     world.hosts.get(host).shiftClock(by);
   }
 
-  /// Lets single faults begin, all of them over after `howLong`.
-  public Chaos chaos(Duration howLong) {
-    return new Chaos(schedule, world.network, faulty(), howLong);
+  /// Returns an injector for individual faults, all of which end after `duration`.
+  public FaultInjector faultInjector(Duration duration) {
+    return new FaultInjector(schedule, world.network, hostFaults(), duration);
   }
 
-  /// What can be done to single hosts.
-  public FaultyHosts faulty() {
+  /// Returns the controls for faults on individual hosts.
+  public FaultyHosts hostFaults() {
     return new HostFaults(
-        world, host -> crash(host.index), this::start, host -> write(host.index, workload.later()));
+        world,
+        host -> crash(host.index),
+        this::start,
+        host -> write(host.index, workload.forMigratedSchema()));
   }
 
   private void start(SimHost host) {
@@ -276,7 +285,7 @@ public final class SimCluster implements AutoCloseable {
     }
   }
 
-  // Failures.
+  // Failure reporting.
 
   private void guarded(Runnable action) {
     try {

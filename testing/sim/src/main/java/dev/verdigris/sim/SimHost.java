@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// What outlives a process: the database, the clock on the wall, the address.
+/// The state that survives a process restart: the database, the wall clock and the address.
 final class SimHost {
   private static final int PORT = 8787;
   private static final int INDEX_MASK = 0xff_ffff;
@@ -21,30 +21,30 @@ final class SimHost {
   final NodeAddress address;
   final HostStore store;
 
-  /// Goes on over all lives of the host.
-  final InvariantChecker watch;
+  /// Checks invariants across all of the host's processes.
+  final InvariantChecker checker;
 
   Duration commitDelay = Duration.ZERO;
-  double failingApplies;
+  double applyFailureRate;
 
-  /// Whether its processes get processor time only now and then.
+  /// Whether the host's processes get CPU time only intermittently.
   boolean isStarved;
 
-  /// Until then the process gets no processor time.
+  /// The process gets no CPU time until this moment.
   long pausedUntilNanos;
 
-  /// How many processes have begun.
-  int lives;
+  /// The number of processes started so far.
+  int processCount;
 
   private final WallClock trueTime;
   private long clockErrorNanos;
   private @Nullable SimProcess process;
 
-  SimHost(int index, ActorId actor, HostStore store, InvariantChecker watch, WallClock trueTime) {
+  SimHost(int index, ActorId actor, HostStore store, InvariantChecker checker, WallClock trueTime) {
     this.index = index;
     this.actor = actor;
     this.store = store;
-    this.watch = watch;
+    this.checker = checker;
     this.trueTime = trueTime;
     address = addressOf(index);
   }
@@ -54,13 +54,13 @@ final class SimHost {
         new byte[] {10, (byte) (index >> 16), (byte) (index >> 8), (byte) index}, PORT);
   }
 
-  /// @return the host at an address; negative if there never was one
+  /// Returns the index of the host with this address, or a negative number for an invalid address.
   static int indexOf(NodeAddress address) {
     int index = (int) (address.low() & INDEX_MASK);
     return address.equals(addressOf(index)) ? index : -1;
   }
 
-  /// The wall clock as the host sees it.
+  /// Returns the host's wall-clock time, including its clock error.
   long unixNanos() {
     return trueTime.unixNanos() + clockErrorNanos;
   }
@@ -74,15 +74,15 @@ final class SimHost {
     store.open(clock);
   }
 
-  SortedMap<ActorId, ActorVersions> books() {
-    return store.books();
+  SortedMap<ActorId, ActorVersions> versionVector() {
+    return store.versionVector();
   }
 
-  void run(SimProcess begun) {
-    process = begun;
+  void setProcess(SimProcess started) {
+    process = started;
   }
 
-  /// Ends the process; what it has committed stays.
+  /// Kills the process. Committed data is kept.
   void crash() {
     if (process != null) {
       process.kill();
@@ -91,21 +91,22 @@ final class SimHost {
     }
   }
 
-  /// As [#crash], but what was merged since the last transaction of its own is gone.
+  /// Like [#crash], but also loses everything merged since the last local transaction.
   void losePower() {
     if (process != null) {
       process.kill();
       process = null;
       store.losePower();
-      watch.lostMemory();
+      checker.onDataLoss();
     }
   }
 
-  /// Sets the database aside and begins another; between two processes.
-  void beginAnew(ActorId fresh, long fence) {
-    actor = fresh;
-    store.beginAnew(fresh, TombstoneGcState.joining(fence, unixNanos() / 1_000_000_000));
-    watch.lostMemory();
+  /// Retires the database and creates an empty one for a new actor. The host must be down.
+  void restartAsNewActor(ActorId newActor, long gcWatermark) {
+    actor = newActor;
+    store.restartAsNewActor(
+        newActor, TombstoneGcState.joining(gcWatermark, unixNanos() / 1_000_000_000));
+    checker.onDataLoss();
   }
 
   void close() {

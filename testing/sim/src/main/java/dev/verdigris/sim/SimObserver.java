@@ -8,23 +8,23 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Commit;
 import java.util.SortedMap;
 
-/// Sees what happens in a world and changes nothing. The default sees nothing.
+/// Observes a simulation without affecting it. The default methods do nothing.
 interface SimObserver {
   SimObserver NONE = new SimObserver() {};
 
-  /// A host's own transaction is durable.
+  /// Called when a local transaction has committed.
   default void committed(SimHost host, Commit commit) {}
 
-  /// A batch is durable.
-  default void applied(SimHost host, SortedMap<ActorId, ActorVersions> moved) {}
+  /// Called when a batch of remote changes has committed.
+  default void applied(SimHost host, SortedMap<ActorId, ActorVersions> updated) {}
 
-  /// A message leaves, towards a host that may be down.
+  /// Called when a message is sent. The destination may be down.
   default void sent(SimHost from, int to, Message message) {}
 
-  /// A message arrives at a process.
+  /// Called when a message arrives at a process.
   default void received(SimHost at, Message message) {}
 
   default void sent(SimHost from, SyncMessage message) {}
 
-  default void announced(SimHost host, Event event) {}
+  default void onEvent(SimHost host, Event event) {}
 }

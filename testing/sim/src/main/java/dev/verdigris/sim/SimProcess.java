@@ -15,9 +15,9 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.sim.check.LazyAssert;
-import dev.verdigris.sim.stats.Queues;
 import dev.verdigris.sim.network.SimStream;
 import dev.verdigris.sim.schedule.Schedule;
+import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Commit;
@@ -31,22 +31,24 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// One life of a node: the twin of the agent's loop, with everything that a crash takes away.
+/// One run of a node's process: the simulated counterpart of the agent's event loop, with all state
+/// that a crash loses.
 ///
-/// It interprets effects as the agent does and differs only in where inputs and time come from. All
-/// it starts ends with it: whatever arrives later finds it dead and is dropped.
+/// It performs effects as the agent does and differs only in the source of its inputs and time.
+/// When the process is killed, its pending work is cancelled and later inputs are dropped.
 final class SimProcess {
   private static final Duration RESOLVE_TIME = Duration.ofMillis(5);
 
-  /// How long an attempt to reach a host that is not there takes to fail.
+  /// How long a connection attempt to an unreachable host takes to fail.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Datagrams that wait for a process without processor time; further ones are lost, as they are
-  /// at a full socket.
-  private static final int DATAGRAMS_HELD_MAX = 256;
+  /// The number of datagrams buffered for a paused process. Further ones are dropped, as with a
+  /// full socket buffer.
+  private static final int DATAGRAMS_BUFFERED_MAX = 256;
 
-  /// One applied batch in so many is followed by a check of the node's claims against its rows.
-  private static final int BATCHES_PER_CLAIMS_CHECK = 24;
+  /// On average, one in this many applied batches is followed by a check of the version vector
+  /// against the rows.
+  private static final int BATCHES_PER_REPLICA_CHECK = 24;
 
   private final World world;
   private final SimHost host;
@@ -58,26 +60,26 @@ final class SimProcess {
   private long acceptedCount;
   private long writerBusyUntilNanos;
 
-  /// The loop is at work until then; what it sends leaves when it gets to it.
+  /// The event loop is busy until this moment, which delays the messages that it sends.
   private long loopBusyUntilNanos;
 
-  /// What came while the process had no processor time.
-  private final ArrayDeque<Runnable> heldBack = new ArrayDeque<>();
+  /// The inputs that arrived while the process was paused.
+  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
 
   private boolean alive = true;
   private boolean deciding;
 
-  /// Whether changesets wait at the node, as of its last decision.
-  private boolean isWaiting;
+  /// Whether the node had queued changesets after its last input.
+  private boolean hasQueuedChanges;
 
   private static final class Session {
     final SimStream.End end;
     final long openedNanos;
 
-    /// Still to be read from the database.
+    /// The requests that remain to be read from the database.
     final ArrayDeque<Need> needs = new ArrayDeque<>();
 
-    /// Read, still to be sent.
+    /// The changes that have been read but not sent.
     final ArrayDeque<SyncMessage.Changes> read = new ArrayDeque<>();
 
     boolean serving;
@@ -94,7 +96,7 @@ final class SimProcess {
     this.host = host;
     this.node = node;
     schedule = world.schedule;
-    times = world.setting.times();
+    times = world.worldConfig.times();
   }
 
   void start() {
@@ -114,32 +116,33 @@ final class SimProcess {
     return node.stats();
   }
 
-  /// What waits at the node now.
-  Queues queues() {
-    if (!isWaiting) {
-      return Queues.EMPTY;
+  /// Returns the node's current queue lengths.
+  QueueLengths queues() {
+    if (!hasQueuedChanges) {
+      return QueueLengths.EMPTY;
     }
     ProtocolStats stats = node.stats();
-    return new Queues(
+    return new QueueLengths(
         stats.broadcast().pending(),
         stats.broadcast().pendingBytes(),
         stats.intake().waiting(),
         stats.intake().waitingBytes());
   }
 
-  /// Who the node is in its present life.
+  /// Returns the node's current identity.
   Identity self() {
     return node.self();
   }
 
-  /// What the node believes of the others; itself not included.
-  Map<ActorId, Liveness> beliefs() {
-    var beliefs = new LinkedHashMap<ActorId, Liveness>();
-    node.members().forEach(member -> beliefs.put(member.identity().actor(), member.liveness()));
-    return beliefs;
+  /// Returns the state of every other member, as this node sees it.
+  Map<ActorId, Liveness> memberStates() {
+    var memberStates = new LinkedHashMap<ActorId, Liveness>();
+    node.members()
+        .forEach(member -> memberStates.put(member.identity().actor(), member.liveness()));
+    return memberStates;
   }
 
-  /// Whether a transaction or a batch waits for the writer.
+  /// Returns whether a transaction or a batch is waiting for the writer.
   boolean isWriting() {
     return writerBusyUntilNanos > schedule.elapsedNanos();
   }
@@ -148,18 +151,18 @@ final class SimProcess {
     return timers.size();
   }
 
-  /// How many streams of syncs are kept here.
+  /// Returns the number of open sync streams.
   int sessionCount() {
     return sessions.size();
   }
 
-  /// How many syncs the node runs and serves.
+  /// Returns the number of syncs that the node has open as a client or as a server.
   int openSyncs() {
     SyncStats stats = node.stats().sync();
     return stats.clientOpen() + stats.serverOpen();
   }
 
-  /// How long the oldest sync session is open.
+  /// Returns the age of the oldest open sync session.
   Duration oldestSession() {
     return sessions.isEmpty()
         ? Duration.ZERO
@@ -167,9 +170,10 @@ final class SimProcess {
   }
 
   void receive(Message message) {
-    boolean lost = message instanceof Message.SwimPacket && heldBack.size() >= DATAGRAMS_HELD_MAX;
+    boolean lost =
+        message instanceof Message.SwimPacket && deferred.size() >= DATAGRAMS_BUFFERED_MAX;
     if (alive && !lost) {
-      world.setting.onlooker().received(host, message);
+      world.worldConfig.observer().received(host, message);
       handle(new Input.Received(message));
     }
   }
@@ -179,9 +183,9 @@ final class SimProcess {
       return;
     }
     if (isPaused()) {
-      holdBack(() -> handle(input));
+      defer(() -> handle(input));
     } else {
-      world.happened(host, input);
+      world.recordInput(host, input);
       decide(() -> node.handle(input, schedule.now(), this::perform));
     }
   }
@@ -190,11 +194,11 @@ final class SimProcess {
     return host.pausedUntilNanos > schedule.elapsedNanos();
   }
 
-  private void holdBack(Runnable action) {
-    if (heldBack.isEmpty()) {
+  private void defer(Runnable action) {
+    if (deferred.isEmpty()) {
       schedule.at(host.pausedUntilNanos, this::resume);
     }
-    heldBack.add(action);
+    deferred.add(action);
   }
 
   private void resume() {
@@ -202,18 +206,18 @@ final class SimProcess {
       schedule.at(host.pausedUntilNanos, this::resume);
       return;
     }
-    while (!heldBack.isEmpty()) {
-      heldBack.remove().run();
+    while (!deferred.isEmpty()) {
+      deferred.remove().run();
     }
   }
 
   private void decide(Runnable decision) {
-    LazyAssert.hold(!deciding, () -> "an input came while another was being handled");
+    LazyAssert.check(!deciding, () -> "an input arrived while another was being handled");
     deciding = true;
     loopBusyUntilNanos =
         Math.max(loopBusyUntilNanos, schedule.elapsedNanos()) + times.handle().toNanos();
     decision.run();
-    isWaiting = node.hasChangesWaiting();
+    hasQueuedChanges = node.hasChangesWaiting();
     deciding = false;
   }
 
@@ -232,17 +236,17 @@ final class SimProcess {
         });
   }
 
-  private void perform(Effect wanted) {
-    BugInjection tampering = world.setting.tampering();
-    if (tampering == BugInjection.NONE) {
-      carryOut(wanted);
+  private void perform(Effect requested) {
+    BugInjection bugInjection = world.worldConfig.bugInjection();
+    if (bugInjection == BugInjection.NONE) {
+      execute(requested);
     } else {
-      tampering.done(host.index, wanted).forEach(this::carryOut);
+      bugInjection.filterEffect(host.index, requested).forEach(this::execute);
     }
   }
 
-  private void carryOut(Effect effect) {
-    host.watch.effect(effect);
+  private void execute(Effect effect) {
+    host.checker.effect(effect);
     switch (effect) {
       case Effect.Send(var to, var message) -> send(to, message);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
@@ -252,7 +256,7 @@ final class SimProcess {
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
       case Effect.Serve(var session, var needs) -> serve(session, needs);
       case Effect.GiveSnapshot _, Effect.TakeSnapshot _ ->
-          throw new IllegalStateException("nobody offers snapshots here");
+          throw new IllegalStateException("the simulator does not support snapshots");
       case Effect.GrantSync(var session, var bytes) -> grant(session, bytes);
       case Effect.CloseSync(var session, var end) -> closeSync(session, end);
       case Effect.ProduceAgain(var own) ->
@@ -266,19 +270,20 @@ final class SimProcess {
               });
       case Effect.ResolveBootstrap() ->
           later(RESOLVE_TIME, () -> handle(new Input.BootstrapResolved(world.bootstrapOf(host))));
-      case Effect.Remember(var members) -> host.store.remember(members);
-      case Effect.KeepStanding(var standing) -> host.store.keep(standing);
+      case Effect.Remember(var members) -> host.store.saveMembers(members);
+      case Effect.KeepStanding(var gcState) -> host.store.saveGcState(gcState);
       case Effect.Forget(var before) ->
-          write(0, () -> handle(new Input.LivesBegin(host.store.forget(before))));
+          write(0, () -> handle(new Input.LivesBegin(host.store.collectTombstones(before))));
       case Effect.BeginLives(var from) ->
           write(
               0,
               () -> {
-                host.store.beginLives(from).forEach(this::committed);
+                host.store.raiseInitialCausalLength(from).forEach(this::committed);
                 handle(new Input.LivesBegin(from));
               });
-      case Effect.Joined() -> write(0, () -> host.store.writeAgain().forEach(this::committed));
-      case Effect.Announce(var event) -> world.announced(host, event);
+      case Effect.Joined() ->
+          write(0, () -> host.store.replayLocalWrites().forEach(this::committed));
+      case Effect.Announce(var event) -> world.onEvent(host, event);
     }
   }
 
@@ -287,7 +292,7 @@ final class SimProcess {
     timers.put(key, schedule.after(after, () -> fire(key)));
   }
 
-  /// A loop without processor time finds the timer due when it gets some.
+  /// Fires a timer, or defers it until the process resumes if it is paused.
   private void fire(TimerKey key) {
     if (isPaused()) {
       timers.put(key, schedule.at(host.pausedUntilNanos, () -> fire(key)));
@@ -304,7 +309,7 @@ final class SimProcess {
     }
   }
 
-  // The writer: one job after another.
+  // The database writer, which runs one job at a time.
 
   private void write(long rows, Runnable commit) {
     long start = Math.max(writerBusyUntilNanos, schedule.elapsedNanos());
@@ -326,25 +331,26 @@ final class SimProcess {
     write(
         rowsOf(batch),
         () -> {
-          host.watch.applied();
-          world.tally.batches++;
-          if (world.failures.nextDouble() < host.failingApplies) {
+          host.checker.applied();
+          world.counters.batches++;
+          if (world.failures.nextDouble() < host.applyFailureRate) {
             handle(new Input.ApplyFailed());
             return;
           }
-          SortedMap<ActorId, ActorVersions> moved =
-              host.store.apply(world.setting.tampering().applied(host.index, batch));
-          moved.forEach(host.watch::moved);
-          host.store.takeSettled().forEach(this::committed);
-          world.setting.onlooker().applied(host, moved);
-          if (world.setting.thorough()
+          SortedMap<ActorId, ActorVersions> updated =
+              host.store.apply(world.worldConfig.bugInjection().filterBatch(host.index, batch));
+          updated.forEach(host.checker::updated);
+          host.store.takeOrphanCommits().forEach(this::committed);
+          world.worldConfig.observer().applied(host, updated);
+          if (world.worldConfig.fullChecks()
               && host.store.isComparable(world.schemaChanged)
-              && world.sampling.nextInt(BATCHES_PER_CLAIMS_CHECK) == 0) {
-            world.ledger.checkClaims(host);
+              && world.sampling.nextInt(BATCHES_PER_REPLICA_CHECK) == 0) {
+            world.ledger.checkInvariants(host);
           }
           handle(
               new Input.Applied(
-                  world.setting.tampering().published(host.index, moved), host.store.hasParked()));
+                  world.worldConfig.bugInjection().filterVersions(host.index, updated),
+                  host.store.hasParked()));
         });
   }
 
@@ -355,25 +361,26 @@ final class SimProcess {
         .sum();
   }
 
-  /// Commits a transaction when the writer gets to it; the process may die before.
+  /// Queues a transaction for the writer. The process may crash before it commits.
   void transact(List<Workload.Sql> statements) {
     write(
         statements.size(),
         () -> {
           @Nullable Commit commit =
-              host.store.transact(world.setting.tampering().sent(host.index, statements));
+              host.store.transact(
+                  world.worldConfig.bugInjection().filterStatements(host.index, statements));
           if (commit != null) {
             committed(commit);
           }
         });
   }
 
-  /// Does what the schema says with rows that others have left without a parent.
-  void settle(Duration patience) {
+  /// Applies the foreign key actions to rows that other nodes left without a parent.
+  void resolveOrphans(Duration gracePeriod) {
     write(
         0,
         () -> {
-          @Nullable Commit commit = host.store.settle(patience);
+          @Nullable Commit commit = host.store.resolveOrphans(gracePeriod);
           if (commit != null) {
             committed(commit);
           }
@@ -381,13 +388,13 @@ final class SimProcess {
   }
 
   private void committed(Commit commit) {
-    host.watch.committed(commit.timestamp());
-    host.watch.moved(host.actor, commit.book());
+    host.checker.committed(commit.timestamp());
+    host.checker.updated(host.actor, commit.book());
     List<Changeset.Full> chunks = host.store.read(commit.version());
-    if (world.setting.thorough()) {
+    if (world.worldConfig.fullChecks()) {
       world.ledger.committed(host.actor, commit.book(), chunks);
     }
-    world.setting.onlooker().committed(host, commit);
+    world.worldConfig.observer().committed(host, commit);
     handle(new Input.Committed(commit.book()));
     later(
         times.produce(rowsOf(chunks)),
@@ -397,7 +404,7 @@ final class SimProcess {
   // Sync streams.
 
   private void openSync(SyncId id, NodeAddress to, SyncMessage.Start first) {
-    SimProcess acceptor = world.listening(to);
+    SimProcess acceptor = world.processAt(to);
     if (acceptor == null || world.network.isCutEitherWay(host.index, acceptor.host.index)) {
       later(CONNECT_TIMEOUT, () -> handle(new Input.SyncClosed(id, SyncEnd.BROKEN)));
       return;
@@ -409,7 +416,7 @@ final class SimProcess {
     send(end, first);
   }
 
-  /// What a stream that was just opened to us hears: first of all, who opens it and why.
+  /// Returns the receiver for an incoming stream, which waits for the peer's start message.
   private SimStream.Receiver accepting(SimStream.End end) {
     return new SimStream.Receiver() {
       @Override
@@ -443,8 +450,8 @@ final class SimProcess {
   }
 
   private void send(SimStream.End end, SyncMessage message) {
-    world.setting.onlooker().sent(host, message);
-    end.send(world.overTheWire(message));
+    world.worldConfig.observer().sent(host, message);
+    end.send(world.roundTrip(message));
   }
 
   private void sendSync(SyncId id, SyncMessage message) {
@@ -468,7 +475,7 @@ final class SimProcess {
     }
   }
 
-  /// Reads need after need, each from the database as it is then, as fast as the peer reads.
+  /// Serves requests one at a time at the peer's pace, reading each from the then current database.
   private void serve(SyncId id, List<Need> needs) {
     Session session = sessions.get(id);
     if (session != null) {

@@ -1,16 +1,17 @@
 package dev.verdigris.sim;
 
-/// What a run did, in numbers.
+/// Counters for a run.
+///
 ///
 /// @param events inputs handled by all nodes
-/// @param packets messages that left a node, stream messages included
-/// @param virtualMillis how long the run took on its own clock
-/// @param commits transactions of the nodes' own
-/// @param batches of others' changes that were applied
-/// @param suspicions announced by any node
-/// @param syncs begun as a client
-/// @param crashes hosts that went down
-/// @param traceHash equal for runs that went the same way
+/// @param packets messages sent, including stream messages
+/// @param virtualMillis the virtual duration of the run
+/// @param commits local transactions
+/// @param batches applied batches of remote changes
+/// @param suspicions suspicions raised by any node
+/// @param syncs syncs started as a client
+/// @param crashes host crashes
+/// @param traceHash a hash that is equal for identical runs
 public record SimStats(
     long events,
     long packets,

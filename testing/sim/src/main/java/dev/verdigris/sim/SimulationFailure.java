@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-/// A run that went wrong, with all that is needed to see it again.
+/// Thrown when a run fails. The message includes everything needed to reproduce it.
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1;
 
@@ -22,7 +22,7 @@ public final class SimulationFailure extends AssertionError {
             + config.writes()
             + " writes, "
             + config.largeRows()
-            + " rows in one, encoded "
+            + " rows in the large transaction, encoded "
             + config.encoded()
             + "\n  replay: "
             + replay(config, seed),
@@ -31,8 +31,8 @@ public final class SimulationFailure extends AssertionError {
 
   private static String replay(SimConfig config, long seed) {
     SimConfig swarm = SimConfig.swarm(config.nodes(), seed);
-    if (config.equals(swarm.changingTables())) {
-      return command("ClientsTablesTest") + " -Dverdigris.sim.table-seed=" + seed;
+    if (config.equals(swarm.withClientDdl())) {
+      return command("DdlSimulationTest") + " -Dverdigris.sim.table-seed=" + seed;
     }
     return config.equals(swarm)
         ? command("SimulationTest")
@@ -40,7 +40,7 @@ public final class SimulationFailure extends AssertionError {
             + seed
             + " -Dverdigris.sim.nodes="
             + config.nodes()
-        : "run the same test again; its configuration is its own";
+        : "rerun the same test, which defines its own configuration";
   }
 
   private static String command(String test) {

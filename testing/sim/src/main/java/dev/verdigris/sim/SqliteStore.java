@@ -31,24 +31,26 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A production database in memory. Between two processes it is an image: the disk as of the last
-/// commit.
+/// A production database in memory. While the host is down, it is kept as a serialized image of the
+/// last commit.
 final class SqliteStore implements HostStore {
-  /// Pages of a database in memory are never cached, so the least is enough.
+  /// In-memory databases do not use the page cache, so the minimum is enough.
   private static final int CACHE_KIB = 64;
 
-  /// Stands in the template where a host's own identity goes, and nowhere else.
-  private static final ActorId ANYBODY =
+  /// The placeholder actor ID in templates. Its bytes occur only where the host's actor ID belongs.
+  private static final ActorId PLACEHOLDER_ACTOR =
       new ActorId(0x5eed_7e3a_91c4_0b2dL, 0x8f1d_63a9_4c5e_72b7L);
 
-  /// A database with the tables and no rows: opening it takes a fifth of what making one takes.
+  /// A template with the schema and no rows. Opening it takes 20 % of the time needed to create a
+  /// database.
   private static final Template WITHOUT_ROWS = Template.of(schemaOnly());
 
-  /// The same with what clients have made before the run, as nobody of those who are left.
-  private static final Template WITH_CLIENTS_TABLES = Template.of(withClientsTables());
+  /// A template that also has the precreated DDL tables, written by an actor that is not in the
+  /// cluster.
+  private static final Template WITH_PRECREATED_TABLES = Template.of(withPrecreatedTables());
 
-  /// What a host that refuses changes does not take, from others or its own clients.
-  private static final List<String> REFUSING =
+  /// Triggers that make a host reject certain local and remote changes.
+  private static final List<String> REJECTING =
       List.of(
           "CREATE TRIGGER IF NOT EXISTS no_insert BEFORE INSERT ON service"
               + " WHEN NEW.port = 8001 BEGIN SELECT RAISE(ABORT, 'not here'); END",
@@ -59,30 +61,34 @@ final class SqliteStore implements HostStore {
       List.of("DROP TRIGGER IF EXISTS no_insert", "DROP TRIGGER IF EXISTS no_update");
 
   private final Template template;
-  private final boolean changesTables;
-  private final boolean isImpatient;
+  private final boolean usesClientDdl;
+  private final boolean resolvesOrphansEagerly;
   private ReplicaConfig.Location disk;
 
-  /// What is left if the power fails.
+  /// The image that survives a power failure.
   private ReplicaConfig.Location synced;
 
-  private boolean refuses;
-  private boolean hasRefused;
+  private boolean rejects;
+  private boolean hasRejected;
   private boolean schemaChanged;
   private boolean hasParked;
   private @Nullable Replica replica;
 
-  /// Databases that were set aside and not looked through yet.
-  private final List<ReplicaConfig.Location> former = new ArrayList<>();
+  /// Retired databases whose local writes have not been replayed yet.
+  private final List<ReplicaConfig.Location> retired = new ArrayList<>();
 
-  private final List<Commit> settled = new ArrayList<>();
+  private final List<Commit> orphanCommits = new ArrayList<>();
 
-  /// @param isImpatient whether it does with each batch what others may be about to do: what the
-  ///     schema says of rows without a parent
-  SqliteStore(ActorId actor, ClientsTables clientsTables, boolean isImpatient) {
-    this.isImpatient = isImpatient;
-    this.changesTables = clientsTables != ClientsTables.NONE;
-    this.template = clientsTables == ClientsTables.MADE ? WITH_CLIENTS_TABLES : WITHOUT_ROWS;
+  /// Creates the store.
+  ///
+  ///
+  /// @param resolvesOrphansEagerly whether to resolve orphaned rows after every batch, which races with other
+  ///     nodes resolving the same rows
+  SqliteStore(ActorId actor, ClientDdl clientDdl, boolean resolvesOrphansEagerly) {
+    this.resolvesOrphansEagerly = resolvesOrphansEagerly;
+    this.usesClientDdl = clientDdl != ClientDdl.NONE;
+    this.template =
+        clientDdl == ClientDdl.PRECREATED_TABLES ? WITH_PRECREATED_TABLES : WITHOUT_ROWS;
     disk = empty(actor);
     synced = disk;
   }
@@ -91,10 +97,13 @@ final class SqliteStore implements HostStore {
     return new ReplicaConfig.Location.Image(template.of(actor));
   }
 
-  /// @param identities where the host's own identity goes
+  /// A database image with a placeholder actor ID.
+  ///
+  ///
+  /// @param identities the offsets of the placeholder
   private record Template(byte[] image, List<Integer> identities) {
     static Template of(byte[] image) {
-      return new Template(image, places(image, ANYBODY.toBytes()));
+      return new Template(image, offsets(image, PLACEHOLDER_ACTOR.toBytes()));
     }
 
     byte[] of(ActorId actor) {
@@ -111,7 +120,7 @@ final class SqliteStore implements HostStore {
     var config =
         new ReplicaConfig(
             new ReplicaConfig.Location.Memory(),
-            ANYBODY,
+            PLACEHOLDER_ACTOR,
             CACHE_KIB,
             ReplicaConfig.Durability.NORMAL);
     try (Replica replica = Replica.open(config, new HybridClock(() -> 0))) {
@@ -120,7 +129,7 @@ final class SqliteStore implements HostStore {
     }
   }
 
-  private static byte[] withClientsTables() {
+  private static byte[] withPrecreatedTables() {
     var clock = new HybridClock(() -> 0);
     try (Replica founder = Replica.open(ReplicaConfig.memory(new ActorId(1, 1)), clock);
         Replica replica = Replica.open(ReplicaConfig.image(WITHOUT_ROWS.image()), clock)) {
@@ -128,24 +137,24 @@ final class SqliteStore implements HostStore {
       replica.govern(Ddl.CLUSTER);
       founder.transact(
           session -> {
-            Workload.CLIENTS_TABLES.forEach(session::execute);
+            Workload.PRECREATED_DDL.forEach(session::execute);
             return true;
           });
-      var made = new ArrayList<Changeset>();
-      founder.readVersion(new DbVersion(1), made::add);
-      replica.apply(made);
+      var created = new ArrayList<Changeset>();
+      founder.readVersion(new DbVersion(1), created::add);
+      replica.apply(created);
       return replica.image();
     }
   }
 
-  private static List<Integer> places(byte[] image, byte[] pattern) {
-    var places = new ArrayList<Integer>();
+  private static List<Integer> offsets(byte[] image, byte[] pattern) {
+    var offsets = new ArrayList<Integer>();
     for (int at = 0; at + pattern.length <= image.length; at++) {
       if (Arrays.equals(image, at, at + pattern.length, pattern, 0, pattern.length)) {
-        places.add(at);
+        offsets.add(at);
       }
     }
-    return places;
+    return offsets;
   }
 
   @Override
@@ -153,12 +162,12 @@ final class SqliteStore implements HostStore {
     replica =
         Replica.open(
             new ReplicaConfig(disk, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL), clock);
-    if (changesTables) {
+    if (usesClientDdl) {
       replica.govern(Ddl.CLUSTER);
     }
     synced = disk;
-    if (hasRefused || schemaChanged) {
-      settle();
+    if (hasRejected || schemaChanged) {
+      updateSchema();
     }
   }
 
@@ -179,11 +188,11 @@ final class SqliteStore implements HostStore {
   }
 
   @Override
-  public void refuseChanges(boolean refusing) {
-    refuses = refusing;
-    hasRefused = true;
+  public void rejectChanges(boolean rejecting) {
+    rejects = rejecting;
+    hasRejected = true;
     if (replica != null) {
-      settle();
+      updateSchema();
     }
   }
 
@@ -191,28 +200,29 @@ final class SqliteStore implements HostStore {
   public void changeSchema() {
     schemaChanged = true;
     if (replica != null) {
-      settle();
+      updateSchema();
     }
   }
 
   @Override
   public boolean isComparable(boolean changedSomewhere) {
-    // Rows may come before their table.
-    return !refuses && !changesTables && schemaChanged == changedSomewhere;
+    // With client DDL, rows can arrive before their table.
+    return !rejects && !usesClientDdl && schemaChanged == changedSomewhere;
   }
 
-  /// Makes the database what it is to be. What was refused before is tried again. A new schema
-  /// waits until nothing is refused: its new columns may bring in what is.
-  private void settle() {
-    for (String statement : refuses ? REFUSING : ACCEPTING) {
+  /// Brings the triggers and the schema into the requested state, which retries previously rejected
+  /// changes. A schema change waits until rejection is off, because its new columns could restore
+  /// values that the triggers reject.
+  private void updateSchema() {
+    for (String statement : rejects ? REJECTING : ACCEPTING) {
       replica().transact(session -> session.execute(statement));
     }
-    if (refuses) {
+    if (rejects) {
       return;
     }
     SchemaResult result =
-        replica().applySchema(schemaChanged ? Workload.SCHEMA_LATER : Workload.SCHEMA);
-    LazyAssert.hold(result.commit() == null, () -> "a new schema has written rows");
+        replica().applySchema(schemaChanged ? Workload.MIGRATED_SCHEMA : Workload.SCHEMA);
+    LazyAssert.check(result.commit() == null, () -> "applying a schema unexpectedly wrote rows");
   }
 
   @Override
@@ -222,15 +232,15 @@ final class SqliteStore implements HostStore {
           replica()
               .transact(
                   session -> {
-                    Tables.run(session, statements);
+                    SqlAccess.run(session, statements);
                     return true;
                   })
               .commit();
       synced = image();
       return commit;
     } catch (SqliteException e) {
-      if (refuses || changesTables && !e.isFatal()) {
-        return null; // the table is gone, or there already
+      if (rejects || usesClientDdl && !e.isFatal()) {
+        return null; // the table was dropped or already exists
       }
       throw e;
     }
@@ -240,30 +250,30 @@ final class SqliteStore implements HostStore {
   public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
     RemoteResult result = replica().apply(batch);
     hasParked = result.hasParked();
-    LazyAssert.hold(
+    LazyAssert.check(
         result.schema() == null || result.schema().commit() == null,
-        () -> "following the cluster's schema has written rows");
-    Commit forOthers = isImpatient ? replica().settleOrphans(Duration.ZERO) : null;
-    Stream.of(result.settled(), forOthers)
+        () -> "applying the replicated schema unexpectedly wrote rows");
+    Commit eagerCommit = resolvesOrphansEagerly ? replica().settleOrphans(Duration.ZERO) : null;
+    Stream.of(result.settled(), eagerCommit)
         .filter(Objects::nonNull)
         .forEach(
             commit -> {
-              settled.add(commit);
+              orphanCommits.add(commit);
               synced = image();
             });
     return result.books();
   }
 
   @Override
-  public List<Commit> takeSettled() {
-    List<Commit> taken = List.copyOf(settled);
-    settled.clear();
+  public List<Commit> takeOrphanCommits() {
+    List<Commit> taken = List.copyOf(orphanCommits);
+    orphanCommits.clear();
     return taken;
   }
 
   @Override
-  public @Nullable Commit settle(Duration patience) {
-    Commit commit = replica().settleOrphans(patience);
+  public @Nullable Commit resolveOrphans(Duration gracePeriod) {
+    Commit commit = replica().settleOrphans(gracePeriod);
     synced = commit == null ? synced : image();
     return commit;
   }
@@ -274,7 +284,7 @@ final class SqliteStore implements HostStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> books() {
+  public SortedMap<ActorId, ActorVersions> versionVector() {
     return replica().books();
   }
 
@@ -298,58 +308,58 @@ final class SqliteStore implements HostStore {
   }
 
   @Override
-  public void remember(List<RememberedMember> members) {
+  public void saveMembers(List<RememberedMember> members) {
     replica().remember(members);
   }
 
   @Override
-  public List<RememberedMember> remembered() {
+  public List<RememberedMember> loadMembers() {
     return replica().remembered();
   }
 
   @Override
-  public void keep(TombstoneGcState standing) {
-    replica().keep(standing);
+  public void saveGcState(TombstoneGcState gcState) {
+    replica().keep(gcState);
   }
 
   @Override
-  public TombstoneGcState standing() {
+  public TombstoneGcState loadGcState() {
     return replica().standing();
   }
 
   @Override
-  public long forget(long before) {
+  public long collectTombstones(long before) {
     replica().reap(_ -> new Reaper.Rule(before, null));
     replica().pruneLog();
     return replica().firstLife();
   }
 
   @Override
-  public List<Commit> beginLives(long from) {
+  public List<Commit> raiseInitialCausalLength(long from) {
     replica().beginLives(from);
     return replica().claimAll();
   }
 
   @Override
-  public void beginAnew(ActorId fresh, TombstoneGcState standing) {
-    former.add(disk);
-    try (Replica made =
+  public void restartAsNewActor(ActorId newActor, TombstoneGcState gcState) {
+    retired.add(disk);
+    try (Replica created =
         Replica.open(
-            new ReplicaConfig(empty(fresh), null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
+            new ReplicaConfig(empty(newActor), null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
             new HybridClock(() -> 0))) {
-      made.keep(standing);
-      disk = new ReplicaConfig.Location.Image(made.image());
+      created.keep(gcState);
+      disk = new ReplicaConfig.Location.Image(created.image());
     }
     synced = disk;
   }
 
   @Override
-  public List<Commit> writeAgain() {
+  public List<Commit> replayLocalWrites() {
     var commits = new ArrayList<Commit>();
-    for (ReplicaConfig.Location one : former) {
+    for (ReplicaConfig.Location location : retired) {
       try (Replica old =
           Replica.open(
-              new ReplicaConfig(one, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
+              new ReplicaConfig(location, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
               new HybridClock(() -> 0))) {
         LocalWriteReplayer.writeAgain(
             old,
@@ -362,19 +372,19 @@ final class SqliteStore implements HostStore {
             });
       }
     }
-    former.clear();
+    retired.clear();
     synced = image();
     return commits;
   }
 
   @Override
   public SortedMap<RowKey, SortedMap<String, SqlValue>> rows() {
-    return Tables.rows(replica(), schemaChanged);
+    return SqlAccess.rows(replica(), schemaChanged);
   }
 
   @Override
   public List<List<@Nullable String>> query(String sql) {
-    return Tables.query(replica(), sql);
+    return SqlAccess.query(replica(), sql);
   }
 
   @Override

@@ -9,21 +9,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Runs many seeds side by side, each in a simulation that shares nothing with the others.
+/// Runs many seeds in parallel, each in an independent simulation.
 public final class Swarm {
-  /// One run of the swarm.
+  /// The seed and cluster size of one run.
   public record Seed(long seed, int nodes) {}
 
-  /// @param stats of the runs that came to rest, in the order of the seeds
-  /// @param failures of the others
-  /// @param took on the clock on the wall
+  /// The results of all runs.
+  ///
+  ///
+  /// @param stats the statistics of the runs that converged, in seed order
+  /// @param failures the failures of the other runs
+  /// @param took the elapsed wall-clock time
   public record Report(List<SimStats> stats, List<SimulationFailure> failures, Duration took) {
     public Report {
       stats = List.copyOf(stats);
       failures = List.copyOf(failures);
     }
 
-    /// One line for people.
+    /// Returns a one-line summary.
     public String summary() {
       long events = stats.stream().mapToLong(SimStats::events).sum();
       long commits = stats.stream().mapToLong(SimStats::commits).sum();
@@ -31,7 +34,7 @@ public final class Swarm {
       long crashes = stats.stream().mapToLong(SimStats::crashes).sum();
       long virtualSeconds = stats.stream().mapToLong(SimStats::virtualMillis).sum() / 1_000;
       double seconds = Math.max(1, took.toMillis()) / 1_000.0;
-      return "%d seeds at rest, %d failed; %d virtual s in %.1f s; %d events (%.0f/s),"
+      return "%d seeds converged, %d failed; %d virtual s in %.1f s; %d events (%.0f/s),"
               .formatted(
                   stats.size(), failures.size(), virtualSeconds, seconds, events, events / seconds)
           + " %d transactions, %d batches applied, %d crashes".formatted(commits, batches, crashes);
@@ -40,9 +43,9 @@ public final class Swarm {
 
   private Swarm() {}
 
-  /// Runs the default configuration of every seed on as many threads as there are processors.
+  /// Runs the default configuration of every seed, with one thread per processor.
   ///
-  /// A failed seed does not stop the others.
+  /// A failing seed does not stop the others.
   public static Report run(List<Seed> seeds) throws InterruptedException {
     long start = System.nanoTime();
     var stats = new ArrayList<SimStats>();
@@ -72,7 +75,7 @@ public final class Swarm {
   private static SimStats run(Seed seed) {
     SimConfig config = SimConfig.swarm(seed.nodes(), seed.seed());
     try (var cluster = new SimCluster(config, seed.seed())) {
-      return cluster.runToRest();
+      return cluster.runWorkload();
     }
   }
 }

@@ -1,13 +1,16 @@
 package dev.verdigris.sim;
 
-/// A running hash of everything that happened: equal for two runs if and, but for a collision, only
-/// if they went the same way.
+/// A running hash of all events. Barring collisions, two runs have the same hash exactly when they
+/// are identical.
 final class Trace {
   private long hash;
   private long events;
 
-  /// @param what a number that means the same in every JVM; never an identity hash
-  void note(long nanos, int host, long what) {
+  /// Adds an event to the hash.
+  ///
+  ///
+  /// @param what a code that is stable across JVMs, so never an identity hash
+  void add(long nanos, int host, long what) {
     events++;
     hash = mix(mix(mix(hash, nanos), host), what);
   }
@@ -20,7 +23,7 @@ final class Trace {
     return events;
   }
 
-  /// The finaliser of SplitMix64 over a running sum.
+  /// Applies the SplitMix64 finalizer to the combined value.
   private static long mix(long digest, long value) {
     long z = (digest ^ value) + 0x9e3779b97f4a7c15L;
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// Random transactions over a few tables with few keys, so that nodes often write the same row.
+/// Generates random transactions on a few tables with few keys, so that nodes often write the same
+/// row.
 final class Workload {
-  /// One statement and the values bound to it.
+  /// A statement and its parameter values.
   record Sql(String text, List<SqlValue> values) {
     static Sql of(String text, Object... values) {
       var bound = new ArrayList<SqlValue>(values.length);
@@ -22,7 +23,8 @@ final class Workload {
     }
   }
 
-  /// `piece` is written once per row and never again: it shows transactions that arrive in parts.
+  /// The initial schema. Each `piece` row is written exactly once, which exposes partially applied
+  /// transactions.
   static final List<String> SCHEMA =
       List.of(
           """
@@ -49,23 +51,23 @@ final class Workload {
           )\
           """);
 
-  /// What the schema becomes: `service` has one column more, and `lease` is new.
-  static final List<String> SCHEMA_LATER =
+  /// The migrated schema, which adds a column to `service` and the table `lease`.
+  static final List<String> MIGRATED_SCHEMA =
       Stream.concat(
               SCHEMA.stream()
                   .map(table -> table.replace("  note TEXT\n", "  note TEXT,\n  zone TEXT\n")),
               Stream.of("CREATE TABLE lease (id INTEGER NOT NULL PRIMARY KEY, holder TEXT)"))
           .toList();
 
-  /// The table of clients whose rows are all compared.
+  /// A client-created table whose rows are all compared with the model.
   private static final String JOURNAL =
       "CREATE TABLE IF NOT EXISTS journal (id INTEGER PRIMARY KEY, entry TEXT)";
 
-  /// What is noted of a row that a new table must not have.
-  static final String LEFT_BEHIND = "left behind";
+  /// The journal entry that records a stale row in a newly created table.
+  static final String STALE_ROW = "left behind";
 
-  /// Its values are few, so that nodes often write the same one. Who makes a member notes that in
-  /// [#JOURNAL].
+  /// A table with few distinct unique values, so that nodes often conflict. Each insert is also
+  /// recorded in [#JOURNAL].
   private static final String MEMBER =
       "CREATE TABLE IF NOT EXISTS member (id INTEGER PRIMARY KEY"
           + ", entry INTEGER NOT NULL, email TEXT UNIQUE, login TEXT NOT NULL UNIQUE)";
@@ -81,9 +83,9 @@ final class Workload {
           "INTEGER REFERENCES made1 ON DELETE SET NULL",
           "INTEGER REFERENCES made1");
 
-  /// Tables of clients whose rows refer to each other; nobody drops them. No row can stay without
-  /// its parent.
-  private static final List<String> FAMILY =
+  /// Client-created tables linked by foreign keys. They are never dropped, and their `ON DELETE`
+  /// actions leave no orphans.
+  private static final List<String> FOREIGN_KEYS =
       List.of(
           "CREATE TABLE IF NOT EXISTS owner (id INTEGER PRIMARY KEY, name TEXT)",
           "CREATE TABLE IF NOT EXISTS pet (id INTEGER PRIMARY KEY,"
@@ -91,9 +93,10 @@ final class Workload {
           "CREATE TABLE IF NOT EXISTS toy (id INTEGER PRIMARY KEY,"
               + " pet INTEGER REFERENCES pet ON DELETE SET NULL)");
 
-  /// What all of them find if they need not make it. There are [#OWNERS] owners and a row that
-  /// goes with its table, and references to `made1` wait until somebody makes it.
-  static final List<String> CLIENTS_TABLES =
+  /// The statements that precreate the DDL tables. They insert [#OWNERS] owners and one row that
+  /// must disappear when its table is dropped. Foreign keys to `made1` stay pending until a client
+  /// creates that table.
+  static final List<String> PRECREATED_DDL =
       Stream.concat(
               Stream.of(
                   JOURNAL,
@@ -101,17 +104,17 @@ final class Workload {
                   "CREATE TABLE made0 (id INTEGER PRIMARY KEY, c0 TEXT, c1 TEXT)",
                   "INSERT INTO made0 VALUES (0, 'old', 'older')"),
               Stream.concat(
-                  FAMILY.stream(), Stream.of("INSERT INTO owner (id) VALUES (0), (1), (2)")))
+                  FOREIGN_KEYS.stream(), Stream.of("INSERT INTO owner (id) VALUES (0), (1), (2)")))
           .toList();
 
-  private static final String REFERRING =
+  private static final String CREATE_REFERENCING_TABLE =
       "CREATE TABLE IF NOT EXISTS made2" + " (id INTEGER PRIMARY KEY, c0 INTEGER REFERENCES made0)";
 
   private static final int OWNERS = 3;
 
-  /// Owners from this one on are never deleted. Their pets, and toys of these, have the same
-  /// numbers.
-  static final int KEEPERS = 1_000;
+  /// Owners with this ID or higher are never deleted. Their pets and those pets' toys use the same
+  /// ID.
+  static final int FIRST_PERMANENT_OWNER = 1_000;
 
   private static final int SERVICES = 12;
   private static final int HOSTS = 3;
@@ -119,26 +122,26 @@ final class Workload {
   private static final int PIECES_MAX = 8;
   private static final int EMAILS = 30;
 
-  /// What clients change at several nodes at once.
-  private enum Subject {
+  /// The kind of data that clients change concurrently on several nodes.
+  private enum ConflictKind {
     MEMBERS,
-    FAMILY,
+    FOREIGN_KEYS,
     DEFINITIONS
   }
 
   private final RandomGenerator random;
-  private List<Subject> subjects = List.of();
+  private List<ConflictKind> conflictKinds = List.of();
   private int lots;
   private int values;
   private String email = "";
   private int owner;
-  private int quarrel;
+  private int ddlConflict;
 
   Workload(RandomGenerator random) {
     this.random = random;
   }
 
-  /// One to three random statements.
+  /// Returns a transaction of one to three random steps.
   List<Sql> transaction() {
     var statements = new ArrayList<Sql>();
     int count = 1 + random.nextInt(3);
@@ -148,8 +151,8 @@ final class Workload {
     return statements;
   }
 
-  /// A transaction of so many rows that have nothing to do with any other.
-  List<Sql> lot(int rows) {
+  /// Returns a transaction that inserts `rows` rows that no other transaction touches.
+  List<Sql> bulkInsert(int rows) {
     int lot = lots++;
     var statements = new ArrayList<Sql>(rows);
     for (int number = 0; number < rows; number++) {
@@ -163,8 +166,8 @@ final class Workload {
     return statements;
   }
 
-  /// A transaction that only [#SCHEMA_LATER] has room for.
-  List<Sql> later() {
+  /// Returns a transaction that requires [#MIGRATED_SCHEMA].
+  List<Sql> forMigratedSchema() {
     return List.of(
         Sql.of("UPDATE service SET zone = ? WHERE id >= ?", name(), random.nextInt(SERVICES)),
         Sql.of(
@@ -173,59 +176,62 @@ final class Workload {
             name()));
   }
 
-  /// What clients of nodes do that do not hear each other, one transaction for each node and
-  /// perhaps more: they change the same tables, or write the same values.
-  List<List<Sql>> apart(int nodes) {
-    subjects = subjects.isEmpty() ? subjects(random) : subjects;
+  /// Returns at least one transaction per node to run during a partition. The transactions alter
+  /// the same tables or write the same values.
+  List<List<Sql>> duringPartition(int nodes) {
+    conflictKinds = conflictKinds.isEmpty() ? conflictKinds(random) : conflictKinds;
     int count = nodes + random.nextInt(nodes);
     var transactions = new ArrayList<List<Sql>>();
-    Subject subject = subjects.get(random.nextInt(subjects.size()));
+    ConflictKind conflictKind = conflictKinds.get(random.nextInt(conflictKinds.size()));
     while (transactions.size() < count) {
       transactions.add(
           random.nextInt(8) == 0
               ? transaction()
-              : switch (subject) {
-                case MEMBERS -> transactions.isEmpty() ? member() : rival();
-                // Who deletes an owner does not make it again.
-                case FAMILY -> transactions.size() % nodes == 0 ? owner() : family();
+              : switch (conflictKind) {
+                case MEMBERS -> transactions.isEmpty() ? member() : conflictingMember();
+                // The node that deletes an owner does not recreate it.
+                case FOREIGN_KEYS -> transactions.size() % nodes == 0 ? owner() : addPet();
                 case DEFINITIONS -> definitions(transactions.isEmpty());
               });
     }
     return transactions;
   }
 
-  /// One or two of them, as each table costs time: a run has few, and many runs have all pairs.
-  private static List<Subject> subjects(RandomGenerator random) {
-    Subject[] all = Subject.values();
+  /// Picks one or two kinds of conflict. Each table slows a run down, and many runs together cover
+  /// all pairs.
+  private static List<ConflictKind> conflictKinds(RandomGenerator random) {
+    ConflictKind[] all = ConflictKind.values();
     return List.of(all[random.nextInt(all.length)], all[random.nextInt(all.length)]);
   }
 
-  /// Nodes that are apart change anything, or all have to do with one name.
+  /// Returns DDL for a partitioned node. In each episode, the nodes either make random changes or
+  /// conflict over one name.
   private List<Sql> definitions(boolean first) {
-    quarrel = first ? random.nextInt(6) : quarrel;
-    return switch (quarrel) {
+    ddlConflict = first ? random.nextInt(6) : ddlConflict;
+    return switch (ddlConflict) {
       case 0 ->
           List.of(
               Sql.of(
                   "CREATE INDEX by_any ON "
                       + List.of("journal", "member", "owner").get(random.nextInt(3))
                       + "(id)"));
-      case 1 -> first ? parent() : List.of(Sql.of(REFERRING));
+      case 1 -> first ? parent() : List.of(Sql.of(CREATE_REFERENCING_TABLE));
       default -> definition();
     };
   }
 
-  /// Drops a table to which others refer meanwhile, renames one to which one refers, or renames a
-  /// column that has values.
+  /// Drops a table that other nodes concurrently reference, renames a referenced table, or renames
+  /// a populated column.
   private List<Sql> parent() {
     return switch (random.nextInt(3)) {
       case 0 -> List.of(Sql.of("DROP TABLE made0"));
-      case 1 -> List.of(Sql.of(REFERRING), Sql.of("ALTER TABLE made0 RENAME TO made3"));
+      case 1 ->
+          List.of(Sql.of(CREATE_REFERENCING_TABLE), Sql.of("ALTER TABLE made0 RENAME TO made3"));
       default -> List.of(Sql.of("ALTER TABLE made0 RENAME COLUMN c0 TO c3"));
     };
   }
 
-  /// Makes, changes or drops tables, and writes to them. Nobody drops [#JOURNAL].
+  /// Creates, alters or drops a table and writes to it. [#JOURNAL] is never dropped.
   private List<Sql> definition() {
     if (random.nextInt(6) == 0) {
       return List.of(
@@ -234,7 +240,7 @@ final class Workload {
     }
     String table = "made" + random.nextInt(2);
     if (random.nextInt(6) == 0) {
-      return anew(table);
+      return recreateTable(table);
     }
     String column = "c" + random.nextInt(4);
     String type = TYPES.get(random.nextInt(TYPES.size()));
@@ -287,9 +293,9 @@ final class Workload {
     return statements;
   }
 
-  /// Makes a table where another one was dropped or got another name, and notes in [#JOURNAL] if
-  /// it does not begin empty.
-  private List<Sql> anew(String table) {
+  /// Drops or renames a table, creates a new one with the same name, and records in [#JOURNAL] if
+  /// the new table is not empty.
+  private List<Sql> recreateTable(String table) {
     return List.of(
         Sql.of(
             random.nextBoolean()
@@ -299,7 +305,7 @@ final class Workload {
         Sql.of(JOURNAL),
         Sql.of(
             "INSERT INTO journal (id, entry) SELECT ?, '"
-                + LEFT_BEHIND
+                + STALE_ROW
                 + "' FROM "
                 + table
                 + " LIMIT 1",
@@ -308,12 +314,13 @@ final class Workload {
             "INSERT INTO " + table + " (id, c0) VALUES (?, ?)", random.nextInt(SERVICES), name()));
   }
 
-  /// Makes a member with a key that the node picks, gives one another's address, has those that
-  /// others wait for let go of what they have, or gives one who waits a key that no node picks.
+  /// Returns one of four changes: insert a member with a generated key, assign a possibly duplicate
+  /// email address, release the unique values that losing rows are waiting for, or move a losing
+  /// row to a key that no node generates.
   private List<Sql> member() {
     int step = random.nextInt(6);
-    if (step < 2) { // by a transaction with fewer rows than conflicts, or with more
-      List<Sql> others = lot(step * PIECES_MAX);
+    if (step < 2) { // the transaction has either fewer or more rows than there are conflicts
+      List<Sql> others = bulkInsert(step * PIECES_MAX);
       others.add(
           Sql.of(
               "UPDATE member SET email = 'free ' || id, login = 'free ' || id"
@@ -336,11 +343,12 @@ final class Workload {
               email,
               random.nextInt(EMAILS)));
     }
-    return rival();
+    return conflictingMember();
   }
 
-  /// Makes a member that has the address of the one before, and perhaps its name.
-  private List<Sql> rival() {
+  /// Inserts a member with the same email address as the previous one, and sometimes the same
+  /// login.
+  private List<Sql> conflictingMember() {
     int entry = values++;
     return List.of(
         Sql.of(JOURNAL),
@@ -353,23 +361,23 @@ final class Workload {
             "login-" + entry / 3));
   }
 
-  /// Deletes an owner, whom others give pets meanwhile, or makes one.
+  /// Deletes an owner to which other nodes concurrently add pets, or creates one.
   private List<Sql> owner() {
     owner = random.nextInt(OWNERS);
     if (random.nextInt(4) == 0) {
-      return family();
+      return addPet();
     }
-    var statements = new ArrayList<>(FAMILY.stream().map(Sql::of).toList());
+    var statements = new ArrayList<>(FOREIGN_KEYS.stream().map(Sql::of).toList());
     statements.add(Sql.of("DELETE FROM owner WHERE id = ?", owner));
     return statements;
   }
 
-  /// Gives the owner of whom [#owner] was about a pet, which has a toy.
-  private List<Sql> family() {
-    var statements = new ArrayList<>(FAMILY.stream().map(Sql::of).toList());
+  /// Adds a pet with a toy to the owner that [#owner] last selected.
+  private List<Sql> addPet() {
+    var statements = new ArrayList<>(FOREIGN_KEYS.stream().map(Sql::of).toList());
     int pet = random.nextInt(SERVICES);
     statements.add(Sql.of("INSERT OR IGNORE INTO owner (id, name) VALUES (?, ?)", owner, name()));
-    statements.add(Sql.of("INSERT INTO owner (id) VALUES (?)", KEEPERS + values++));
+    statements.add(Sql.of("INSERT INTO owner (id) VALUES (?)", FIRST_PERMANENT_OWNER + values++));
     statements.add(
         Sql.of(
             "INSERT INTO pet (id, owner) VALUES (?, ?)"
@@ -382,18 +390,18 @@ final class Workload {
     return statements;
   }
 
-  /// What is written as nodes hear each other again, before they have heard of what was written
-  /// until then: each owner whom nobody deletes gets a pet that nobody takes away.
-  List<Sql> meeting() {
-    return !subjects.contains(Subject.FAMILY)
+  /// Returns the transaction that runs just after a partition heals, before earlier writes have
+  /// replicated. It gives every permanent owner a permanent pet.
+  List<Sql> afterPartition() {
+    return !conflictKinds.contains(ConflictKind.FOREIGN_KEYS)
         ? List.of()
         : List.of(
             Sql.of(
                 "INSERT OR IGNORE INTO pet (id, owner) SELECT id, id FROM owner" + " WHERE id >= ?",
-                KEEPERS),
+                FIRST_PERMANENT_OWNER),
             Sql.of(
                 "INSERT OR IGNORE INTO toy (id, pet) SELECT id, id FROM pet" + " WHERE id >= ?",
-                KEEPERS));
+                FIRST_PERMANENT_OWNER));
   }
 
   private List<Sql> step() {
@@ -428,11 +436,11 @@ final class Workload {
       case 6 -> List.of(Sql.of("DELETE FROM service WHERE id = ?", id));
       case 7 -> List.of(Sql.of("INSERT OR IGNORE INTO tag (host, tag) VALUES (?, ?)", host, tag));
       case 8 -> List.of(Sql.of("DELETE FROM tag WHERE host = ? AND tag = ?", host, tag));
-      default -> lot(1 + random.nextInt(PIECES_MAX));
+      default -> bulkInsert(1 + random.nextInt(PIECES_MAX));
     };
   }
 
-  /// Few ports, so that two nodes sometimes write the same value at once.
+  /// Returns one of a few ports, so that nodes sometimes write the same value concurrently.
   private int port() {
     return 8_000 + random.nextInt(3);
   }

@@ -20,56 +20,56 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// What the processes of a simulation share: time, the network, each other's addresses, and the
-/// books that the simulation keeps about them.
+/// The environment shared by all simulated processes: virtual time, the network, the hosts, and the
+/// simulator's trace and counters.
 final class World {
-  /// Virtual time begins at this second since 1970.
+  /// The Unix time at which virtual time starts.
   private static final long EPOCH_SECONDS = 1_800_000_000L;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /// Every node is configured with the addresses of the first few hosts.
+  /// Every node uses this many of the first hosts as bootstrap peers.
   private static final int BOOTSTRAP_HOSTS = 3;
 
   private static final Duration RESTART_TIME = Duration.ofSeconds(2);
 
-  final Setting setting;
-  final SeededRandom chance;
+  final WorldConfig worldConfig;
+  final SeededRandom seededRandom;
   final Schedule schedule = new Schedule();
   final SimNetwork network;
   final Trace trace = new Trace();
-  final Ledger ledger = new Ledger();
-  final Tally tally = new Tally();
+  final CommitLedger ledger = new CommitLedger();
+  final EventCounters counters = new EventCounters();
   final List<SimHost> hosts = new ArrayList<>();
 
-  /// Whether some host has tables and columns that others may lack.
+  /// Whether any host has migrated to the newer schema.
   boolean schemaChanged;
 
-  /// Whether an apply fails on a host that has trouble.
+  /// Decides whether an apply fails on a faulty host.
   final RandomGenerator failures;
 
-  /// Which of the costly checks run.
+  /// Decides which expensive checks run.
   final RandomGenerator sampling;
 
-  /// Who nodes are that begin anew.
-  private final RandomGenerator anew;
+  /// Generates the IDs of nodes that restart as a new actor.
+  private final RandomGenerator newActorIds;
 
-  World(Setting setting, SeededRandom chance) {
-    this.setting = setting;
-    this.chance = chance;
-    network = new SimNetwork(setting.terrain(), schedule, chance.of("network"));
-    failures = chance.stream("failures");
-    sampling = chance.stream("sampling");
-    anew = chance.stream("anew");
-    RandomGenerator actors = chance.stream("actors");
-    for (int i = 0; i < setting.terrain().hosts(); i++) {
+  World(WorldConfig worldConfig, SeededRandom seededRandom) {
+    this.worldConfig = worldConfig;
+    this.seededRandom = seededRandom;
+    network = new SimNetwork(worldConfig.latencyModel(), schedule, seededRandom.of("network"));
+    failures = seededRandom.stream("failures");
+    sampling = seededRandom.stream("sampling");
+    newActorIds = seededRandom.stream("anew");
+    RandomGenerator actors = seededRandom.stream("actors");
+    for (int i = 0; i < worldConfig.latencyModel().hosts(); i++) {
       var actor = new ActorId(actors.nextLong(), actors.nextLong());
       hosts.add(
           new SimHost(
               i,
               actor,
-              setting.stores().of(i, actor),
-              new InvariantChecker("node " + i, setting.thorough()),
+              worldConfig.stores().of(i, actor),
+              new InvariantChecker("node " + i, worldConfig.fullChecks()),
               this::trueUnixNanos));
     }
   }
@@ -78,31 +78,32 @@ final class World {
     return EPOCH_SECONDS * NANOS_PER_SECOND + schedule.elapsedNanos();
   }
 
-  void happened(SimHost host, Input input) {
-    trace.note(schedule.elapsedNanos(), host.index, InputCodes.of(input));
+  void recordInput(SimHost host, Input input) {
+    trace.add(schedule.elapsedNanos(), host.index, InputCodes.of(input));
   }
 
-  void announced(SimHost host, Event event) {
-    tally.count(event);
-    setting.onlooker().announced(host, event);
-    if (event instanceof Event.LeftBehind(_, _, var fence)) {
-      @Nullable SimProcess behind = host.process();
+  void onEvent(SimHost host, Event event) {
+    counters.count(event);
+    worldConfig.observer().onEvent(host, event);
+    if (event instanceof Event.LeftBehind(_, _, var gcWatermark)) {
+      @Nullable SimProcess staleProcess = host.process();
       schedule.after(
           RESTART_TIME,
           () -> {
-            if (host.process() == behind) {
-              beginAnew(host, fence);
+            if (host.process() == staleProcess) {
+              restartAsNewActor(host, gcWatermark);
             }
           });
     }
   }
 
-  /// As a node does that was started again after it had been left behind.
-  private void beginAnew(SimHost host, long fence) {
+  /// Restarts a stale node as a new actor, as the agent does.
+  private void restartAsNewActor(SimHost host, long gcWatermark) {
     if (host.isUp()) {
       crash(host);
-      host.beginAnew(new ActorId(anew.nextLong(), anew.nextLong()), fence);
-      tally.begunAnew++;
+      host.restartAsNewActor(
+          new ActorId(newActorIds.nextLong(), newActorIds.nextLong()), gcWatermark);
+      counters.actorResets++;
       start(host);
     }
   }
@@ -115,9 +116,9 @@ final class World {
         .toList();
   }
 
-  /// Lets virtual time pass.
-  void run(Duration howLong) {
-    long end = schedule.elapsedNanos() + howLong.toNanos();
+  /// Advances virtual time.
+  void run(Duration duration) {
+    long end = schedule.elapsedNanos() + duration.toNanos();
     boolean ran;
     do {
       ran = schedule.step(end);
@@ -125,23 +126,24 @@ final class World {
   }
 
   void start(SimHost host) {
-    trace.note(schedule.elapsedNanos(), host.index, InputCodes.START);
+    trace.add(schedule.elapsedNanos(), host.index, InputCodes.START);
     var clock = new HybridClock(host::unixNanos);
     host.open(clock);
-    host.watch.restarted(host.books());
+    host.checker.restarted(host.versionVector());
     var self = new Identity(host.actor, host.address, clock.now(), ClusterId.DEFAULT);
-    RandomGenerator random = chance.stream("node " + host.index + " life " + host.lives++);
+    RandomGenerator random =
+        seededRandom.stream("node " + host.index + " life " + host.processCount++);
     var node =
         new NodeStateMachine(
-            setting.nodes(),
+            worldConfig.nodes(),
             self,
-            host.books(),
-            host.store.remembered(),
-            host.store.standing(),
+            host.versionVector(),
+            host.store.loadMembers(),
+            host.store.loadGcState(),
             clock,
             random);
     var process = new SimProcess(this, host, node);
-    host.run(process);
+    host.setProcess(process);
     process.start();
   }
 
@@ -153,29 +155,32 @@ final class World {
     end(host, host::losePower);
   }
 
-  private void end(SimHost host, Runnable how) {
+  private void end(SimHost host, Runnable stop) {
     if (host.isUp()) {
-      trace.note(schedule.elapsedNanos(), host.index, InputCodes.CRASH);
-      tally.crashes++;
-      how.run();
+      trace.add(schedule.elapsedNanos(), host.index, InputCodes.CRASH);
+      counters.crashes++;
+      stop.run();
       network.hostDown(host.index);
     }
   }
 
-  /// The process that listens at an address, if one does.
-  @Nullable SimProcess listening(NodeAddress address) {
+  /// Returns the process that listens on an address, or null if there is none.
+  @Nullable SimProcess processAt(NodeAddress address) {
     int index = SimHost.indexOf(address);
     return index >= 0 && index < hosts.size() ? hosts.get(index).process() : null;
   }
 
-  /// @param afterNanos when it leaves, from now
+  /// Sends a message.
+  ///
+  ///
+  /// @param afterNanos the delay before it leaves the sender
   void send(SimHost from, NodeAddress to, Message message, long afterNanos) {
-    setting.onlooker().sent(from, SimHost.indexOf(to), message);
-    SimProcess receiver = listening(to);
+    worldConfig.observer().sent(from, SimHost.indexOf(to), message);
+    SimProcess receiver = processAt(to);
     if (receiver == null) {
       return;
     }
-    Message carried = overTheWire(message);
+    Message carried = roundTrip(message);
     Runnable deliver = () -> receiver.receive(carried);
     int receiving = receiver.host().index;
     switch (message) {
@@ -184,12 +189,12 @@ final class World {
     }
   }
 
-  private Message overTheWire(Message message) {
-    return setting.encoded() ? OverTheWire.pass(message) : message;
+  private Message roundTrip(Message message) {
+    return worldConfig.encoded() ? CodecRoundTrip.pass(message) : message;
   }
 
-  /// The message as the other end reads it.
-  SyncMessage overTheWire(SyncMessage message) {
-    return setting.encoded() ? OverTheWire.pass(message) : message;
+  /// Returns the message as the receiver decodes it.
+  SyncMessage roundTrip(SyncMessage message) {
+    return worldConfig.encoded() ? CodecRoundTrip.pass(message) : message;
   }
 }

@@ -1,12 +1,9 @@
-/// A whole cluster in one thread and in virtual time: production nodes over production stores, on a
-/// network and on hosts that are made up, all of it a function of one seed.
+/// A deterministic cluster simulator. It runs production nodes and stores on simulated hosts and a
+/// simulated network, in virtual time, and one seed determines the entire run. Start with
+/// `SimCluster` for correctness tests or `Fleet` for measurements, then `SimProcess.perform`.
 ///
-/// - Not here: protocols and merge rule: those of `verdigris.node` and `verdigris.store` run here.
-/// - Imports: everything in core and store, and the simulator's own rooms. Imported by: the command
-///   line.
-/// - Thread: one per simulation; a run shares nothing with another.
-/// - Start at: `SimCluster` or `Fleet`, then `SimProcess.perform`.
-/// - Sources: `docs/simulator.md`; FoundationDB and TigerBeetle for the idea.
+/// Each simulation runs on one thread and shares no state with others. The approach follows
+/// FoundationDB and TigerBeetle; see `docs/simulator.md`.
 @NullMarked
 package dev.verdigris.sim;
 

@@ -19,22 +19,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Bugs as one would make them.
+/// Realistic bugs to inject into simulations.
 final class Bugs {
-  /// Nodes apply what they hear and tell nobody.
+  /// Nodes apply broadcasts but neither relay them nor sync.
   static final BugInjection DROPPED_RELAY =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.OpenSync || isRelay(effect) ? List.of() : List.of(effect);
         }
       };
 
-  /// One node pings and does not answer.
+  /// One node sends pings but never acknowledges them.
   static final BugInjection NO_ACK =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return host == 1
                   && effect instanceof Effect.Send(_, Message.SwimPacket packet)
                   && (packet.body() instanceof SwimBody.Ack
@@ -44,24 +44,24 @@ final class Bugs {
         }
       };
 
-  /// Suspicion is raised, and nobody waits for its end.
+  /// Suspicion timers are never started.
   static final BugInjection ENDLESS_SUSPICION =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.StartTimer(TimerKey.Suspicion _, _)
               ? List.of()
               : List.of(effect);
         }
       };
 
-  /// What a node said of itself to refute a suspicion is forgotten again.
-  static final BugInjection FORGOTTEN_INCARNATION =
+  /// Nodes intermittently revert to the incarnation from before their last refutation.
+  static final BugInjection INCARNATION_REVERTED =
       new BugInjection() {
         private int packets;
 
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.Send(var to, Message.SwimPacket packet)
                   && packet.incarnation() > 0
                   && packets++ % 2 == 1
@@ -79,31 +79,31 @@ final class Bugs {
         }
       };
 
-  /// What was pushed is pushed again, as when a failed apply re-arms relaying.
+  /// Every relay is sent twice, as if a failed apply had re-armed it.
   static final BugInjection REPEATED_RELAY =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return isRelay(effect) ? List.of(effect, effect) : List.of(effect);
         }
       };
 
-  /// A second batch is begun although one is under way.
+  /// A second batch starts while one is in progress.
   static final BugInjection TWO_BATCHES =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return host == 1 && effect instanceof Effect.Apply
               ? List.of(effect, effect)
               : List.of(effect);
         }
       };
 
-  /// Servers stop one version short of what was asked.
+  /// Sync servers omit the last requested version.
   static final BugInjection LAST_VERSION_NOT_SERVED =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.Serve(var session, var needs)
               ? List.of(
                   new Effect.Serve(session, needs.stream().flatMap(Bugs::withoutLast).toList()))
@@ -111,11 +111,12 @@ final class Bugs {
         }
       };
 
-  /// Servers read no parts of versions; so that there are some, later chunks get lost.
+  /// Sync servers ignore requests for partial versions. Later chunks are dropped from broadcasts so
+  /// that such requests occur.
   static final BugInjection PARTS_NOT_SERVED =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return switch (effect) {
             case Effect.Serve(var session, var needs) ->
                 List.of(
@@ -131,86 +132,92 @@ final class Bugs {
         }
       };
 
-  /// Clients go away without a word.
+  /// Sync sessions are never closed.
   static final BugInjection SESSION_NOT_CLOSED =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.CloseSync ? List.of() : List.of(effect);
         }
       };
 
-  /// Nodes say that they hold one version more than they do.
+  /// Nodes report a head that is one version too high.
   static final BugInjection HEAD_ONE_TOO_HIGH =
       new BugInjection() {
         @Override
-        public SortedMap<ActorId, ActorVersions> published(
-            int host, SortedMap<ActorId, ActorVersions> books) {
+        public SortedMap<ActorId, ActorVersions> filterVersions(
+            int host, SortedMap<ActorId, ActorVersions> versionVector) {
           var higher = new TreeMap<ActorId, ActorVersions>();
-          books.forEach(
-              (actor, book) ->
+          versionVector.forEach(
+              (actor, actorVersions) ->
                   higher.put(
-                      actor, new ActorVersions(book.head().next(), book.gaps(), book.partials())));
+                      actor,
+                      new ActorVersions(
+                          actorVersions.head().next(),
+                          actorVersions.gaps(),
+                          actorVersions.partials())));
           return higher;
         }
       };
 
-  /// Rows that were deleted elsewhere stay.
+  /// Remote deletions are ignored.
   static final BugInjection DELETIONS_IGNORED =
       new BugInjection() {
         @Override
-        public List<Changeset> applied(int host, List<Changeset> batch) {
+        public List<Changeset> filterBatch(int host, List<Changeset> batch) {
           return batch.stream().map(Bugs::withoutDeletions).toList();
         }
       };
 
-  /// What is missing below a head is not remembered as missing.
+  /// Gaps below the head are not recorded.
   static final BugInjection LOST_GAP =
       new BugInjection() {
         @Override
-        public SortedMap<ActorId, ActorVersions> published(
-            int host, SortedMap<ActorId, ActorVersions> books) {
+        public SortedMap<ActorId, ActorVersions> filterVersions(
+            int host, SortedMap<ActorId, ActorVersions> versionVector) {
           var complete = new TreeMap<ActorId, ActorVersions>();
-          books.forEach(
-              (actor, book) ->
+          versionVector.forEach(
+              (actor, actorVersions) ->
                   complete.put(
-                      actor, new ActorVersions(book.head(), RangeSet.EMPTY, book.partials())));
+                      actor,
+                      new ActorVersions(
+                          actorVersions.head(), RangeSet.EMPTY, actorVersions.partials())));
           return complete;
         }
       };
 
-  /// One node records what it hears without keeping the rows.
+  /// One node records versions as applied without storing their rows.
   static final BugInjection RECORDED_BUT_NOT_STORED =
       new BugInjection() {
         @Override
-        public List<Changeset> applied(int host, List<Changeset> batch) {
+        public List<Changeset> filterBatch(int host, List<Changeset> batch) {
           return host != 1 ? batch : batch.stream().map(Bugs::claimOnly).toList();
         }
       };
 
-  /// Every node takes the smaller column version for the greater.
+  /// Every node lets the smaller column version win.
   static final BugInjection BROKEN_MERGE_RULE =
       new BugInjection() {
         @Override
-        public List<Changeset> applied(int host, List<Changeset> batch) {
-          return batch.stream().map(Bugs::upsideDown).toList();
+        public List<Changeset> filterBatch(int host, List<Changeset> batch) {
+          return batch.stream().map(Bugs::invertColumnVersion).toList();
         }
       };
 
-  /// A part of a transaction passes for all of it.
-  static final BugInjection PART_TAKEN_FOR_WHOLE =
+  /// A chunk is treated as a complete transaction.
+  static final BugInjection CHUNK_TREATED_AS_COMPLETE =
       new BugInjection() {
         @Override
-        public List<Changeset> applied(int host, List<Changeset> batch) {
-          return batch.stream().map(Bugs::wholeAlready).toList();
+        public List<Changeset> filterBatch(int host, List<Changeset> batch) {
+          return batch.stream().map(Bugs::markComplete).toList();
         }
       };
 
-  /// One node takes all that others have written for written at the same time.
-  static final BugInjection FORGOTTEN_TIMES =
+  /// One node gives all remote changes the same timestamp.
+  static final BugInjection TIMESTAMPS_DISCARDED =
       new BugInjection() {
         @Override
-        public List<Changeset> applied(int host, List<Changeset> batch) {
+        public List<Changeset> filterBatch(int host, List<Changeset> batch) {
           return host != 1 ? batch : batch.stream().map(Bugs::withoutTime).toList();
         }
       };
@@ -251,13 +258,13 @@ final class Bugs {
         : changeset;
   }
 
-  private static Changeset upsideDown(Changeset changeset) {
+  private static Changeset invertColumnVersion(Changeset changeset) {
     return changeset instanceof Changeset.Full full
-        ? with(full, full.changes().stream().map(Bugs::upsideDown).toList())
+        ? with(full, full.changes().stream().map(Bugs::invertColumnVersion).toList())
         : changeset;
   }
 
-  private static Change upsideDown(Change change) {
+  private static Change invertColumnVersion(Change change) {
     long version = change.isRow() ? change.columnVersion() : 1_000 - change.columnVersion();
     return new Change(
         change.table(),
@@ -286,7 +293,7 @@ final class Bugs {
         full.actor(), full.version(), changes, full.seqs(), full.lastSeq(), full.timestamp());
   }
 
-  private static Changeset wholeAlready(Changeset changeset) {
+  private static Changeset markComplete(Changeset changeset) {
     if (!(changeset instanceof Changeset.Full full)) {
       return changeset;
     }

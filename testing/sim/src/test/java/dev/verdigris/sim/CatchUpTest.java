@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What a sync takes, in round trips and messages, between two nodes 100 ms apart.
+/// Measures the round trips and messages of a sync between two nodes with 100 ms one-way latency.
 class CatchUpTest {
   private static final Duration ROUND_TRIP = Duration.ofMillis(200);
   private static final ServiceTimes NO_TIME =
@@ -34,19 +34,19 @@ class CatchUpTest {
   private static final int VERSIONS = 1_000_000;
   private static final int MISSING = 1_000;
 
-  private final Archive archive = new Archive();
-  private long syncBegun;
+  private final TransactionArchive archive = new TransactionArchive();
+  private long syncStartNanos;
   private int messages;
 
   private World world() {
-    var onlooker =
+    var observer =
         new SimObserver() {
           private @Nullable World world;
 
           @Override
-          public void announced(SimHost host, Event event) {
-            if (host.index == 1 && event instanceof Event.SyncStarted && syncBegun == 0) {
-              syncBegun = Objects.requireNonNull(world).schedule.elapsedNanos();
+          public void onEvent(SimHost host, Event event) {
+            if (host.index == 1 && event instanceof Event.SyncStarted && syncStartNanos == 0) {
+              syncStartNanos = Objects.requireNonNull(world).schedule.elapsedNanos();
             }
           }
 
@@ -57,17 +57,17 @@ class CatchUpTest {
         };
     var world =
         new World(
-            new Setting(
+            new WorldConfig(
                 UniformLatency.glomers(2),
                 ProtocolConfig.DEFAULT,
                 NO_TIME,
                 (_, actor) -> new ModelStore(actor, archive, Collections.emptyList()),
                 false,
                 false,
-                onlooker,
+                observer,
                 BugInjection.NONE),
             new SeededRandom(1));
-    onlooker.world = world;
+    observer.world = world;
     return world;
   }
 
@@ -76,33 +76,38 @@ class CatchUpTest {
   }
 
   @Test
-  void aThousandVersionsScatteredAmongManyAreHereAfterTwoRoundTrips() {
+  void syncsThousandScatteredVersionsInTwoRoundTrips() {
     World world = world();
     RangeSet gaps = RangeSet.EMPTY;
     for (int version = 1; version <= VERSIONS; version++) {
       archive.commit(WRITER, new DbVersion(version), 1, Timestamp.ZERO);
       gaps = version % (VERSIONS / MISSING) == 0 ? gaps.plus(version, version) : gaps;
     }
-    ((ModelStore) world.hosts.get(0).store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY));
-    ((ModelStore) world.hosts.get(1).store).hold(WRITER, upTo(VERSIONS, gaps));
+    ((ModelStore) world.hosts.get(0).store).preload(WRITER, upTo(VERSIONS, RangeSet.EMPTY));
+    ((ModelStore) world.hosts.get(1).store).preload(WRITER, upTo(VERSIONS, gaps));
     world.hosts.forEach(world::start);
-    while (!world.hosts.get(1).books().getOrDefault(WRITER, ActorVersions.EMPTY).isComplete()) {
+    while (!world
+        .hosts
+        .get(1)
+        .versionVector()
+        .getOrDefault(WRITER, ActorVersions.EMPTY)
+        .isComplete()) {
       world.run(Duration.ofMillis(10));
     }
-    long took = world.schedule.elapsedNanos() - syncBegun;
+    long took = world.schedule.elapsedNanos() - syncStartNanos;
     assertThat(Duration.ofNanos(took))
         .isBetween(ROUND_TRIP.multipliedBy(2), ROUND_TRIP.multipliedBy(2).plusMillis(50));
   }
 
   @Test
-  void equalReplicasSayOneThingEach() {
+  void syncOfEqualReplicasNeedsAtMostThreeMessages() {
     World world = world();
     world.hosts.forEach(
-        host -> ((ModelStore) host.store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY)));
+        host -> ((ModelStore) host.store).preload(WRITER, upTo(VERSIONS, RangeSet.EMPTY)));
     world.start(world.hosts.get(0));
     world.run(Duration.ofMillis(500));
     world.start(world.hosts.get(1));
-    while (syncBegun == 0) {
+    while (syncStartNanos == 0) {
       world.run(Duration.ofMillis(1));
     }
     int before = messages;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.verdigris.sim.FleetConfig.FaultConfig;
 import dev.verdigris.sim.FleetConfig.Load;
 import dev.verdigris.sim.FleetConfig.Protocol;
-import dev.verdigris.sim.FleetConfig.Trouble;
 import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import org.assertj.core.data.Percentage;
@@ -16,18 +16,20 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Order(2)
-@Execution(ExecutionMode.CONCURRENT) // in virtual time, each by itself
+@Execution(ExecutionMode.CONCURRENT) // the simulations are independent and use virtual time
 class FleetTest {
   private static final Percentage CLOSE = Percentage.withPercentage(15);
 
-  /// For nodes that know each other and for protocols that learn nothing.
+  /// A warm-up that suffices for preformed clusters and for protocols that do not adapt.
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   @Test
   void everythingReachesEveryNodeDespiteLoss() {
     FleetReport report =
         Fleet.run(
-            FleetConfig.geo19(60).with(Load.of(200, 60).withWarmUp(SHORT)).with(Trouble.loss(0.02)),
+            FleetConfig.geo19(60)
+                .with(Load.of(200, 60).withWarmUp(SHORT))
+                .with(FaultConfig.loss(0.02)),
             1);
     assertThat(report.delivered()).isEqualTo(1);
     assertThat(report.allNodes().count()).isEqualTo(60);
@@ -36,11 +38,11 @@ class FleetTest {
   }
 
   @Test
-  void aSeedGivesTheSameFiguresAgain() {
+  void sameSeedGivesSameStatistics() {
     FleetConfig config =
         FleetConfig.geo19(30)
             .with(Load.of(200, 30).withWarmUp(SHORT))
-            .with(Trouble.loss(0.05).withCrash(0.2, 0.5).withStarved(0.1));
+            .with(FaultConfig.loss(0.05).withCrash(0.2, 0.5).withStarved(0.1));
     FleetReport first = Fleet.run(config, 7);
     FleetReport again = Fleet.run(config, 7);
     assertThat(again.perNode().sorted()).isEqualTo(first.perNode().sorted());
@@ -49,12 +51,12 @@ class FleetTest {
   }
 
   @Test
-  void crashesAreDetectedAndTheLivingGetEverything() {
+  void crashesAreDetectedAndLiveNodesReceiveAllChanges() {
     FleetReport report =
         Fleet.run(
             FleetConfig.geo19(40)
-                .with(Load.of(5, 20).lasting(Duration.ofSeconds(60)))
-                .with(Trouble.NONE.withCrash(0.2, 0)),
+                .with(Load.of(5, 20).withMinDuration(Duration.ofSeconds(60)))
+                .with(FaultConfig.NONE.withCrash(0.2, 0)),
             3);
     assertThat(report.delivered()).isEqualTo(1);
     assertThat(report.members().firstDetection().count()).isEqualTo(8);
@@ -62,21 +64,21 @@ class FleetTest {
   }
 
   @Test
-  void afterAStormAllHoldTheSameAndKnowEachOther() {
+  void clusterRecoversFromFlappingAndMassCrash() {
     FleetReport report =
         Fleet.run(
             FleetConfig.geo19(20)
                 .with(Load.of(4, 12).withRows(1_000))
-                .with(Trouble.loss(0.02).withFlapping(6).withCrash(0.3, 1)),
+                .with(FaultConfig.loss(0.02).withFlapping(6).withCrash(0.3, 1)),
             5);
     assertThat(report.recovery()).isNotNull();
     assertThat(report.queues().waitingBytes()).isPositive();
   }
 
-  /// The published figures of Corrosion's own simulator: 69/255 ms per node, 26.2 copies beyond
-  /// the first, 16.2 % long-haul for 200 nodes.
+  /// Corrosion's simulator reports, for 200 nodes, a per-node latency of 69 ms (p50) and 255 ms
+  /// (p99), 26.2 duplicates and 16.2 % long-haul sends.
   @Test
-  void theModelOfPlainGossipHasThePublishedFigures() {
+  void gossipModelMatchesPublishedResults() {
     FleetReport report =
         Fleet.run(
             FleetConfig.geo19(200)
@@ -90,9 +92,10 @@ class FleetTest {
     assertThat(report.longHaulShare()).isCloseTo(0.162, CLOSE);
   }
 
-  /// 49/129 ms per node, 122 ms to all (median), 3.7 to 5.1 copies, for 200 nodes.
+  /// The published results for 200 nodes are a per-node latency of 49 ms (p50) and 129 ms (p99), a
+  /// median of 122 ms to reach all nodes, and 3.7 to 5.1 duplicates.
   @Test
-  void theModelOfPlainPlumtreeHasThePublishedFigures() {
+  void plumtreeModelMatchesPublishedResults() {
     FleetReport report =
         Fleet.run(
             FleetConfig.geo19(200)
@@ -108,12 +111,12 @@ class FleetTest {
   }
 
   @Test
-  void ourBroadcastAloneReachesAllThroughLossWithHardlyACopyTooMany() {
+  void broadcastReachesAllNodesDespiteLossWithFewDuplicates() {
     FleetReport report =
         Fleet.run(
             FleetConfig.geo19(200)
                 .with(Protocol.OUR_BROADCAST)
-                .with(Trouble.loss(0.02))
+                .with(FaultConfig.loss(0.02))
                 .with(Load.of(200, 100).withWarmUp(SHORT)),
             1);
     assertThat(report.delivered()).isEqualTo(1);
@@ -122,7 +125,7 @@ class FleetTest {
   }
 
   @Test
-  void oneDistanceForAllGivesOneLatencyForAll() {
+  void uniformLinksGiveUniformLatency() {
     FleetReport report =
         Fleet.run(FleetConfig.geo19(5).on(FleetConfig.Map.GLOMERS).with(Load.of(10, 20)), 1);
     assertThat(report.perNode().median()).isCloseTo(100, within(2.0));
@@ -130,8 +133,8 @@ class FleetTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void rejectsOutOfRangeSettings() {
     assertThatThrownBy(() -> FleetConfig.geo19(1)).hasMessage("nodes is out of range");
-    assertThatThrownBy(() -> Trouble.loss(1)).hasMessage("loss is out of range");
+    assertThatThrownBy(() -> FaultConfig.loss(1)).hasMessage("loss is out of range");
   }
 }

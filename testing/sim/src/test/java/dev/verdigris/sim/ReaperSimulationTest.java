@@ -17,45 +17,46 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clusters that forget deletions, and nodes that were away for longer than they are remembered.
+/// Tests tombstone garbage collection with nodes that are offline for longer than the retention
+/// period.
 class ReaperSimulationTest {
   private static final int NODES = 7;
 
-  /// It starts when all the others have forgotten.
-  private static final int NEWCOMER = NODES - 1;
+  /// The node that starts after all others have collected their tombstones.
+  private static final int NEW_NODE = NODES - 1;
 
   private static final int ROWS = 40;
   private static final Duration SLACK = Duration.ofMinutes(4);
   private static final Duration ABSENCE = Duration.ofMinutes(10);
-  private static final ProtocolConfig FORGETFUL =
+  private static final ProtocolConfig GC_ENABLED =
       ProtocolConfig.DEFAULT.with(new StabilityConfig(true, ABSENCE, SLACK));
-  private static final ProtocolConfig KEEPING =
+  private static final ProtocolConfig GC_DISABLED =
       ProtocolConfig.DEFAULT.with(new StabilityConfig(false, ABSENCE, SLACK));
   private static final String INSERT = "INSERT INTO service VALUES (?, ?, ?, ?)";
   private static final String UPDATE =
       "UPDATE service SET name = ?, port = ?, note = ? WHERE id = ?";
   private static final String DELETE = "DELETE FROM service WHERE id = ?";
 
-  /// What the rows must be in the end, by id.
+  /// The expected final rows by ID.
   private final TreeMap<Integer, String> expected = new TreeMap<>();
 
-  private final List<Integer> deletedHere = new ArrayList<>();
+  private final List<Integer> deletedIds = new ArrayList<>();
 
-  /// As a reaper does that looks at the age of tombstones alone.
+  /// Collects tombstones by age alone, without waiting for causal stability.
   private static final BugInjection BY_AGE_ALONE =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.KeepStanding
               ? List.of(effect, new Effect.Forget(Long.MAX_VALUE))
               : List.of(effect);
         }
       };
 
-  private static final BugInjection ONE_OF_THE_FIRST_RELEASE =
+  private static final BugInjection NODE_WITHOUT_WATERMARKS =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return host == 3 && effect instanceof Effect.SendSync(_, SyncMessage.Holds _)
               ? List.of()
               : List.of(effect);
@@ -68,9 +69,10 @@ class ReaperSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whoWasAwayForTooLongBringsNothingBackAndLosesNothing(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(NODES), FORGETFUL, seed, BugInjection.NONE)) {
-      play(cluster, seed, true);
+  void staleNodeResurrectsNoRowsAndLosesNoWrites(long seed) {
+    try (var cluster =
+        new SimCluster(SimConfig.withoutFaults(NODES), GC_ENABLED, seed, BugInjection.NONE)) {
+      runScenario(cluster, seed, true);
       for (int node = 0; node < NODES; node++) {
         assertThat(shown(cluster, node)).as("node %d", node).isEqualTo(expected);
       }
@@ -78,23 +80,25 @@ class ReaperSimulationTest {
   }
 
   @Test
-  void forgettingByAgeAloneBringsRowsBack() {
-    try (var cluster = new SimCluster(SimConfig.calm(NODES), KEEPING, 1, BY_AGE_ALONE)) {
-      play(cluster, 1, false);
+  void collectingTombstonesByAgeAloneResurrectsRows() {
+    try (var cluster =
+        new SimCluster(SimConfig.withoutFaults(NODES), GC_DISABLED, 1, BY_AGE_ALONE)) {
+      runScenario(cluster, 1, false);
       assertThat(shown(cluster, 0).keySet()).hasSizeGreaterThan(expected.size());
-    } catch (SimulationFailure sooner) { // the simulator's own checks look only now and then
-      assertThat(sooner).hasMessageContaining("but still shows");
+    } catch (
+        SimulationFailure earlyFailure) { // the simulator's sampled checks may detect the bug first
+      assertThat(earlyFailure).hasMessageContaining("but still shows");
     }
   }
 
   @Test
-  void nothingIsForgottenWhileAMemberDoesNotSayWhatItHolds() {
+  void keepsTombstonesWhileAMemberReportsNoWatermarks() {
     assertThat(clocksOfADeletedRow(BugInjection.NONE)).isEmpty();
-    assertThat(clocksOfADeletedRow(ONE_OF_THE_FIRST_RELEASE)).containsExactly(List.of("1"));
+    assertThat(clocksOfADeletedRow(NODE_WITHOUT_WATERMARKS)).containsExactly(List.of("1"));
   }
 
-  private List<List<@Nullable String>> clocksOfADeletedRow(BugInjection tampering) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), FORGETFUL, 1, tampering)) {
+  private List<List<@Nullable String>> clocksOfADeletedRow(BugInjection bugInjection) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), GC_ENABLED, 1, bugInjection)) {
       cluster.run(Duration.ofSeconds(20));
       write(cluster, 0, 1, "first");
       cluster.run(Duration.ofSeconds(20));
@@ -104,69 +108,70 @@ class ReaperSimulationTest {
     }
   }
 
-  /// Some nodes are cut off, and write; the others delete, forget, and let them in again.
-  private void play(SimCluster cluster, long seed, boolean restarts) {
+  /// Partitions some nodes, which keep writing, while the others delete rows and collect the
+  /// tombstones. Then heals the partition.
+  private void runScenario(SimCluster cluster, long seed, boolean restarts) {
     var random = new SplittableRandom(seed);
-    cluster.crash(NEWCOMER);
+    cluster.crash(NEW_NODE);
     cluster.run(Duration.ofSeconds(20));
     for (int id = 0; id < ROWS; id++) {
-      write(cluster, random.nextInt(NEWCOMER), id, "first");
+      write(cluster, random.nextInt(NEW_NODE), id, "first");
     }
     cluster.run(Duration.ofMinutes(1));
-    var away = new ArrayList<Integer>(List.of(random.nextInt(NEWCOMER)));
+    var partitioned = new ArrayList<Integer>(List.of(random.nextInt(NEW_NODE)));
     if (random.nextBoolean()) {
-      away.add((away.getFirst() + 1) % NEWCOMER);
+      partitioned.add((partitioned.getFirst() + 1) % NEW_NODE);
     }
-    int here = (away.getFirst() + 2) % NEWCOMER;
-    cluster.isolate(away.toArray(Integer[]::new));
+    int connectedNode = (partitioned.getFirst() + 2) % NEW_NODE;
+    cluster.isolate(partitioned.toArray(Integer[]::new));
     cluster.run(Duration.ofMinutes(1));
-    writeApart(cluster, random, away, here);
+    writeDuringPartition(cluster, random, partitioned, connectedNode);
     cluster.run(Duration.ofMinutes(2));
     if (restarts && random.nextBoolean()) {
-      away.forEach(cluster::crash);
+      partitioned.forEach(cluster::crash);
     }
-    int briefly = (here + 1) % NEWCOMER;
-    cluster.crash(briefly);
+    int brieflyOffline = (connectedNode + 1) % NEW_NODE;
+    cluster.crash(brieflyOffline);
     cluster.run(ABSENCE.dividedBy(2));
-    cluster.restart(briefly);
+    cluster.restart(brieflyOffline);
     cluster.run(ABSENCE.plus(SLACK));
-    assertThat(cluster.query(here, "SELECT count(*) FROM service__vg_clock"))
+    assertThat(cluster.query(connectedNode, "SELECT count(*) FROM service__vg_clock"))
         .as("no tombstone is left")
-        .isEqualTo(cluster.query(here, "SELECT count(*) FROM service"));
+        .isEqualTo(cluster.query(connectedNode, "SELECT count(*) FROM service"));
 
-    int again = deletedHere.get(random.nextInt(deletedHere.size()));
-    write(cluster, here, again, "again");
-    cluster.isolate(NEWCOMER);
-    cluster.restart(NEWCOMER);
-    write(cluster, NEWCOMER, 100, "early");
+    int reinsertedId = deletedIds.get(random.nextInt(deletedIds.size()));
+    write(cluster, connectedNode, reinsertedId, "again");
+    cluster.isolate(NEW_NODE);
+    cluster.restart(NEW_NODE);
+    write(cluster, NEW_NODE, 100, "early");
     cluster.run(Duration.ofMinutes(1));
-    cluster.heal(NEWCOMER);
-    cluster.heal(away.toArray(Integer[]::new));
-    away.forEach(cluster::restart);
+    cluster.heal(NEW_NODE);
+    cluster.heal(partitioned.toArray(Integer[]::new));
+    partitioned.forEach(cluster::restart);
     cluster.run(Duration.ofMinutes(5));
   }
 
-  private void writeApart(
-      SimCluster cluster, SplittableRandom random, List<Integer> away, int here) {
+  private void writeDuringPartition(
+      SimCluster cluster, SplittableRandom random, List<Integer> partitioned, int connectedNode) {
     for (int id = 0; id < ROWS; id++) {
-      int there = away.get(random.nextInt(away.size()));
+      int partitionedNode = partitioned.get(random.nextInt(partitioned.size()));
       if (random.nextInt(2) == 0) {
-        cluster.write(there, UPDATE, "changed", id, "away", id);
+        cluster.write(partitionedNode, UPDATE, "changed", id, "away", id);
         expected.put(id, "changed");
       } else if (random.nextInt(4) == 0) {
-        cluster.write(there, DELETE, id);
+        cluster.write(partitionedNode, DELETE, id);
         expected.remove(id);
       }
-      if (random.nextInt(3) == 0) { // whatever is done to it there
-        cluster.write(here, DELETE, id);
+      if (random.nextInt(3) == 0) { // the deletion wins over any write on the partitioned nodes
+        cluster.write(connectedNode, DELETE, id);
         expected.remove(id);
-        deletedHere.add(id);
+        deletedIds.add(id);
       }
     }
     for (int id = ROWS; id < ROWS + 5; id++) {
-      int there = away.get(random.nextInt(away.size()));
-      write(cluster, there, id, "made");
-      cluster.write(there, UPDATE, "changed", id, "and changed", id);
+      int partitionedNode = partitioned.get(random.nextInt(partitioned.size()));
+      write(cluster, partitionedNode, id, "made");
+      cluster.write(partitionedNode, UPDATE, "changed", id, "and changed", id);
       expected.put(id, "changed");
     }
   }

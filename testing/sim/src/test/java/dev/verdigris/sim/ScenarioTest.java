@@ -11,22 +11,23 @@ class ScenarioTest {
   private static FleetConfig small(Scenario scenario, int nodes, Load load) {
     FleetConfig usual = scenario.config();
     return new FleetConfig(
-        nodes, usual.map(), usual.protocol(), usual.node(), load, usual.trouble());
+        nodes, usual.map(), usual.protocol(), usual.node(), load, usual.faultConfig());
   }
 
   @Test
-  void plainSwimHoldsFarMoreOfTheLivingForDead() {
+  void plainSwimDeclaresFarMoreLiveNodesDown() {
     FleetConfig config =
-        small(Scenario.FALSE_ALARMS, 60, Load.of(1, 0).lasting(Duration.ofSeconds(30)));
-    FleetReport ours = Fleet.run(config, 1);
-    FleetReport plain = Fleet.run(Objects.requireNonNull(Scenario.FALSE_ALARMS.against(config)), 1);
-    assertThat(plain.members().falseDowns()).isGreaterThan(2 * ours.members().falseDowns());
-    assertThat(plain.members().falseDownsOfWell()).isPositive();
-    assertThat(ours.members().falseDownsOfWell()).isZero();
+        small(Scenario.FALSE_ALARMS, 60, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)));
+    FleetReport lifeguard = Fleet.run(config, 1);
+    FleetReport plain =
+        Fleet.run(Objects.requireNonNull(Scenario.FALSE_ALARMS.baselineFor(config)), 1);
+    assertThat(plain.members().falseDowns()).isGreaterThan(2 * lifeguard.members().falseDowns());
+    assertThat(plain.members().falseDownsOfHealthy()).isPositive();
+    assertThat(lifeguard.members().falseDownsOfHealthy()).isZero();
   }
 
   @Test
-  void aFifthThatCrashesCostsTheLivingNothing() {
+  void liveNodesReceiveAllChangesWhenTwentyPercentCrash() {
     FleetReport report =
         Fleet.run(small(Scenario.CRASH, 60, Load.of(50, 100).withWarmUp(Duration.ofSeconds(1))), 1);
     assertThat(report.delivered()).isEqualTo(1);

@@ -13,13 +13,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/// Whole clusters under random faults. Some bugs need many nodes, others show only among few, and
-/// many cost much: one seed of twenty has 41 to 50, the others have 5 to 19.
-/// `-Dverdigris.sim.seed=N` replays one seed, `-Dverdigris.sim.seeds=N` runs so many,
-/// `-Dverdigris.sim.nodes=N` with so many nodes.
+/// Runs whole clusters under random faults. Some bugs need many nodes and others need few. Large
+/// clusters are expensive, so one seed in 20 has 41 to 50 nodes and the others have 5 to 19.
+///
+/// `-Dverdigris.sim.seed=N` replays one seed, `-Dverdigris.sim.seeds=N` runs N seeds, and
+/// `-Dverdigris.sim.nodes=N` sets the cluster size.
 @Order(1)
 class SimulationTest {
-  /// One of them with many nodes. All of [Bugs] that show at rest do in the first 16.
+  /// Includes one large cluster. The first 16 seeds detect all [Bugs] that are visible after
+  /// convergence.
   private static final int SEEDS = 20;
 
   private static final int FEW_NODES_MIN = 5;
@@ -28,13 +30,13 @@ class SimulationTest {
   private static final int MANY_NODES_MAX = 50;
 
   @Test
-  void everySeedComesToRestWithEqualRows() throws Exception {
-    run(chosen());
+  void everySeedConvergesToEqualRows() throws Exception {
+    run(selectedSeeds());
   }
 
   @Test
-  void seedsThatOnceFailedStayMended() throws Exception {
-    run(kept());
+  void regressionSeedsConverge() throws Exception {
+    run(regressionSeeds());
   }
 
   private static void run(List<Swarm.Seed> seeds) throws Exception {
@@ -46,7 +48,7 @@ class SimulationTest {
     assertThat(report.stats()).hasSameSizeAs(seeds);
   }
 
-  private static List<Swarm.Seed> chosen() {
+  private static List<Swarm.Seed> selectedSeeds() {
     Long single = Long.getLong("verdigris.sim.seed");
     if (single != null) {
       return List.of(withNodes(single));
@@ -67,7 +69,7 @@ class SimulationTest {
     return min + (int) (seed * 7 % (max - min + 1));
   }
 
-  private static List<Swarm.Seed> kept() throws IOException {
+  private static List<Swarm.Seed> regressionSeeds() throws IOException {
     var seeds = new ArrayList<Swarm.Seed>();
     try (InputStream file =
         Objects.requireNonNull(SimulationTest.class.getResourceAsStream("/seeds.txt"))) {

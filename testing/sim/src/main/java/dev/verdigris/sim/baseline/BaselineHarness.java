@@ -1,19 +1,20 @@
 package dev.verdigris.sim.baseline;
 
-import dev.verdigris.sim.stats.Deliveries;
-import dev.verdigris.sim.stats.Traffic;
 import dev.verdigris.sim.network.SimNetwork;
 import dev.verdigris.sim.schedule.Schedule;
+import dev.verdigris.sim.stats.Deliveries;
+import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// What the models share: the network, the clock, and who has what.
+/// The environment shared by the broadcast models: the network, virtual time and delivery state.
 ///
-/// @param seen by transaction, the nodes that have it
-/// @param crashed the nodes that are gone
+///
+/// @param seen for each transaction, the nodes that have received it
+/// @param crashed the crashed nodes
 public record BaselineHarness(
     Schedule schedule,
     SimNetwork network,
@@ -24,7 +25,7 @@ public record BaselineHarness(
     BitSet crashed) {
   private static final long LONG_HAUL_NANOS = Duration.ofMillis(150).toNanos();
 
-  /// A change of one row on the wire.
+  /// The encoded size of a one-row change.
   private static final int PAYLOAD_BYTES = 200;
 
   public BaselineHarness(
@@ -37,11 +38,11 @@ public record BaselineHarness(
   }
 
   int nodes() {
-    return network.terrain().hosts();
+    return network.latencyModel().hosts();
   }
 
   double rttMillis(int from, int to) {
-    return 2 * network.terrain().oneWayNanos(from, to) / 1e6;
+    return 2 * network.latencyModel().oneWayNanos(from, to) / 1e6;
   }
 
   void originate(int node, int message) {
@@ -57,9 +58,10 @@ public record BaselineHarness(
     return seen.getOrDefault(message, new BitSet()).get(node);
   }
 
-  /// A copy arrives.
+  /// Records the arrival of a copy.
   ///
-  /// @return whether it is the first
+  ///
+  /// @return whether it is the node's first copy
   boolean arrived(int node, int message) {
     if (deliveries.isMeasured(message)) {
       deliveries.copied(message, node);
@@ -83,11 +85,11 @@ public record BaselineHarness(
     send(from, to, deliver);
   }
 
-  /// Counts one of the payloads that the next [#send] carries.
+  /// Counts one payload of the next [#send].
   void countPayload(int from, int to, int message) {
     traffic.add(Traffic.Kind.PUSH, PAYLOAD_BYTES);
     if (deliveries.isMeasured(message)) {
-      deliveries.sent(2 * network.terrain().oneWayNanos(from, to) > LONG_HAUL_NANOS);
+      deliveries.sent(2 * network.latencyModel().oneWayNanos(from, to) > LONG_HAUL_NANOS);
     }
   }
 

@@ -1,10 +1,10 @@
 package dev.verdigris.sim.baseline;
 
-/// How nodes spread changes, and nothing else: no work, no sync, no changes of membership.
+/// A model of change dissemination only, without processing time, sync or membership changes.
 public interface BaselineProtocol {
-  /// A node commits a transaction.
+  /// Commits a transaction on a node.
   void originate(int node, int message);
 
-  /// A node is gone for good; nobody notices.
+  /// Crashes a node permanently. The other nodes do not detect it.
   void crash(int node);
 }

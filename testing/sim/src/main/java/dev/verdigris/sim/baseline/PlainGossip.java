@@ -3,37 +3,38 @@ package dev.verdigris.sim.baseline;
 import java.time.Duration;
 import java.util.Arrays;
 
-/// Corrosion's default broadcast without its flush timer: every node passes on what it sees first,
-/// in so many passes, to a few random nodes each time; the origin tells its neighbours at once.
+/// Models Corrosion's default broadcast without its flush timer. Each node forwards a new message
+/// to a few random nodes in each of several rounds. The origin also sends it immediately to all
+/// nearby nodes.
 ///
-/// Its figures are latency of the network alone. In production a change waits up to 500 ms at every
-/// hop for a buffer to be flushed.
+/// The results reflect network latency only. In production, a change also waits up to 500 ms per
+/// hop for a buffer flush.
 public final class PlainGossip implements BaselineProtocol {
-  private static final double NEIGHBOUR_RTT_MILLIS = 6;
+  private static final double NEIGHBOR_RTT_MILLIS = 6;
   private static final double PASSES_PER_LOG10 = 4;
   private static final int TARGETS_MIN = 3;
   private static final int TARGETS_DIVISOR = 10;
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private final BaselineHarness stage;
+  private final BaselineHarness harness;
   private final int passesMax;
-  private final int[][] neighbours;
+  private final int[][] neighbors;
 
-  public PlainGossip(BaselineHarness stage) {
-    this.stage = stage;
-    int nodes = stage.nodes();
+  public PlainGossip(BaselineHarness harness) {
+    this.harness = harness;
+    int nodes = harness.nodes();
     passesMax = Math.max(1, (int) (PASSES_PER_LOG10 * StrictMath.log10(nodes + 1.0)));
-    neighbours = new int[nodes][];
+    neighbors = new int[nodes][];
     for (int node = 0; node < nodes; node++) {
-      neighbours[node] = neighboursOf(node);
+      neighbors[node] = neighborsOf(node);
     }
   }
 
-  private int[] neighboursOf(int node) {
-    var found = new int[stage.nodes()];
+  private int[] neighborsOf(int node) {
+    var found = new int[harness.nodes()];
     int count = 0;
-    for (int other = 0; other < stage.nodes(); other++) {
-      if (other != node && stage.rttMillis(node, other) < NEIGHBOUR_RTT_MILLIS) {
+    for (int other = 0; other < harness.nodes(); other++) {
+      if (other != node && harness.rttMillis(node, other) < NEIGHBOR_RTT_MILLIS) {
         found[count++] = other;
       }
     }
@@ -42,88 +43,90 @@ public final class PlainGossip implements BaselineProtocol {
 
   @Override
   public void originate(int node, int message) {
-    stage.originate(node, message);
-    for (int neighbour : neighbours[node]) {
-      send(node, neighbour, message);
+    harness.originate(node, message);
+    for (int neighbor : neighbors[node]) {
+      send(node, neighbor, message);
     }
-    pass(new Spreading(node, message, neighbours[node]));
+    pass(new Forwarding(node, message, neighbors[node]));
   }
 
   @Override
   public void crash(int node) {
-    stage.crashed().set(node);
+    harness.crashed().set(node);
   }
 
-  /// What one node does about one transaction.
-  private final class Spreading {
+  /// The state of one node's forwarding of one transaction.
+  private final class Forwarding {
     private final int node;
     private final int message;
 
-    /// Who got it from here, sorted by nothing.
-    private int[] told;
+    /// The nodes that this node has sent the transaction to, unsorted.
+    private int[] recipients;
 
-    private int toldCount;
+    private int recipientCount;
     private int passes;
 
-    Spreading(int node, int message, int[] toldAtOnce) {
+    Forwarding(int node, int message, int[] initialRecipients) {
       this.node = node;
       this.message = message;
-      told = Arrays.copyOf(toldAtOnce, toldAtOnce.length + targets() * passesMax);
-      toldCount = toldAtOnce.length;
+      recipients =
+          Arrays.copyOf(initialRecipients, initialRecipients.length + targets() * passesMax);
+      recipientCount = initialRecipients.length;
     }
 
     int targets() {
-      int far = stage.nodes() - neighbours[node].length;
+      int far = harness.nodes() - neighbors[node].length;
       return Math.max(TARGETS_MIN, far / (passesMax * TARGETS_DIVISOR));
     }
 
-    boolean isTold(int other) {
-      for (int i = 0; i < toldCount; i++) {
-        if (told[i] == other) {
+    boolean wasSentTo(int other) {
+      for (int i = 0; i < recipientCount; i++) {
+        if (recipients[i] == other) {
           return true;
         }
       }
       return false;
     }
 
-    /// @return a random node that was not told; negative if there is none
+    /// Returns a random node that has not been sent the transaction, or a negative number if there
+    /// is none.
     int next() {
-      if (toldCount + 1 >= stage.nodes()) {
+      if (recipientCount + 1 >= harness.nodes()) {
         return -1;
       }
-      int candidate = stage.random().nextInt(stage.nodes());
-      while (candidate == node || isTold(candidate)) {
-        candidate = stage.random().nextInt(stage.nodes());
+      int candidate = harness.random().nextInt(harness.nodes());
+      while (candidate == node || wasSentTo(candidate)) {
+        candidate = harness.random().nextInt(harness.nodes());
       }
-      told[toldCount++] = candidate;
+      recipients[recipientCount++] = candidate;
       return candidate;
     }
   }
 
-  private void pass(Spreading spreading) {
-    if (stage.crashed().get(spreading.node)) {
+  private void pass(Forwarding forwarding) {
+    if (harness.crashed().get(forwarding.node)) {
       return;
     }
-    for (int i = 0; i < spreading.targets(); i++) {
-      int target = spreading.next();
+    for (int i = 0; i < forwarding.targets(); i++) {
+      int target = forwarding.next();
       if (target >= 0) {
-        send(spreading.node, target, spreading.message);
+        send(forwarding.node, target, forwarding.message);
       }
     }
-    spreading.passes++;
-    if (spreading.passes < passesMax) {
-      stage.schedule().after(PAUSE.multipliedBy(spreading.passes), () -> pass(spreading));
+    forwarding.passes++;
+    if (forwarding.passes < passesMax) {
+      harness.schedule().after(PAUSE.multipliedBy(forwarding.passes), () -> pass(forwarding));
     }
   }
 
   private void send(int from, int to, int message) {
-    stage.sendPayload(
+    harness.sendPayload(
         from,
         to,
         message,
         () -> {
-          if (stage.arrived(to, message)) {
-            pass(new Spreading(to, message, new int[0]));
+          if (harness.arrived(to, message)) {
+            pass(new Forwarding(to, message, new int[0]));
           }
         });
   }

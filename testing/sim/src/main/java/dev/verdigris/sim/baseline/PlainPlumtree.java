@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/// Corrosion's tree broadcast: eager peers by distance, prunes only after some duplicates, digests
-/// to lazy peers now and then, and grafts for what they name and nobody brought.
+/// Models Corrosion's Plumtree broadcast. Eager peers are chosen by distance and pruned after
+/// several duplicates. Lazy peers receive periodic digests and graft the sender if an advertised
+/// message does not arrive.
 public final class PlainPlumtree implements BaselineProtocol {
   private static final int PRUNE_THRESHOLD = 5;
   private static final double NEAR_SHARE = 0.5;
@@ -22,17 +23,17 @@ public final class PlainPlumtree implements BaselineProtocol {
   private static final int EAGER_MIN = 3;
   private static final double EAGER_PER_LOG10 = 3;
   private static final Duration PRUNE_PAUSE = Duration.ofSeconds(1);
-  private static final Duration GRAFT_PEACE = Duration.ofMinutes(3);
+  private static final Duration GRAFT_PRUNE_HOLDOFF = Duration.ofMinutes(3);
   private static final Duration DIGEST_TICK = Duration.ofMillis(150);
   private static final Duration MISSING_TIMEOUT = Duration.ofMillis(150);
   private static final Duration MISSING_RETRY = Duration.ofMillis(75);
   private static final int ID_BYTES = 44;
 
-  private final BaselineHarness stage;
+  private final BaselineHarness harness;
   private final int eagerMax;
   private final Peer[] peers;
 
-  /// Copies beyond the first, by transaction and node.
+  /// Duplicate counts by transaction and node.
   private final Map<Integer, byte[]> duplicates = new HashMap<>();
 
   private final Map<Integer, Integer> origins = new HashMap<>();
@@ -42,7 +43,7 @@ public final class PlainPlumtree implements BaselineProtocol {
     final List<Integer> eager = new ArrayList<>();
     final List<Integer> lazy = new ArrayList<>();
     final Set<Integer> locked = new HashSet<>();
-    final Map<Integer, Long> peaceUntilNanos = new HashMap<>();
+    final Map<Integer, Long> noPruneUntilNanos = new HashMap<>();
     final Set<Integer> missing = new HashSet<>();
     List<Integer> digests = new ArrayList<>();
     long nextPruneNanos;
@@ -59,7 +60,7 @@ public final class PlainPlumtree implements BaselineProtocol {
       if (lazy.size() < 2 * eagerMax) {
         lazy.add(other);
       } else {
-        lazy.set(stage.random().nextInt(lazy.size()), other);
+        lazy.set(harness.random().nextInt(lazy.size()), other);
       }
     }
 
@@ -71,25 +72,25 @@ public final class PlainPlumtree implements BaselineProtocol {
     }
   }
 
-  public PlainPlumtree(BaselineHarness stage) {
-    this.stage = stage;
-    int others = stage.nodes() - 1;
+  public PlainPlumtree(BaselineHarness harness) {
+    this.harness = harness;
+    int others = harness.nodes() - 1;
     eagerMax =
         Math.max(EAGER_MIN, (int) Math.round(EAGER_PER_LOG10 * StrictMath.log10(others + 1.0)));
-    peers = new Peer[stage.nodes()];
+    peers = new Peer[harness.nodes()];
     Arrays.setAll(peers, Peer::new);
     lockRing();
     for (Peer peer : peers) {
       choose(peer);
-      long phase = stage.random().nextLong(DIGEST_TICK.toNanos());
-      stage.schedule().after(Duration.ofNanos(phase), () -> tick(peer));
+      long phase = harness.random().nextLong(DIGEST_TICK.toNanos());
+      harness.schedule().after(Duration.ofNanos(phase), () -> tick(peer));
     }
   }
 
-  /// Neighbours in the order of ids are always eager; ids are random.
+  /// Makes each node's neighbors on the ring of random IDs permanently eager.
   private void lockRing() {
     var ring = new ArrayList<>(List.of(peers));
-    Collections.shuffle(ring, Random.from(stage.random()));
+    Collections.shuffle(ring, Random.from(harness.random()));
     for (int i = 0; i < ring.size(); i++) {
       int next = ring.get((i + 1) % ring.size()).node;
       ring.get(i).locked.add(next);
@@ -104,7 +105,7 @@ public final class PlainPlumtree implements BaselineProtocol {
     fill(peer, buckets, eagerMax * 3 / 2, peer.lazy);
   }
 
-  /// The others by distance: near, middle, far; each in random order.
+  /// Groups the other nodes into near, middle and far buckets, each in random order.
   private List<List<Integer>> buckets(Peer peer) {
     List<List<Integer>> buckets = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Peer other : peers) {
@@ -112,12 +113,12 @@ public final class PlainPlumtree implements BaselineProtocol {
         buckets.get(bucket(peer.node, other.node)).add(other.node);
       }
     }
-    buckets.forEach(bucket -> Collections.shuffle(bucket, Random.from(stage.random())));
+    buckets.forEach(bucket -> Collections.shuffle(bucket, Random.from(harness.random())));
     return buckets;
   }
 
   private int bucket(int from, int to) {
-    double rtt = stage.rttMillis(from, to);
+    double rtt = harness.rttMillis(from, to);
     return rtt < NEAR_RTT_MILLIS ? 0 : rtt < MIDDLE_RTT_MILLIS ? 1 : 2;
   }
 
@@ -149,14 +150,14 @@ public final class PlainPlumtree implements BaselineProtocol {
 
   @Override
   public void crash(int node) {
-    stage.crashed().set(node);
+    harness.crashed().set(node);
   }
 
   @Override
   public void originate(int node, int message) {
-    stage.originate(node, message);
+    harness.originate(node, message);
     origins.put(message, node);
-    duplicates.put(message, new byte[stage.nodes()]);
+    duplicates.put(message, new byte[harness.nodes()]);
     Peer peer = peers[node];
     for (int other : List.copyOf(peer.eager)) {
       gossip(node, other, message);
@@ -165,14 +166,14 @@ public final class PlainPlumtree implements BaselineProtocol {
   }
 
   private void gossip(int from, int to, int message) {
-    stage.sendPayload(from, to, message, () -> gossiped(peers[to], from, message));
+    harness.sendPayload(from, to, message, () -> onGossip(peers[to], from, message));
   }
 
-  private void gossiped(Peer peer, int sender, int message) {
+  private void onGossip(Peer peer, int sender, int message) {
     if (origins.getOrDefault(message, -1) == peer.node) {
       return;
     }
-    if (!stage.arrived(peer.node, message)) {
+    if (!harness.arrived(peer.node, message)) {
       duplicate(peer, sender, message);
       return;
     }
@@ -190,17 +191,17 @@ public final class PlainPlumtree implements BaselineProtocol {
 
   private void duplicate(Peer peer, int sender, int message) {
     byte[] counts = duplicates.get(message);
-    long now = stage.schedule().elapsedNanos();
+    long now = harness.schedule().elapsedNanos();
     if (counts == null
         || ++counts[peer.node] <= PRUNE_THRESHOLD
         || peer.locked.contains(sender)
         || now < peer.nextPruneNanos
-        || now < peer.peaceUntilNanos.getOrDefault(sender, 0L)) {
+        || now < peer.noPruneUntilNanos.getOrDefault(sender, 0L)) {
       return;
     }
     peer.nextPruneNanos = now + PRUNE_PAUSE.toNanos();
     peer.toLazy(sender);
-    stage.sendControl(
+    harness.sendControl(
         peer.node,
         sender,
         ID_BYTES,
@@ -212,27 +213,27 @@ public final class PlainPlumtree implements BaselineProtocol {
   }
 
   private void tick(Peer peer) {
-    if (stage.crashed().get(peer.node)) {
+    if (harness.crashed().get(peer.node)) {
       return;
     }
-    List<Integer> told = peer.digests;
+    List<Integer> advertised = peer.digests;
     peer.digests = new ArrayList<>();
-    if (!told.isEmpty()) {
+    if (!advertised.isEmpty()) {
       for (int other : peer.lazy) {
-        stage.sendControl(
+        harness.sendControl(
             peer.node,
             other,
-            ID_BYTES * told.size(),
-            () -> digested(peers[other], peer.node, told));
+            ID_BYTES * advertised.size(),
+            () -> onDigest(peers[other], peer.node, advertised));
       }
     }
-    stage.schedule().after(DIGEST_TICK, () -> tick(peer));
+    harness.schedule().after(DIGEST_TICK, () -> tick(peer));
   }
 
-  private void digested(Peer peer, int sender, List<Integer> messages) {
+  private void onDigest(Peer peer, int sender, List<Integer> messages) {
     var missing = new ArrayList<Integer>();
     for (int message : messages) {
-      if (!stage.hasSeen(peer.node, message) && peer.missing.add(message)) {
+      if (!harness.hasSeen(peer.node, message) && peer.missing.add(message)) {
         missing.add(message);
       }
     }
@@ -242,37 +243,39 @@ public final class PlainPlumtree implements BaselineProtocol {
     var senders = new ArrayList<>(List.of(sender));
     List<Integer> others = peer.eager.stream().filter(other -> other != sender).toList();
     if (!others.isEmpty()) {
-      senders.add(others.get(stage.random().nextInt(others.size())));
+      senders.add(others.get(harness.random().nextInt(others.size())));
     }
-    stage.schedule().after(MISSING_TIMEOUT, () -> graft(peer, senders, missing));
+    harness.schedule().after(MISSING_TIMEOUT, () -> graft(peer, senders, missing));
   }
 
   private void graft(Peer peer, List<Integer> senders, List<Integer> messages) {
-    List<Integer> still =
-        messages.stream().filter(message -> !stage.hasSeen(peer.node, message)).toList();
-    if (still.isEmpty()) {
+    List<Integer> stillMissing =
+        messages.stream().filter(message -> !harness.hasSeen(peer.node, message)).toList();
+    if (stillMissing.isEmpty()) {
       return;
     }
     int from = senders.getFirst();
-    peer.peaceUntilNanos.put(from, stage.schedule().elapsedNanos() + GRAFT_PEACE.toNanos());
-    stage.sendControl(
+    peer.noPruneUntilNanos.put(
+        from, harness.schedule().elapsedNanos() + GRAFT_PRUNE_HOLDOFF.toNanos());
+    harness.sendControl(
         peer.node,
         from,
-        ID_BYTES * still.size(),
+        ID_BYTES * stillMissing.size(),
         () -> {
           peers[from].toEager(peer.node);
-          for (int message : still) {
-            if (stage.hasSeen(from, message)) {
+          for (int message : stillMissing) {
+            if (harness.hasSeen(from, message)) {
               gossip(from, peer.node, message);
             }
           }
         });
     if (senders.size() > 1) {
-      stage
+      harness
           .schedule()
-          .after(MISSING_RETRY, () -> graft(peer, senders.subList(1, senders.size()), still));
+          .after(
+              MISSING_RETRY, () -> graft(peer, senders.subList(1, senders.size()), stillMissing));
     } else {
-      still.forEach(peer.missing::remove);
+      stillMissing.forEach(peer.missing::remove);
     }
   }
 }

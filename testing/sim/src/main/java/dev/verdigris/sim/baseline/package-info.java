@@ -1,11 +1,9 @@
-/// Models of how Corrosion spreads changes, to compare with, and our own broadcast on that stage.
+/// Models of Corrosion's broadcast protocols, and the Verdigris broadcast layer in the same
+/// harness, for comparison. Start with `BaselineProtocol`, then `PlainPlumtree` and
+/// `VerdigrisBroadcast`. Everything runs on the simulation's thread.
 ///
-/// - Not here: whole nodes (`verdigris.sim`); Corrosion's code, of which this has none.
-/// - Imports: broadcast, model, protocol, time, sim.figures, sim.network. Imported by: sim.
-/// - Thread: the one that runs the simulation.
-/// - Start at: `BaselineProtocol`, then `PlainPlumtree` and `OurBroadcast`.
-/// - Sources: what Corrosion does in August 2026, as seen from outside; Leitão, Pereira, Rodrigues,
-///   Epidemic Broadcast Trees, SRDS 2007.
+/// The models contain no Corrosion code and follow its observable behavior as of August 2026. See
+/// also Leitão, Pereira, Rodrigues, Epidemic Broadcast Trees, SRDS 2007.
 @NullMarked
 package dev.verdigris.sim.baseline;
 

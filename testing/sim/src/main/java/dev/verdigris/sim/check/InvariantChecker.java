@@ -13,70 +13,79 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What must hold after every event, of one host over all its lives: the cheap half of the checks.
+/// Checks the cheap invariants of one host after every event, across restarts.
 public final class InvariantChecker {
-  /// How often one node may send one chunk of others to one peer in one of its lives: once
-  /// unasked, and twice because the peer asks. One of its own once more, when it has come back.
+  /// How often a process may send the same remote chunk to the same peer: one push and two
+  /// responses to requests. A local chunk may be sent once more, when the node rejoins.
   private static final int SENDS_PER_CHUNK_AND_PEER_MAX = 3;
 
-  /// The most times a rumor may still be passed on.
+  /// The maximum remaining hop count of a broadcast message.
   public static final int HOPS_MAX = 64;
 
   private final String node;
-  private final boolean everySending;
-  private final TreeMap<ActorId, ActorVersions> books = new TreeMap<>();
-  private final HashMap<Sending, Integer> sendings = new HashMap<>();
-  private Timestamp birth = Timestamp.ZERO;
+  private final boolean checkEverySend;
+  private final TreeMap<ActorId, ActorVersions> versionVector = new TreeMap<>();
+  private final HashMap<ChunkSend, Integer> sendCounts = new HashMap<>();
+  private Timestamp generation = Timestamp.ZERO;
   private long incarnation;
   private Timestamp lastCommit = Timestamp.ZERO;
   private boolean applying;
   private boolean clockWentBack;
 
-  private record Sending(long to, ActorId actor, long version, long firstSeq) {}
+  private record ChunkSend(long to, ActorId actor, long version, long firstSeq) {}
 
-  /// @param everySending whether every sending of every chunk is kept and checked
-  public InvariantChecker(String node, boolean everySending) {
+  /// Creates the checker.
+  ///
+  ///
+  /// @param checkEverySend whether to track and check every send of every chunk
+  public InvariantChecker(String node, boolean checkEverySend) {
     this.node = node;
-    this.everySending = everySending;
+    this.checkEverySend = checkEverySend;
   }
 
-  /// A new process begins on the host, with what the database holds. Its hybrid clock may start
-  /// behind where the last one was, since the wall clock may have jumped in between.
+  /// Records a process start and checks that no versions were lost. The new hybrid clock may be
+  /// behind the previous one, because the wall clock may have jumped.
   public void restarted(Map<ActorId, ActorVersions> stored) {
     applying = false;
-    birth = Timestamp.ZERO;
+    generation = Timestamp.ZERO;
     incarnation = 0;
     lastCommit = Timestamp.ZERO;
-    sendings.clear();
-    stored.forEach(this::moved);
-    books.forEach(
-        (actor, book) ->
-            LazyAssert.hold(
-                stored.getOrDefault(actor, ActorVersions.EMPTY).equals(book),
+    sendCounts.clear();
+    stored.forEach(this::updated);
+    versionVector.forEach(
+        (actor, actorVersions) ->
+            LazyAssert.check(
+                stored.getOrDefault(actor, ActorVersions.EMPTY).equals(actorVersions),
                 () ->
-                    node + " forgot of " + actor + ": had " + book + ", has " + stored.get(actor)));
+                    node
+                        + " lost versions across a restart of actor "
+                        + actor
+                        + ": had "
+                        + actorVersions
+                        + ", has "
+                        + stored.get(actor)));
   }
 
-  /// The disk has lost what was written last: the host may know less than before.
-  public void lostMemory() {
-    books.clear();
+  /// Records that the host lost data, so its version vector is allowed to shrink.
+  public void onDataLoss() {
+    versionVector.clear();
   }
 
-  /// Books never claim less than before.
-  public void moved(ActorId actor, ActorVersions now) {
-    ActorVersions before = books.getOrDefault(actor, ActorVersions.EMPTY);
-    LazyAssert.hold(
+  /// Checks that a version vector entry never shrinks.
+  public void updated(ActorId actor, ActorVersions now) {
+    ActorVersions before = versionVector.getOrDefault(actor, ActorVersions.EMPTY);
+    LazyAssert.check(
         !before.head().isAfter(now.head()),
         () -> node + ": the head of " + actor + " fell from " + before + " to " + now);
-    LazyAssert.hold(
+    LazyAssert.check(
         now.isComplete() || now.held().containsAll(before.held()),
         () -> node + ": lost versions of " + actor + ": had " + before + ", has " + now);
-    books.put(actor, now);
+    versionVector.put(actor, now);
   }
 
-  /// A transaction of the host's own.
+  /// Checks that the timestamps of local commits increase.
   public void committed(Timestamp timestamp) {
-    LazyAssert.hold(
+    LazyAssert.check(
         timestamp.isAfter(lastCommit),
         () -> node + ": hybrid time went back from " + lastCommit + " to " + timestamp);
     lastCommit = timestamp;
@@ -89,12 +98,14 @@ public final class InvariantChecker {
   public void effect(Effect effect) {
     switch (effect) {
       case Effect.Apply _ -> {
-        LazyAssert.hold(!applying, () -> node + ": a second batch while one is being applied");
+        LazyAssert.check(
+            !applying, () -> node + ": a second batch was started while one is being applied");
         applying = true;
       }
       case Effect.Send(var to, var message) -> sent(to.low(), message);
       case Effect.StartTimer(var key, var after) ->
-          LazyAssert.hold(!after.isNegative(), () -> node + ": a timer in the past: " + key);
+          LazyAssert.check(
+              !after.isNegative(), () -> node + ": a timer has a negative delay: " + key);
       case Effect.StopTimer _,
           Effect.OpenSync _,
           Effect.SendSync _,
@@ -122,26 +133,28 @@ public final class InvariantChecker {
   private void sent(long to, Message message) {
     switch (message) {
       case Message.SwimPacket packet -> {
-        Timestamp born = packet.sender().birth();
-        if (clockWentBack && birth.isAfter(born)) { // once, with the next life
-          birth = Timestamp.ZERO;
+        Timestamp packetGeneration = packet.sender().birth();
+        if (clockWentBack
+            && generation.isAfter(packetGeneration)) { // allowed once, for the next identity
+          generation = Timestamp.ZERO;
           clockWentBack = false;
         }
-        LazyAssert.hold(
-            !birth.isAfter(born), () -> node + ": its identity grew younger: " + packet.sender());
-        LazyAssert.hold(
-            born.isAfter(birth) || packet.incarnation() >= incarnation,
+        LazyAssert.check(
+            !generation.isAfter(packetGeneration),
+            () -> node + ": its generation timestamp decreased: " + packet.sender());
+        LazyAssert.check(
+            packetGeneration.isAfter(generation) || packet.incarnation() >= incarnation,
             () ->
                 node
                     + ": its incarnation fell from "
                     + incarnation
                     + " to "
                     + packet.incarnation());
-        birth = born;
+        generation = packetGeneration;
         incarnation = packet.incarnation();
       }
       case Message.Push push -> {
-        if (everySending) {
+        if (checkEverySend) {
           push.rumors().forEach(rumor -> sent(to, rumor, push.sender()));
         }
       }
@@ -150,15 +163,16 @@ public final class InvariantChecker {
 
   private void sent(long to, Rumor rumor, ActorId self) {
     if (rumor.duty() instanceof RelayInstruction.Hops(int left)) {
-      LazyAssert.hold(
-          left >= 0 && left <= HOPS_MAX, () -> node + ": a rumor with " + left + " hops left");
+      LazyAssert.check(
+          left >= 0 && left <= HOPS_MAX,
+          () -> node + ": a broadcast message has " + left + " hops left");
     }
     Changeset.Full chunk = rumor.changeset();
-    var sending =
-        new Sending(to, chunk.actor(), chunk.version().value(), chunk.seqs().first().value());
-    int times = sendings.merge(sending, 1, Integer::sum);
-    int most = SENDS_PER_CHUNK_AND_PEER_MAX + (chunk.actor().equals(self) ? 1 : 0);
-    LazyAssert.hold(
-        times <= most, () -> node + ": sent the same chunk " + times + " times: " + sending);
+    var chunkSend =
+        new ChunkSend(to, chunk.actor(), chunk.version().value(), chunk.seqs().first().value());
+    int times = sendCounts.merge(chunkSend, 1, Integer::sum);
+    int limit = SENDS_PER_CHUNK_AND_PEER_MAX + (chunk.actor().equals(self) ? 1 : 0);
+    LazyAssert.check(
+        times <= limit, () -> node + ": sent the same chunk " + times + " times: " + chunkSend);
   }
 }

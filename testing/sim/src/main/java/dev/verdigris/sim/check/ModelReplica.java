@@ -10,50 +10,54 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The data as it must be once everything has arrived everywhere: the merge rule on a sorted map,
-/// written from its definition and sharing no code with the engine.
+/// A reference model of the converged data. It implements the merge rule on a sorted map, from its
+/// definition, and shares no code with the engine.
 ///
-/// A row lives while its causal length is odd. The greater causal length wins the row and forgets
-/// the columns of the life before. Within one life the greater column version wins a column, then
-/// the greater value, then the greater actor. No order of merging changes the outcome.
+/// A row exists while its causal length is odd. A greater causal length wins and discards the
+/// columns written under the previous one. At equal causal length, a column is won by the greater
+/// column version, then the greater value, then the greater actor ID. The result is independent of
+/// merge order.
 public final class ModelReplica {
-  /// @param origin which transaction wrote the value
+  /// The winning value of a column.
+  ///
+  ///
+  /// @param origin the transaction that wrote the value
   public record Cell(long columnVersion, SqlValue value, Origin origin) {}
 
-  /// A row, alive or dead.
+  /// An existing or deleted row.
   public static final class Row {
     private final TreeMap<String, Cell> cells = new TreeMap<>();
     private final LinkedHashSet<Origin> writers = new LinkedHashSet<>();
     private long causalLength;
-    private Origin lifeOrigin;
+    private Origin causalLengthOrigin;
 
-    private Row(Origin lifeOrigin) {
-      this.lifeOrigin = lifeOrigin;
+    private Row(Origin causalLengthOrigin) {
+      this.causalLengthOrigin = causalLengthOrigin;
     }
 
     public boolean isAlive() {
       return causalLength % 2 == 1;
     }
 
-    /// The transaction whose word on life and death counts; of several that say the same, the
-    /// one of the greatest actor, of several of that one the latest.
-    public Origin lifeOrigin() {
-      return lifeOrigin;
+    /// Returns the transaction that set the current causal length. Ties go to the greatest actor ID
+    /// and then to the latest version.
+    public Origin causalLengthOrigin() {
+      return causalLengthOrigin;
     }
 
-    /// Every transaction that ever touched the row.
+    /// Returns every transaction that has written the row.
     public Set<Origin> writers() {
       return Collections.unmodifiableSet(writers);
     }
 
-    /// By column name; without the key's columns.
+    /// Returns the non-key cells by column name.
     public SortedMap<String, Cell> cells() {
       return Collections.unmodifiableSortedMap(cells);
     }
 
     @Override
     public String toString() {
-      return "causal length " + causalLength + " of " + lifeOrigin + ", " + cells;
+      return "causal length " + causalLength + " of " + causalLengthOrigin + ", " + cells;
     }
   }
 
@@ -82,10 +86,10 @@ public final class ModelReplica {
     }
     if (change.causalLength() > row.causalLength) {
       row.causalLength = change.causalLength();
-      row.lifeOrigin = origin;
+      row.causalLengthOrigin = origin;
       row.cells.clear();
-    } else if (BY_ACTOR.compare(origin, row.lifeOrigin) > 0) {
-      row.lifeOrigin = origin;
+    } else if (BY_ACTOR.compare(origin, row.causalLengthOrigin) > 0) {
+      row.causalLengthOrigin = origin;
     }
     if (row.isAlive() && !change.isRow()) {
       var cell = new Cell(change.columnVersion(), change.value(), origin);

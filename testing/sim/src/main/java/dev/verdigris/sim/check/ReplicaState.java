@@ -5,17 +5,18 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.SqlValue;
 import java.util.SortedMap;
 
-/// What one node claims and what it shows, read at one moment.
+/// A node's version vector and rows, read at the same moment.
 ///
-/// @param node a name for messages
-/// @param books what the node claims to hold
-/// @param rows the rows that a query sees: by key, the values of the columns outside the key
+///
+/// @param node the node's name, for messages
+/// @param versionVector the node's version vector
+/// @param rows the values of the non-key columns of each visible row
 public record ReplicaState(
     String node,
-    SortedMap<ActorId, ActorVersions> books,
+    SortedMap<ActorId, ActorVersions> versionVector,
     SortedMap<RowKey, SortedMap<String, SqlValue>> rows) {
   boolean holds(Origin origin) {
-    ActorVersions book = books.get(origin.actor());
-    return book != null && book.holds(origin.version());
+    ActorVersions actorVersions = versionVector.get(origin.actor());
+    return actorVersions != null && actorVersions.holds(origin.version());
   }
 }

@@ -3,7 +3,7 @@ package dev.verdigris.sim.check;
 import dev.verdigris.model.PackedKey;
 import java.util.Comparator;
 
-/// One row of the cluster's data.
+/// Identifies a row by table and primary key.
 public record RowKey(String table, PackedKey key) implements Comparable<RowKey> {
   private static final Comparator<RowKey> ORDER =
       Comparator.comparing(RowKey::table).thenComparing(RowKey::key);

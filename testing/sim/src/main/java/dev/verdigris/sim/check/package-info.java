@@ -1,10 +1,8 @@
-/// What must be true: an independent model of the data, and the checks against it.
+/// The simulator's correctness checks and the independent reference model that they compare nodes
+/// with. Start with `ModelReplica.merge`, then `ReplicaCheck`. Everything runs on the simulation's
+/// thread.
 ///
-/// - Not here: how the data came about (`verdigris.store`); the simulation (`verdigris.sim`).
-/// - Imports: core's model and protocol. Imported by: sim.
-/// - Thread: the one that runs the simulation.
-/// - Start at: `ModelReplica.merge`, then `Claims`.
-/// - Sources: Yu, Rostad, A low-cost set CRDT based on causal lengths, PaPoC 2020.
+/// Source: Yu, Rostad, A low-cost set CRDT based on causal lengths, PaPoC 2020.
 @NullMarked
 package dev.verdigris.sim.check;
 

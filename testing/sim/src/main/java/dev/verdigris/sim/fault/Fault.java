@@ -4,48 +4,50 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// One thing that goes wrong. Any set of them may be on in a run.
+/// A kind of fault. A run may enable any combination.
 public enum Fault {
   /// Packets are lost.
   LOSS,
-  /// All links become slow for a while, again and again.
+  /// All links repeatedly become slow for a while.
   DELAY,
-  /// Datagrams arrive twice.
+  /// Datagrams are duplicated.
   DUPLICATION,
-  /// Packets overtake each other.
+  /// Packets are reordered.
   REORDERING,
-  /// The hosts fall into two groups that do not hear each other.
+  /// The network is partitioned into two groups of hosts.
   PARTITION,
-  /// Some hosts are heard but hear nothing, or the other way round.
+  /// A host can send but not receive on some links, or the reverse.
   ONE_WAY_CUT,
-  /// What is sent to a host, or by it, is held for seconds and then comes at once in any order.
+  /// Packets to or from a host are delayed for seconds and then arrive in a burst, in any order.
   CLOGGED_LINKS,
-  /// A host loses its memory and comes back within seconds with what was committed.
+  /// A host crashes and restarts within seconds with its committed data.
   CRASH,
-  /// Many hosts crash at once and come back at once.
+  /// Many hosts crash together and restart together.
   MASS_CRASH,
-  /// A host crashes and comes back without what it had merged since its last own transaction.
+  /// A host crashes and loses everything merged since its last local transaction.
   POWER_LOSS,
-  /// A host is gone for most of the run.
+  /// A host is offline for most of the run.
   ABSENCE,
-  /// Applying takes long on some hosts.
+  /// Commits are slow on some hosts.
   SLOW_DISK,
-  /// Whole batches fail to apply.
+  /// Entire batches fail to apply.
   FAILED_APPLY,
-  /// A host's own rules refuse some of the changes of others, which wait until it takes them.
+  /// A host's triggers reject some remote changes, which are parked until the host accepts them.
   POISONED_CHANGE,
-  /// Hosts get new tables and columns one after another, and write to them at once.
+  /// Hosts migrate to a new schema one at a time and immediately write to the new tables and
+  /// columns.
   SCHEMA_CHANGE,
-  /// Clocks differ by less than what hybrid clocks follow.
+  /// Clocks differ by less than the drift that hybrid clocks tolerate.
   CLOCK_SKEW,
-  /// A clock jumps by seconds, forward or back.
+  /// A clock jumps forward or backward by seconds.
   CLOCK_JUMP;
 
-  /// One run in so many changes its schema: that takes as long as much of the rest.
+  /// Only one in this many runs changes its schema, because that costs about as much as the rest of
+  /// a run.
   private static final int RUNS_PER_SCHEMA_CHANGE = 8;
 
-  /// Half of the faults, drawn anew for each run: with all of them always on, some would hide
-  /// what others show.
+  /// Picks a random half of the faults. If all were always enabled, some would mask the bugs that
+  /// others expose.
   public static Set<Fault> swarm(RandomGenerator random) {
     var set = EnumSet.noneOf(Fault.class);
     for (Fault fault : values()) {
@@ -56,7 +58,7 @@ public enum Fault {
     return set;
   }
 
-  /// Whether it is about rows, which only hosts with databases have.
+  /// Returns whether the fault requires hosts with real databases.
   public boolean needsRows() {
     return this == POWER_LOSS || this == POISONED_CHANGE || this == SCHEMA_CHANGE;
   }

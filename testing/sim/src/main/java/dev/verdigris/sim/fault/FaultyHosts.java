@@ -2,33 +2,33 @@ package dev.verdigris.sim.fault;
 
 import java.time.Duration;
 
-/// What faults can do to hosts. All of it may be done at any time.
+/// The host-level faults that can be injected. Every method may be called at any time.
 public interface FaultyHosts {
   int count();
 
   boolean isUp(int host);
 
-  /// The host stops at once; what was not committed is gone.
+  /// Kills the host's process, losing uncommitted work.
   void crash(int host);
 
-  /// As [#crash], and what the host merged since its last own transaction is gone as well.
+  /// Like [#crash], but also loses everything merged since the last local transaction.
   void losePower(int host);
 
   void restart(int host);
 
-  /// Every batch and every transaction takes this much longer from now on.
+  /// Adds `perCommit` to the duration of every later batch and transaction.
   void slowDisk(int host, Duration perCommit);
 
-  /// This share of the batches fails from now on, 0 to 1.
+  /// Makes a fraction of later batches fail, from 0 to 1.
   void failApplies(int host, double share);
 
-  /// Whether the host's own rules refuse some changes from now on; those that were refused are
-  /// tried again when they no longer do.
-  void refuseChanges(int host, boolean refuses);
+  /// Sets whether the host's triggers reject certain changes. Rejected changes are retried when
+  /// this is turned off.
+  void rejectChanges(int host, boolean rejects);
 
-  /// The host gets the newest tables and columns, and writes to them.
+  /// Migrates the host to the newer schema and writes to the new tables and columns.
   void changeSchema(int host);
 
-  /// Moves the host's wall clock.
+  /// Shifts the host's wall clock.
   void shiftClock(int host, Duration by);
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/// The nineteen regions of a real global network. A round trip takes 4 ms within a region and
-/// 1 ms more for every 75 km between regions; a region has its share of the servers.
+/// Models the 19 regions of a real global network. A round trip takes 4 ms within a region, plus 1
+/// ms per 75 km between regions. Hosts are distributed in proportion to each region's servers.
 public final class GeoLatency implements LatencyModel {
   private static final double RTT_MILLIS_LEAST = 4;
   private static final double KM_PER_RTT_MILLI = 75;
@@ -18,8 +18,11 @@ public final class GeoLatency implements LatencyModel {
   private static final double JITTER_MAX = 0.15;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /// @param code of the airport next to it
-  /// @param weight how many servers it has, in arbitrary units
+  /// One region.
+  ///
+  ///
+  /// @param code the code of the nearest airport
+  /// @param weight its number of servers, in arbitrary units
   record Region(String code, double latitude, double longitude, int weight) {
     double kmTo(Region other) {
       double phi1 = StrictMath.toRadians(latitude);
@@ -40,7 +43,7 @@ public final class GeoLatency implements LatencyModel {
   private final byte[] regionOf;
   private final long[][] oneWayNanos;
 
-  /// Spreads the hosts over the regions in proportion to their weights, in random order.
+  /// Assigns hosts to regions randomly, in proportion to the regions' weights.
   public GeoLatency(int hosts, RandomGenerator random) {
     List<Region> regions = regions();
     regionOf = place(hosts, regions, random);

@@ -1,12 +1,13 @@
 package dev.verdigris.sim.network;
 
-/// How far the hosts are from each other.
+/// Defines the network latency between hosts.
 public interface LatencyModel {
   int hosts();
 
-  /// What a packet takes at least.
+  /// Returns the minimum one-way latency.
   long oneWayNanos(int from, int to);
 
-  /// A packet takes up to this share longer than the least, every delay as likely.
+  /// Returns the maximum jitter as a fraction of the minimum latency. Jitter is uniformly
+  /// distributed.
   double jitterMax();
 }

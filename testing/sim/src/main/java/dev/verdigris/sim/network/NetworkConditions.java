@@ -2,15 +2,17 @@ package dev.verdigris.sim.network;
 
 import java.time.Duration;
 
-/// How badly the network behaves just now, the same for every link.
+/// The current network impairments, which apply to every link.
 ///
-/// @param loss share of packets that are lost, 0 to 1; streams repeat them and come late
-/// @param duplication share of datagrams that arrive twice
-/// @param reordering share of packets that are held back, so that later ones overtake them
-/// @param delay added to every packet
+///
+/// @param loss the fraction of packets lost, from 0 to 1; streams retransmit them, which adds
+///     latency
+/// @param duplication the fraction of datagrams that arrive twice
+/// @param reordering the fraction of packets that are delayed so that later ones overtake them
+/// @param delay the latency added to every packet
 public record NetworkConditions(
     double loss, double duplication, double reordering, Duration delay) {
-  public static final NetworkConditions FAIR = new NetworkConditions(0, 0, 0, Duration.ZERO);
+  public static final NetworkConditions PERFECT = new NetworkConditions(0, 0, 0, Duration.ZERO);
 
   public NetworkConditions withLoss(double share) {
     return new NetworkConditions(share, duplication, reordering, delay);

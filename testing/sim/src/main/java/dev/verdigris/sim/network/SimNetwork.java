@@ -12,73 +12,74 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Links between every two of a fixed number of hosts, each direction on its own.
+/// Simulates a directed link between every pair of a fixed set of hosts.
 ///
-/// How far they are is the [LatencyModel]'s. A cut link lets nothing through: datagrams and one-way
-/// messages are lost, streams break after
-/// [#IDLE_TIMEOUT], as QUIC connections do.
+/// The [LatencyModel] determines the latencies. A cut link drops datagrams and one-way messages,
+/// and its streams break after [#IDLE_TIMEOUT], as QUIC connections do.
 public final class SimNetwork {
-  /// How long a connection survives hearing nothing.
+  /// How long a connection survives without receiving anything.
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long HELD_BACK_NANOS_MAX = Duration.ofMillis(250).toNanos();
+  private static final long REORDER_DELAY_NANOS_MAX = Duration.ofMillis(250).toNanos();
 
-  /// After so many losses in a row the connection counts as broken and its messages as lost.
-  private static final int REPEATS_MAX = 6;
+  /// After this many consecutive losses, the connection is considered broken and its messages are
+  /// lost.
+  private static final int RETRANSMISSIONS_MAX = 6;
 
-  /// How long a receiver may hold back its acknowledgement, which whoever repeats waits for.
+  /// The maximum acknowledgment delay, which a sender waits for before retransmitting.
   private static final long ACK_DELAY_NANOS = Duration.ofMillis(25).toNanos();
 
   private final Schedule schedule;
   private final RandomGenerator latency;
   private final RandomGenerator losses;
-  private final RandomGenerator doubles;
-  private final RandomGenerator orders;
-  private final LatencyModel terrain;
+  private final RandomGenerator duplicates;
+  private final RandomGenerator reordering;
+  private final LatencyModel latencyModel;
 
-  /// How many faults cut the directed link, from whom to whom; it works at zero. Null for a host
-  /// of which no link was ever cut.
+  /// The number of active cuts of each link, by sender and receiver. A link works when its count is
+  /// zero. The row of a host is null until one of its links is cut.
   private final int[] @Nullable [] cuts;
 
   private final HashMap<Long, Clog> clogs = new HashMap<>();
   private final LinkedHashSet<SimStream> streams = new LinkedHashSet<>();
-  private NetworkConditions weather = NetworkConditions.FAIR;
+  private NetworkConditions conditions = NetworkConditions.PERFECT;
   private long packets;
 
-  /// A directed link that holds what it carries.
+  /// A stalled directed link and the deliveries that it has buffered.
   private static final class Clog {
-    final List<Runnable> held = new ArrayList<>();
+    final List<Runnable> buffered = new ArrayList<>();
     int count;
   }
 
-  public SimNetwork(LatencyModel terrain, Schedule schedule, SeededRandom chance) {
-    this.terrain = terrain;
+  public SimNetwork(LatencyModel latencyModel, Schedule schedule, SeededRandom seededRandom) {
+    this.latencyModel = latencyModel;
     this.schedule = schedule;
-    latency = chance.stream("latency");
-    losses = chance.stream("losses");
-    doubles = chance.stream("doubles");
-    orders = chance.stream("orders");
-    cuts = new int[terrain.hosts()][];
+    latency = seededRandom.stream("latency");
+    losses = seededRandom.stream("losses");
+    duplicates = seededRandom.stream("doubles");
+    reordering = seededRandom.stream("orders");
+    cuts = new int[latencyModel.hosts()][];
   }
 
-  public void weather(NetworkConditions now) {
-    weather = now;
+  public void setConditions(NetworkConditions now) {
+    conditions = now;
   }
 
-  public NetworkConditions weather() {
-    return weather;
+  public NetworkConditions conditions() {
+    return conditions;
   }
 
-  /// How many packets were sent so far.
+  /// Returns the number of packets sent so far.
   public long packets() {
     return packets;
   }
 
-  /// Lets nothing through from one host to another until [#mend]; cuts add up.
+  /// Drops all traffic from one host to another until [#restore] is called. Cuts are counted, and each
+  /// must be undone.
   public void cut(int from, int to) {
     int[] ofHost = cuts[from];
     if (ofHost == null) {
-      ofHost = new int[terrain.hosts()];
+      ofHost = new int[latencyModel.hosts()];
       cuts[from] = ofHost;
     }
     if (ofHost[to]++ == 0) {
@@ -86,29 +87,30 @@ public final class SimNetwork {
     }
   }
 
-  public void mend(int from, int to) {
-    Objects.requireNonNull(cuts[from], "a link that is not cut")[to]--;
+  public void restore(int from, int to) {
+    Objects.requireNonNull(cuts[from], "the link is not cut")[to]--;
   }
 
-  /// Holds what arrives from one host at another until [#unclog]; clogs add up.
+  /// Buffers all traffic from one host to another until [#unclog] is called. Clogs are counted, and
+  /// each must be undone.
   public void clog(int from, int to) {
     clogs.computeIfAbsent(link(from, to), _ -> new Clog()).count++;
   }
 
-  /// Undoes one [#clog]. After the last of a link all that was held arrives, in any order but for
-  /// what one stream carries.
+  /// Undoes one [#clog]. When the last one is undone, the buffered messages arrive in random order,
+  /// except that each stream keeps its order.
   public void unclog(int from, int to) {
-    Clog clog = Objects.requireNonNull(clogs.get(link(from, to)), "a link that is not clogged");
+    Clog clog = Objects.requireNonNull(clogs.get(link(from, to)), "the link is not clogged");
     if (--clog.count > 0) {
       return;
     }
     clogs.remove(link(from, to));
-    for (Runnable held : clog.held) {
-      schedule.after(Duration.ofNanos(orders.nextLong(HELD_BACK_NANOS_MAX)), held);
+    for (Runnable buffered : clog.buffered) {
+      schedule.after(Duration.ofNanos(reordering.nextLong(REORDER_DELAY_NANOS_MAX)), buffered);
     }
     for (SimStream stream : List.copyOf(streams)) {
       if (stream.joins(from, to)) {
-        stream.goOn();
+        stream.resume();
       }
     }
   }
@@ -118,7 +120,7 @@ public final class SimNetwork {
   }
 
   private long link(int from, int to) {
-    return (long) from * terrain.hosts() + to;
+    return (long) from * latencyModel.hosts() + to;
   }
 
   public boolean isCut(int from, int to) {
@@ -130,8 +132,8 @@ public final class SimNetwork {
     return isCut(a, b) || isCut(b, a);
   }
 
-  public LatencyModel terrain() {
-    return terrain;
+  public LatencyModel latencyModel() {
+    return latencyModel;
   }
 
   private void breakStreams(int from, int to) {
@@ -144,32 +146,35 @@ public final class SimNetwork {
     }
   }
 
-  /// A host is gone, and with it all its connections; the others notice after [#IDLE_TIMEOUT].
+  /// Breaks all connections of a crashed host. Its peers notice after [#IDLE_TIMEOUT].
   public void hostDown(int host) {
     for (SimStream stream : List.copyOf(streams)) {
       if (stream.touches(host)) {
-        stream.fallSilent();
+        stream.stopDelivery();
       }
     }
   }
 
-  /// May be lost, doubled, overtaken.
+  /// Sends a datagram, which may be lost, duplicated or reordered.
   ///
-  /// @param afterNanos when it leaves, from now
+  ///
+  /// @param afterNanos the delay before it leaves the sender
   public void datagram(int from, int to, long afterNanos, Runnable deliver) {
     packets++;
-    if (isCut(from, to) || losses.nextDouble() < weather.loss()) {
+    if (isCut(from, to) || losses.nextDouble() < conditions.loss()) {
       return;
     }
     arrive(from, to, afterNanos + travelNanos(from, to), deliver);
-    if (doubles.nextDouble() < weather.duplication()) {
+    if (duplicates.nextDouble() < conditions.duplication()) {
       arrive(from, to, afterNanos + travelNanos(from, to), deliver);
     }
   }
 
-  /// Arrives whole, later the more of it gets lost on the way, or is lost with its connection.
+  /// Sends a reliable one-way message. Packet loss delays it, and it is lost only if its connection
+  /// breaks.
   ///
-  /// @param afterNanos when it leaves, from now
+  ///
+  /// @param afterNanos the delay before it leaves the sender
   public void oneWay(int from, int to, long afterNanos, Runnable deliver) {
     packets++;
     long nanos = reliableNanos(from, to);
@@ -189,15 +194,16 @@ public final class SimNetwork {
           if (clog == null) {
             deliver.run();
           } else {
-            clog.held.add(deliver);
+            clog.buffered.add(deliver);
           }
         });
   }
 
-  /// Opens a stream that carries messages in order, both ways, until it is closed or breaks.
+  /// Opens an ordered bidirectional stream.
   ///
-  /// @param receiver of what the opener's end hears
-  /// @return the opener's end; the other one is its [SimStream.End#other]
+  ///
+  /// @param receiver receives the messages that arrive at the opener's end
+  /// @return the opener's end; [SimStream.End#other] returns the opposite end
   public SimStream.End open(int from, int to, SimStream.Receiver receiver) {
     var stream = new SimStream(this, schedule, from, to);
     streams.add(stream);
@@ -205,7 +211,7 @@ public final class SimNetwork {
     return stream.opener();
   }
 
-  void forget(SimStream stream) {
+  void unregister(SimStream stream) {
     streams.remove(stream);
   }
 
@@ -213,31 +219,32 @@ public final class SimNetwork {
     return streams.size();
   }
 
-  /// How long a packet takes that is repeated until it arrives; negative if it never does. Each
-  /// loss costs a probe timeout, twice the one before: RFC 9002, 6.2.
+  /// Returns the delivery time of a packet including retransmissions, or a negative number if it
+  /// never arrives. Each loss costs a probe timeout, which doubles every time (RFC 9002, section
+  /// 6.2).
   long reliableNanos(int from, int to) {
     long nanos = travelNanos(from, to);
-    int repeats = 0;
-    while (losses.nextDouble() < weather.loss()) {
-      if (++repeats > REPEATS_MAX) {
+    int retransmissions = 0;
+    while (losses.nextDouble() < conditions.loss()) {
+      if (++retransmissions > RETRANSMISSIONS_MAX) {
         return -1;
       }
-      nanos += 2 * travelNanos(from, to) + ACK_DELAY_NANOS << repeats - 1;
+      nanos += 2 * travelNanos(from, to) + ACK_DELAY_NANOS << retransmissions - 1;
     }
     return nanos;
   }
 
   private long travelNanos(int from, int to) {
-    long base = terrain.oneWayNanos(from, to) + weather.delay().toNanos();
-    long jitter = latency.nextLong((long) (base * terrain.jitterMax()) + 1);
-    long held =
-        weather.reordering() > 0 && orders.nextDouble() < weather.reordering()
-            ? orders.nextLong(HELD_BACK_NANOS_MAX)
+    long base = latencyModel.oneWayNanos(from, to) + conditions.delay().toNanos();
+    long jitter = latency.nextLong((long) (base * latencyModel.jitterMax()) + 1);
+    long buffered =
+        conditions.reordering() > 0 && reordering.nextDouble() < conditions.reordering()
+            ? reordering.nextLong(REORDER_DELAY_NANOS_MAX)
             : 0;
-    return base + jitter + held;
+    return base + jitter + buffered;
   }
 
-  /// What a stream carries, counted as packets.
+  /// Counts a stream message as a packet.
   void sent(SyncMessage message) {
     packets++;
   }

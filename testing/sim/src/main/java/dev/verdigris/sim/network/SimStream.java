@@ -8,21 +8,24 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// One bidirectional stream between two hosts: messages arrive in order, or the stream breaks.
+/// A bidirectional stream between two hosts. Messages arrive in order unless the stream breaks.
 ///
-/// [SyncMessage.Changes] wait at the receiving end until what they cost is granted, and the sender
-/// sees how much waits: that is the flow control of QUIC.
+/// To model QUIC flow control, [SyncMessage.Changes] wait at the receiving end until it grants
+/// enough credit, and the sender can see how many bytes are unread.
 public final class SimStream {
-  /// How many bytes of changes may be under way or unread before the sender must wait: what a
-  /// running node allows.
+  /// The bytes of changes that may be in flight or unread before the sender must wait, as on a
+  /// production node.
   public static final int WINDOW_BYTES = 1 << 20;
 
-  /// What an end hears.
+  /// Receives the events at one end of a stream.
   public interface Receiver {
     void message(SyncMessage message);
 
-    /// @param end [SyncEnd#DONE] if the other side ended its half, otherwise
-    ///     [SyncEnd#BROKEN]; nothing comes after it
+    /// Called last, when the stream closes.
+    ///
+    ///
+    /// @param end [SyncEnd#DONE] if the other side closed its half normally, otherwise
+    ///     [SyncEnd#BROKEN]
     void closed(SyncEnd end);
   }
 
@@ -51,34 +54,34 @@ public final class SimStream {
     return opener.host == host || acceptor.host == host;
   }
 
-  /// Lets through what was held on a link that is no longer clogged.
-  void goOn() {
-    opener.goOn();
-    acceptor.goOn();
+  /// Delivers the messages that were buffered while the link was clogged.
+  void resume() {
+    opener.resume();
+    acceptor.resume();
   }
 
-  /// Nothing gets through any more; both ends are told now.
+  /// Breaks the stream and notifies both ends immediately.
   void breakNow() {
     silent = true;
-    opener.tell(SyncEnd.BROKEN);
-    acceptor.tell(SyncEnd.BROKEN);
+    opener.notifyClosed(SyncEnd.BROKEN);
+    acceptor.notifyClosed(SyncEnd.BROKEN);
   }
 
-  /// Nothing gets through any more; the ends are told after the idle timeout.
-  void fallSilent() {
+  /// Stops all delivery and notifies both ends after the idle timeout.
+  void stopDelivery() {
     if (!silent) {
       silent = true;
       schedule.after(SimNetwork.IDLE_TIMEOUT, this::breakNow);
     }
   }
 
-  /// One side of the stream.
+  /// One end of the stream.
   public final class End {
     private final int host;
     private final ArrayDeque<SyncMessage> unread = new ArrayDeque<>();
 
-    /// On its way from here, at a place where it is held.
-    private final ArrayDeque<Runnable> stuck = new ArrayDeque<>();
+    /// Outgoing deliveries that are buffered on a clogged link.
+    private final ArrayDeque<Runnable> buffered = new ArrayDeque<>();
 
     private @Nullable Receiver receiver;
     private @Nullable SyncEnd ended;
@@ -96,23 +99,23 @@ public final class SimStream {
       return this == opener ? acceptor : opener;
     }
 
-    public void receiver(Receiver hears) {
-      receiver = hears;
+    public void receiver(Receiver listener) {
+      receiver = listener;
     }
 
-    /// Lets changes through to the receiver that cost so many bytes more.
+    /// Grants `bytes` more credit for receiving changes.
     public void grant(int bytes) {
       granted += bytes;
-      // Not now: whoever grants is in the middle of a decision.
+      // Deliver later, because the caller is still handling an input.
       schedule.after(Duration.ZERO, this::deliver);
     }
 
-    /// Whether the sender should wait before it sends more changes.
+    /// Returns whether the sender should wait before sending more changes.
     public boolean isFull() {
       return other().unreadBytes >= WINDOW_BYTES;
     }
 
-    /// @param action runs whenever the other end has read changes
+    /// Sets the action to run whenever the other end has read changes.
     public void onDrained(Runnable action) {
       drained = action;
     }
@@ -133,8 +136,9 @@ public final class SimStream {
           });
     }
 
-    /// Ends this half: the other side hears of it after all that was sent, or, if `end` is not
-    /// [SyncEnd#DONE], at once and of nothing else. This side hears nothing more.
+    /// Closes this end, which then receives nothing more. With [SyncEnd#DONE], the other end first
+    /// receives everything that was sent. Otherwise it discards unread messages and sees a broken
+    /// stream.
     public void close(SyncEnd end) {
       if (closed) {
         return;
@@ -144,7 +148,7 @@ public final class SimStream {
       unread.clear();
       End other = other();
       if (other.closed) {
-        network.forget(SimStream.this);
+        network.unregister(SimStream.this);
         return;
       }
       travel(
@@ -153,12 +157,12 @@ public final class SimStream {
               other.ended = SyncEnd.DONE;
               other.deliver();
             } else {
-              other.tell(SyncEnd.BROKEN);
+              other.notifyClosed(SyncEnd.BROKEN);
             }
           });
     }
 
-    /// Takes `arrive` to the other end, in order, unless the way is cut.
+    /// Schedules `arrive` at the other end, in order, unless the link is cut.
     private void travel(Runnable arrive) {
       int to = other().host;
       long nanos = network.reliableNanos(host, to);
@@ -166,7 +170,7 @@ public final class SimStream {
         return;
       }
       if (nanos < 0 || network.isCut(host, to)) {
-        fallSilent();
+        stopDelivery();
         return;
       }
       lastArrivalNanos = Math.max(lastArrivalNanos, schedule.elapsedNanos() + nanos);
@@ -177,18 +181,18 @@ public final class SimStream {
               return;
             }
             if (network.isCut(host, to)) {
-              fallSilent();
-            } else if (network.isClogged(host, to) || !stuck.isEmpty()) {
-              stuck.add(arrive);
+              stopDelivery();
+            } else if (network.isClogged(host, to) || !buffered.isEmpty()) {
+              buffered.add(arrive);
             } else {
               arrive.run();
             }
           });
     }
 
-    private void goOn() {
-      while (!silent && !stuck.isEmpty() && !network.isClogged(host, other().host)) {
-        stuck.remove().run();
+    private void resume() {
+      while (!silent && !buffered.isEmpty() && !network.isClogged(host, other().host)) {
+        buffered.remove().run();
       }
     }
 
@@ -210,24 +214,24 @@ public final class SimStream {
         other().drained.run();
       }
       if (unread.isEmpty() && ended != null) {
-        tell(ended);
+        notifyClosed(ended);
       }
     }
 
-    /// The last thing this end hears.
-    private void tell(SyncEnd end) {
+    /// Closes this end and delivers the final notification.
+    private void notifyClosed(SyncEnd end) {
       if (closed) {
         return;
       }
       closed = true;
-      Receiver hears = receiver;
+      Receiver listener = receiver;
       receiver = null;
       unread.clear();
       if (other().closed) {
-        network.forget(SimStream.this);
+        network.unregister(SimStream.this);
       }
-      if (hears != null) {
-        hears.closed(end);
+      if (listener != null) {
+        listener.closed(end);
       }
     }
   }

@@ -1,10 +1,8 @@
-/// The simulated network: who hears whom, how late, and how much gets lost.
+/// The simulated network: connectivity, latency and packet loss. Start with `SimNetwork.datagram`,
+/// then `SimStream`. Everything runs on the simulation's thread.
 ///
-/// - Not here: what is said (messages are opaque); when the weather turns (`verdigris.sim.fault`).
-/// - Imports: core's protocol, sim.schedule. Imported by: sim, sim.fault, sim.rival.
-/// - Thread: the one that runs the simulation.
-/// - Start at: `SimNetwork.datagram`, then `SimStream`.
-/// - Sources: RFC 9000 for what a QUIC stream promises and how it ends; RFC 9002 for repeats.
+/// Sources: RFC 9000 for the guarantees and termination of QUIC streams, and RFC 9002 for
+/// retransmission.
 @NullMarked
 package dev.verdigris.sim.network;
 

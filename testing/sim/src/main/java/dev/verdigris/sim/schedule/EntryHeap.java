@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Entries by time, and those of the same moment in the order in which they were added.
+/// A priority queue of entries ordered by time, and by insertion order for equal times.
 ///
-/// A heap in which each place has four below it. Times stand in arrays of their own, so that
-/// comparing them reads none of the entries, which lie all over the memory of a large simulation.
+/// It is a 4-ary heap. The keys are stored in separate arrays so that comparisons do not
+/// dereference the entries, which are scattered across the heap of a large simulation.
 final class EntryHeap {
-  private static final int BELOW = 4;
+  private static final int ARITY = 4;
 
   private long[] nanos = new long[1024];
   private long[] numbers = new long[1024];
@@ -22,7 +22,7 @@ final class EntryHeap {
     return size == 0;
   }
 
-  /// When the first is due; there must be one.
+  /// Returns the time of the first entry. The queue must not be empty.
   long firstNanos() {
     return nanos[0];
   }
@@ -34,16 +34,16 @@ final class EntryHeap {
       entries = Arrays.copyOf(entries, 2 * size);
     }
     long number = addedCount++;
-    int place = size++;
-    while (place > 0 && isBefore(atNanos, number, (place - 1) / BELOW)) {
-      int above = (place - 1) / BELOW;
-      move(above, place);
-      place = above;
+    int index = size++;
+    while (index > 0 && isBefore(atNanos, number, (index - 1) / ARITY)) {
+      int parent = (index - 1) / ARITY;
+      move(parent, index);
+      index = parent;
     }
-    put(place, atNanos, number, entry);
+    put(index, atNanos, number, entry);
   }
 
-  /// Not of an empty heap.
+  /// Removes and returns the first entry. The queue must not be empty.
   Entry removeFirst() {
     Entry first = Objects.requireNonNull(entries[0]);
     size--;
@@ -52,22 +52,22 @@ final class EntryHeap {
     Entry last = entries[size];
     entries[size] = null;
     if (size > 0) {
-      int place = 0;
-      int next = firstBelow(0);
+      int index = 0;
+      int next = earliestChild(0);
       while (next < size && !isBefore(lastNanos, lastNumber, next)) {
-        move(next, place);
-        place = next;
-        next = firstBelow(place);
+        move(next, index);
+        index = next;
+        next = earliestChild(index);
       }
-      put(place, lastNanos, lastNumber, last);
+      put(index, lastNanos, lastNumber, last);
     }
     return first;
   }
 
-  /// The first due of those below a place; not less than the size if there are none.
-  private int firstBelow(int place) {
-    int first = BELOW * place + 1;
-    int end = Math.min(first + BELOW, size);
+  /// Returns the index of the earliest child, which is at least `size` if there are no children.
+  private int earliestChild(int index) {
+    int first = ARITY * index + 1;
+    int end = Math.min(first + ARITY, size);
     for (int other = first + 1; other < end; other++) {
       if (isBefore(nanos[other], numbers[other], first)) {
         first = other;
@@ -76,17 +76,17 @@ final class EntryHeap {
     return first;
   }
 
-  private boolean isBefore(long atNanos, long number, int place) {
-    return atNanos < nanos[place] || atNanos == nanos[place] && number < numbers[place];
+  private boolean isBefore(long atNanos, long number, int index) {
+    return atNanos < nanos[index] || atNanos == nanos[index] && number < numbers[index];
   }
 
   private void move(int from, int to) {
     put(to, nanos[from], numbers[from], entries[from]);
   }
 
-  private void put(int place, long atNanos, long number, @Nullable Entry entry) {
-    nanos[place] = atNanos;
-    numbers[place] = number;
-    entries[place] = entry;
+  private void put(int index, long atNanos, long number, @Nullable Entry entry) {
+    nanos[index] = atNanos;
+    numbers[index] = number;
+    entries[index] = entry;
   }
 }

@@ -3,12 +3,11 @@ package dev.verdigris.sim.schedule;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 
-/// Virtual time: a queue of actions in the order in which they happen.
+/// The virtual clock and its queue of pending actions.
 ///
-/// Actions of the same moment run in the order in which they were put, so a run depends on nothing
-/// but what was put.
+/// Actions due at the same time run in insertion order, which keeps runs deterministic.
 public final class Schedule {
-  /// An action that has not happened yet.
+  /// A scheduled action.
   public static final class Entry {
     private final Runnable action;
     private boolean cancelled;
@@ -17,7 +16,7 @@ public final class Schedule {
       this.action = action;
     }
 
-    /// The action will not happen. Does nothing if it already has.
+    /// Cancels the action. Has no effect if it has already run.
     public void cancel() {
       cancelled = true;
     }
@@ -30,7 +29,7 @@ public final class Schedule {
     return new Moment(nowNanos);
   }
 
-  /// How long ago the simulation began.
+  /// Returns the virtual time since the simulation started.
   public Duration elapsed() {
     return Duration.ofNanos(nowNanos);
   }
@@ -39,22 +38,28 @@ public final class Schedule {
     return nowNanos;
   }
 
-  /// @param delay not negative
+  /// Schedules an action after a non-negative delay.
   public Entry after(Duration delay, Runnable action) {
     return at(nowNanos + delay.toNanos(), action);
   }
 
-  /// @param nanos since the simulation began; not before now
+  /// Schedules an action at an absolute time.
+  ///
+  ///
+  /// @param nanos the time since the simulation started, which must not be in the past
   public Entry at(long nanos, Runnable action) {
     if (nanos < nowNanos) {
-      throw new IllegalArgumentException("an action in the past: " + (nanos - nowNanos));
+      throw new IllegalArgumentException(
+          "cannot schedule an action in the past; offset in nanoseconds: " + (nanos - nowNanos));
     }
     var entry = new Entry(action);
     queue.add(nanos, entry);
     return entry;
   }
 
-  /// Runs the next action if it is due until `endNanos`; otherwise moves time there.
+  /// Runs the next action if it is due by `endNanos`, and otherwise advances the clock to that
+  /// time.
+  ///
   ///
   /// @return whether an action ran
   public boolean step(long endNanos) {

@@ -4,18 +4,20 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Where all chance of a run comes from: one seed, and one independent stream per purpose, so that
-/// leaving one fault out does not shift the dice of the others.
+/// The source of all randomness in a run. It derives an independent stream per purpose from one
+/// seed, so disabling one fault does not change the random values of the others. Changing a purpose
+/// string changes the run of every seed.
 public record SeededRandom(long seed) {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
-  /// A fresh stream from its start: ask once per purpose and keep it.
+  /// Returns a new generator at the start of the purpose's stream. Call it once per purpose and
+  /// keep the result.
   public RandomGenerator stream(String purpose) {
     return new SplittableRandom(seedOf(purpose));
   }
 
-  /// The seed of a purpose, for those that split it further.
+  /// Returns a child source from which further streams can be derived.
   public SeededRandom of(String purpose) {
     return new SeededRandom(seedOf(purpose));
   }
@@ -28,8 +30,8 @@ public record SeededRandom(long seed) {
     return new SplittableRandom(hash).nextLong();
   }
 
-  /// A duration from `least` to `most`, every one as likely.
-  public static Duration between(Duration least, Duration most, RandomGenerator random) {
-    return Duration.ofNanos(random.nextLong(least.toNanos(), most.toNanos() + 1));
+  /// Returns a uniformly distributed duration from `min` to `max`, inclusive.
+  public static Duration between(Duration min, Duration max, RandomGenerator random) {
+    return Duration.ofNanos(random.nextLong(min.toNanos(), max.toNanos() + 1));
   }
 }

@@ -1,10 +1,7 @@
-/// Virtual time and chance: what happens next, and every die that is cast, from one seed.
+/// Virtual time and seeded randomness. Start with `Schedule.step`, then `SeededRandom`. Nothing
+/// here is thread-safe, because each simulation runs on one thread.
 ///
-/// - Not here: what happens (`verdigris.sim.network`, `verdigris.sim.fault`, `verdigris.sim`).
-/// - Imports: core's time. Imported by: every other package of the simulator.
-/// - Thread: one thread runs one simulation; nothing here is synchronised.
-/// - Start at: `Schedule.step`, then `SeededRandom`.
-/// - Sources: Steele, Lea, Flood, Fast Splittable Pseudorandom Number Generators, OOPSLA 2014.
+/// Source: Steele, Lea, Flood, Fast Splittable Pseudorandom Number Generators, OOPSLA 2014.
 @NullMarked
 package dev.verdigris.sim.schedule;
 

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntPredicate;
 
-/// When each measured transaction was durable where: what every latency figure is drawn from.
+/// Records when each measured transaction was committed on each node. All latency statistics are
+/// derived from this.
 public final class Deliveries {
   private static final int NOT_YET = -1;
   private static final double NANOS_PER_MICRO = 1e3;
@@ -14,7 +15,7 @@ public final class Deliveries {
   private final long[] committedNanos;
   private final int[] originOf;
 
-  /// By message and node, from its commit.
+  /// The delay since the original commit, by transaction and node.
   private final int[][] afterMicros;
 
   private final int[] open;
@@ -34,7 +35,7 @@ public final class Deliveries {
     seen = new BitSet[messages];
   }
 
-  /// Whether the transaction is one of those that count; others are of the warm-up.
+  /// Returns whether the transaction is measured rather than part of the warm-up.
   public boolean isMeasured(int message) {
     return message >= 0 && message < originOf.length;
   }
@@ -62,7 +63,7 @@ public final class Deliveries {
     return afterMicros[message][node] >= 0;
   }
 
-  /// Whether it is durable at every node.
+  /// Returns whether every node has committed the transaction.
   public boolean isEverywhere(int message) {
     return open[message] == 0;
   }
@@ -74,7 +75,7 @@ public final class Deliveries {
     }
   }
 
-  /// A copy of its first chunk has arrived.
+  /// Records the arrival of a copy of the transaction's first chunk.
   public void copied(int message, int node) {
     copies++;
     if (!seen[message].get(node)) {
@@ -88,9 +89,9 @@ public final class Deliveries {
     longHaulSends += longHaul ? 1 : 0;
   }
 
-  // Distribution, of the nodes that `counts`.
+  // Statistics over the nodes that the `counts` predicate selects.
 
-  /// Commit to applied, in milliseconds, of every transaction at every other node.
+  /// Returns the commit-to-apply latency in milliseconds of every transaction on every other node.
   public Distribution perNode(IntPredicate counts) {
     var values = new double[messages() * nodes];
     int size = 0;
@@ -104,7 +105,8 @@ public final class Deliveries {
     return Distribution.of(Arrays.copyOf(values, size));
   }
 
-  /// Commit to applied at the last node, in milliseconds, of every transaction that reached all.
+  /// Returns the commit-to-apply latency in milliseconds at the last node, for every transaction
+  /// that reached all nodes.
   public Distribution allNodes(IntPredicate counts) {
     var values = new double[messages()];
     int size = 0;
@@ -120,7 +122,7 @@ public final class Deliveries {
     return Distribution.of(Arrays.copyOf(values, size));
   }
 
-  /// How many nodes a transaction has still to reach.
+  /// Returns the number of nodes that a transaction has not reached yet.
   public int missing(int message, IntPredicate counts) {
     int missing = 0;
     for (int node = 0; isCommitted(message) && node < nodes; node++) {
@@ -129,22 +131,22 @@ public final class Deliveries {
     return missing;
   }
 
-  /// The share of the nodes reached, over all transactions, 0 to 1.
+  /// Returns the fraction of expected deliveries that completed, from 0 to 1.
   public double share(IntPredicate counts) {
-    long owed = 0;
+    long expected = 0;
     long missing = 0;
     for (int message = 0; message < messages(); message++) {
       for (int node = 0; isCommitted(message) && node < nodes; node++) {
         if (node != originOf[message] && counts.test(node)) {
-          owed++;
+          expected++;
           missing += hasReached(message, node) ? 0 : 1;
         }
       }
     }
-    return owed == 0 ? 1 : 1 - (double) missing / owed;
+    return expected == 0 ? 1 : 1 - (double) missing / expected;
   }
 
-  /// Copies received beyond the first, per transaction and node.
+  /// Returns the duplicates received per transaction and node.
   public double extraCopies() {
     return firstCopies == 0 ? 0 : (double) (copies - firstCopies) / firstCopies;
   }
@@ -153,7 +155,7 @@ public final class Deliveries {
     return firstCopies == 0 ? 0 : (double) sends / firstCopies;
   }
 
-  /// The share of payload sends that go far, 0 to 1.
+  /// Returns the fraction of payloads sent over long-haul links, from 0 to 1.
   public double longHaulShare() {
     return sends == 0 ? 0 : (double) longHaulSends / sends;
   }

@@ -2,9 +2,10 @@ package dev.verdigris.sim.stats;
 
 import java.util.Arrays;
 
-/// The distribution of a figure.
+/// The distribution of a measured quantity.
 ///
-/// @param sorted every value, rising
+///
+/// @param sorted all values in ascending order
 public record Distribution(double[] sorted) {
   public static final Distribution NONE = new Distribution(new double[0]);
 
@@ -18,8 +19,10 @@ public record Distribution(double[] sorted) {
     return sorted.length;
   }
 
-  /// @param share 0 to 1
-  /// @return the least value that so large a share does not exceed; NaN if there is none
+  /// Returns the nearest-rank quantile, or NaN if there are no values.
+  ///
+  ///
+  /// @param share the quantile, from 0 to 1
   public double at(double share) {
     if (sorted.length == 0) {
       return Double.NaN;
@@ -40,7 +43,7 @@ public record Distribution(double[] sorted) {
     return at(1);
   }
 
-  /// How many values are in each of so many equal steps from zero to the greatest.
+  /// Returns the counts of `steps` equal-width buckets from zero to the maximum.
   public int[] histogram(int steps) {
     var counts = new int[steps];
     for (double value : sorted) {

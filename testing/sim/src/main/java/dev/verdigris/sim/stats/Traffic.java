@@ -7,21 +7,21 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// How much was sent, by kind.
+/// Counts sent messages and bytes by kind.
 public final class Traffic {
-  /// What a message is for.
+  /// The purpose of a message.
   public enum Kind {
-    /// Membership.
+    /// Membership messages.
     SWIM,
-    /// Changes, pushed.
+    /// Broadcast changes.
     PUSH,
-    /// What keeps the broadcast's paths.
+    /// Broadcast control messages.
     CONTROL,
-    /// Anti-entropy, changes included.
+    /// Anti-entropy, including the changes that it transfers.
     SYNC
   }
 
-  /// @param bytes estimated
+  /// A message count and the estimated size of those messages.
   public record Amount(long messages, long bytes) {
     public static final Amount NOTHING = new Amount(0, 0);
 
@@ -34,11 +34,11 @@ public final class Traffic {
     }
   }
 
-  /// Frame, stream and packet headers of a message without content.
+  /// The size of the frame, stream and packet headers of a message.
   private static final int HEADER_BYTES = 60;
 
-  /// A book in a sync state.
-  private static final int BOOK_BYTES = 24;
+  /// The size of one version vector entry in a sync state.
+  private static final int VECTOR_ENTRY_BYTES = 24;
 
   private static final int NEED_BYTES = 24;
 
@@ -68,7 +68,8 @@ public final class Traffic {
         Kind.SYNC,
         switch (message) {
           case SyncMessage.Changes(var changeset) -> changeset.estimatedBytes();
-          case SyncMessage.State(_, var state, _) -> (long) BOOK_BYTES * state.books().size();
+          case SyncMessage.State(_, var state, _) ->
+              (long) VECTOR_ENTRY_BYTES * state.books().size();
           case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
           case SyncMessage.Start _,
               SyncMessage.Holds _,
@@ -89,7 +90,7 @@ public final class Traffic {
         (before, _) -> before.plus(HEADER_BYTES + contentBytes));
   }
 
-  /// What was sent from one moment to a later one.
+  /// Returns the traffic between two readings.
   public static Map<Kind, Amount> since(Map<Kind, Amount> before, Map<Kind, Amount> after) {
     var sent = new EnumMap<Kind, Amount>(Kind.class);
     after.forEach(
@@ -97,7 +98,7 @@ public final class Traffic {
     return Collections.unmodifiableMap(sent);
   }
 
-  /// Every kind.
+  /// Returns the totals of all kinds.
   public Map<Kind, Amount> amounts() {
     return Collections.unmodifiableMap(new EnumMap<>(amounts));
   }

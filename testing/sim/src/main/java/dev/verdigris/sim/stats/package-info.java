@@ -1,10 +1,6 @@
-/// What a run shows, in numbers: latencies, copies, bytes, beliefs.
-///
-/// - Not here: who is watched and when (`verdigris.sim`); how it is printed (the command line).
-/// - Imports: core's protocol and swim. Imported by: sim, sim.rival, the command line.
-/// - Thread: the one that runs the simulation.
-/// - Start at: `Deliveries`, then `Distribution`.
-/// - Sources: none; the definitions of the figures are in `docs/simulator.md`.
+/// Statistics of a simulation run: latency, duplicates, traffic and failure detection. Start with
+/// `Deliveries`, then `Distribution`. `docs/simulator.md` defines the metrics. Everything runs on
+/// the simulation's thread.
 @NullMarked
 package dev.verdigris.sim.stats;
 

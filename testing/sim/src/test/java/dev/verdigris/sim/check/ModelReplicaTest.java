@@ -34,14 +34,14 @@ class ModelReplicaTest {
   }
 
   @Test
-  void ofEqualColumnVersionsTheGreaterValueWins() {
+  void greaterValueWinsAtEqualColumnVersion() {
     model.merge(wrote(A, 1, cell("name", "zebra", 1, 1)));
     model.merge(wrote(B, 1, cell("name", "ant", 1, 1)));
     assertThat(shown("name")).isEqualTo(SqlValue.of("zebra"));
   }
 
   @Test
-  void aDeletionBeatsAnyColumnOfItsLifeAndTheNextLifeBeatsTheDeletion() {
+  void deletionBeatsConcurrentUpdateAndReinsertBeatsDeletion() {
     model.merge(wrote(A, 1, row(2)));
     model.merge(wrote(B, 1, cell("name", "late", 9, 1)));
     assertThat(theRow().isAlive()).isFalse();

@@ -11,17 +11,17 @@ class GeoLatencyTest {
   private static final int HOSTS = 800;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  private final GeoLatency globe = new GeoLatency(HOSTS, new SplittableRandom(1));
+  private final GeoLatency latencyModel = new GeoLatency(HOSTS, new SplittableRandom(1));
 
-  /// The published floor of this map: 43 and 113 ms per delivery, 111.5 ms to all hosts from the
-  /// median one, 125 ms from the worst.
+  /// The published lower bounds for this map are 43 ms (p50) and 113 ms (p99) per delivery, and
+  /// 111.5 ms from the median host and 125 ms from the worst host to reach all hosts.
   @Test
-  void sendingDirectlyTakesWhatThePublishedFloorSays() {
+  void directLatenciesMatchPublishedLowerBounds() {
     var each = new double[HOSTS * HOSTS];
     var all = new double[HOSTS];
     for (int from = 0; from < HOSTS; from++) {
       for (int to = 0; to < HOSTS; to++) {
-        double millis = globe.oneWayNanos(from, to) / NANOS_PER_MILLI;
+        double millis = latencyModel.oneWayNanos(from, to) / NANOS_PER_MILLI;
         each[from * HOSTS + to] = millis;
         all[from] = Math.max(all[from], millis);
       }
@@ -35,7 +35,7 @@ class GeoLatencyTest {
   }
 
   @Test
-  void neighboursAreTwoMillisecondsApart() {
-    assertThat(globe.oneWayNanos(0, 0)).isEqualTo(2_000_000);
+  void latencyWithinRegionIsTwoMilliseconds() {
+    assertThat(latencyModel.oneWayNanos(0, 0)).isEqualTo(2_000_000);
   }
 }

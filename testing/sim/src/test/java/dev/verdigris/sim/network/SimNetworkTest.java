@@ -19,9 +19,9 @@ class SimNetworkTest {
   private static final SyncMessage DONE = new SyncMessage.RequestDone();
 
   private final Schedule schedule = new Schedule();
-  private final SeededRandom chance = new SeededRandom(1);
+  private final SeededRandom seededRandom = new SeededRandom(1);
   private final SimNetwork network =
-      new SimNetwork(new RegionLatency(3, chance.stream("places")), schedule, chance);
+      new SimNetwork(new RegionLatency(3, seededRandom.stream("places")), schedule, seededRandom);
   private final List<String> arrived = new ArrayList<>();
 
   @Test
@@ -35,17 +35,17 @@ class SimNetworkTest {
   }
 
   @Test
-  void cutsAddUp() {
+  void linkStaysCutUntilEveryCutIsUndone() {
     network.cut(0, 1);
     network.cut(0, 1);
-    network.mend(0, 1);
+    network.restore(0, 1);
     assertThat(network.isCut(0, 1)).isTrue();
-    network.mend(0, 1);
+    network.restore(0, 1);
     assertThat(network.isCut(0, 1)).isFalse();
   }
 
   @Test
-  void aCloggedLinkHoldsAllAndLetsItGoInAnyOrderButForStreams() {
+  void cloggedLinkBuffersMessagesAndKeepsOnlyStreamOrder() {
     SimStream.End end = open(0, 1);
     end.other().grant(20 * (int) Changeset.FIXED_BYTES);
     network.clog(0, 1);
@@ -69,8 +69,8 @@ class SimNetworkTest {
   }
 
   @Test
-  void lossTakesItsShareOfDatagramsButHardlyAnyOneWayMessage() {
-    network.weather(NetworkConditions.FAIR.withLoss(0.25));
+  void packetLossDropsDatagramsButRarelyReliableMessages() {
+    network.setConditions(NetworkConditions.PERFECT.withLoss(0.25));
     for (int i = 0; i < 4_000; i++) {
       network.datagram(0, 1, 0, () -> arrived.add("datagram"));
       network.oneWay(0, 1, 0, () -> arrived.add("one way"));
@@ -81,8 +81,8 @@ class SimNetworkTest {
   }
 
   @Test
-  void duplicatesComeTwiceAndReorderedPacketsOvertake() {
-    network.weather(NetworkConditions.FAIR.withDuplication(1).withReordering(0.5));
+  void datagramsAreDuplicatedAndReordered() {
+    network.setConditions(NetworkConditions.PERFECT.withDuplication(1).withReordering(0.5));
     for (int i = 0; i < 20; i++) {
       int number = i;
       network.datagram(0, 1, 0, () -> arrived.add("" + number));
@@ -94,7 +94,7 @@ class SimNetworkTest {
 
   @Test
   void aStreamKeepsOrderUnderLossAndReordering() {
-    network.weather(new NetworkConditions(0.2, 0.2, 0.5, Duration.ofMillis(20)));
+    network.setConditions(new NetworkConditions(0.2, 0.2, 0.5, Duration.ofMillis(20)));
     SimStream.End end = open(0, 1);
     for (int i = 0; i < 50; i++) {
       end.send(changes(i));
@@ -145,7 +145,7 @@ class SimNetworkTest {
     network.cut(0, 1);
     used.send(DONE);
     run(Duration.ofSeconds(1));
-    network.mend(0, 1);
+    network.restore(0, 1);
     SimStream.End idle = open(0, 2);
     run(SimNetwork.IDLE_TIMEOUT);
     idle.send(DONE);
@@ -154,7 +154,7 @@ class SimNetworkTest {
   }
 
   @Test
-  void anEndThatIsResetIsHeardOfAsBroken() {
+  void resetStreamIsReportedAsBrokenToPeer() {
     SimStream.End end = open(0, 1);
     end.close(SyncEnd.TIMED_OUT);
     run(Duration.ofSeconds(1));
@@ -168,7 +168,7 @@ class SimNetworkTest {
     return end;
   }
 
-  private SimStream.Receiver receiver(String who) {
+  private SimStream.Receiver receiver(String prefix) {
     return new SimStream.Receiver() {
       @Override
       public void message(SyncMessage message) {
@@ -177,7 +177,7 @@ class SimNetworkTest {
 
       @Override
       public void closed(SyncEnd end) {
-        arrived.add(who + end);
+        arrived.add(prefix + end);
       }
     };
   }
@@ -195,8 +195,8 @@ class SimNetworkTest {
     return (int) arrived.stream().filter(what::equals).count();
   }
 
-  private void run(Duration howLong) {
-    long end = schedule.elapsedNanos() + howLong.toNanos();
+  private void run(Duration duration) {
+    long end = schedule.elapsedNanos() + duration.toNanos();
     boolean ran;
     do {
       ran = schedule.step(end);

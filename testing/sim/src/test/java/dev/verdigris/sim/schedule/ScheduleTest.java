@@ -16,7 +16,7 @@ class ScheduleTest {
   private final List<String> happened = new ArrayList<>();
 
   @Test
-  void actionsHappenInTheOrderOfTheirTimesThenOfTheirPutting() {
+  void actionsRunByTimeThenInsertionOrder() {
     schedule.after(Duration.ofSeconds(2), () -> happened.add("late"));
     schedule.after(Duration.ofSeconds(1), () -> happened.add("first"));
     schedule.after(Duration.ofSeconds(1), () -> happened.add("second"));
@@ -25,25 +25,25 @@ class ScheduleTest {
   }
 
   @Test
-  void manyActionsHappenInOrderWhileOthersArePut() {
+  void actionsStayOrderedWhenSchedulingAndSteppingInterleave() {
     RandomGenerator random = new SeededRandom(1).stream("times");
-    var put = new ArrayList<Long>();
+    var scheduled = new ArrayList<Long>();
     var ran = new ArrayList<Long>();
     for (int i = 0; i < 5_000; i++) {
       long due = schedule.elapsedNanos() + random.nextInt(1_000);
       long dueAndNumber = due * 5_000 + i;
-      put.add(dueAndNumber);
+      scheduled.add(dueAndNumber);
       schedule.at(due, () -> ran.add(dueAndNumber));
       if (random.nextInt(3) == 0) {
         schedule.step(schedule.elapsedNanos() + 10);
       }
     }
     runUntil(SECOND);
-    assertThat(ran).isSorted().containsExactlyInAnyOrderElementsOf(put);
+    assertThat(ran).isSorted().containsExactlyInAnyOrderElementsOf(scheduled);
   }
 
   @Test
-  void timeStandsAtTheActionThatRunsAndAtTheEndAfterwards() {
+  void clockAdvancesToEachActionAndThenToEndTime() {
     schedule.after(Duration.ofSeconds(1), () -> happened.add(schedule.elapsed().toString()));
     runUntil(5 * SECOND);
     assertThat(happened).containsExactly("PT1S");
@@ -51,7 +51,7 @@ class ScheduleTest {
   }
 
   @Test
-  void whatIsDueLaterWaits() {
+  void actionDoesNotRunBeforeItIsDue() {
     schedule.after(Duration.ofSeconds(2), () -> happened.add("late"));
     runUntil(SECOND);
     assertThat(happened).isEmpty();
@@ -60,7 +60,7 @@ class ScheduleTest {
   }
 
   @Test
-  void anActionMayPutAndCancelOthers() {
+  void actionCanScheduleAndCancelOthers() {
     Schedule.Entry doomed = schedule.after(Duration.ofSeconds(2), () -> happened.add("doomed"));
     schedule.after(
         Duration.ofSeconds(1),
@@ -73,17 +73,17 @@ class ScheduleTest {
   }
 
   @Test
-  void thePastIsOver() {
+  void rejectsActionInThePast() {
     runUntil(SECOND);
     assertThatThrownBy(() -> schedule.at(0, () -> {})).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
   void streamsOfOneSeedAreIndependentAndRepeatable() {
-    var chance = new SeededRandom(7);
-    assertThat(chance.stream("loss").nextLong())
-        .isEqualTo(chance.stream("loss").nextLong())
-        .isNotEqualTo(chance.stream("delay").nextLong())
+    var seededRandom = new SeededRandom(7);
+    assertThat(seededRandom.stream("loss").nextLong())
+        .isEqualTo(seededRandom.stream("loss").nextLong())
+        .isNotEqualTo(seededRandom.stream("delay").nextLong())
         .isNotEqualTo(new SeededRandom(8).stream("loss").nextLong());
   }
 

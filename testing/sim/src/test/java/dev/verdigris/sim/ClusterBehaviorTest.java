@@ -12,32 +12,32 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a cluster is for, told as it happens.
-class StoriesTest {
+/// Scripted end-to-end scenarios for a simulated cluster.
+class ClusterBehaviorTest {
   private static final String INSERT = "INSERT INTO service (id, name, port) VALUES (?, ?, ?)";
-  private static final Duration A_WHILE = Duration.ofSeconds(15);
+  private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
   private static final Duration TWO_YEARS = Duration.ofDays(730);
   private static final Duration SINCE_1970 = Duration.ofDays(20_833);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void concurrentWritesMeetAfterAPartition(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(5), seed)) {
-      cluster.run(A_WHILE);
+  void concurrentWritesMergeAfterPartition(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(5), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.write(0, INSERT, 1, "both know this", 80);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
 
       cluster.isolate(0, 1);
       cluster.write(0, "UPDATE service SET name = 'left' WHERE id = 1");
       cluster.write(0, INSERT, 2, "only left", 81);
       cluster.write(4, "UPDATE service SET port = 8080 WHERE id = 1");
       cluster.write(4, INSERT, 3, "only right", 82);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       assertThat(names(cluster, 1)).containsExactly("left", "only left");
       assertThat(names(cluster, 3)).containsExactly("both know this", "only right");
 
       cluster.heal(0, 1);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       for (int node = 0; node < 5; node++) {
         assertThat(cluster.query(node, "SELECT name, port FROM service ORDER BY id"))
             .containsExactly(
@@ -49,145 +49,145 @@ class StoriesTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void twoWritersOfOneCellAgreeOnTheGreaterValue(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.isolate(0, 1);
       cluster.write(0, INSERT, 1, "aardvark", 80);
       cluster.write(3, INSERT, 1, "zebra", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.heal(0, 1);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 0)).containsExactly("zebra");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void rowsThatGotTheirKeysWhileNodesWereApartAreAllThere(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
+  void keysGeneratedDuringPartitionDoNotCollide(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
       cluster.isolate(0, 1);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       for (int i = 0; i < 20; i++) {
         cluster.write(i % 4, "INSERT INTO service (name) VALUES (?)", "row " + i);
       }
       cluster.heal(0, 1);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 0)).hasSize(20).doesNotHaveDuplicates();
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aNodeThatWasAwayForAnHourCatchesUp(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
+  void nodeOfflineForAnHourCatchesUp(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.crash(3);
       for (int i = 0; i < 60; i++) {
         cluster.write(i % 3, INSERT, i, "minute " + i, 80);
         cluster.run(Duration.ofMinutes(1));
       }
       cluster.restart(3);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(cluster.query(3, "SELECT count(*) FROM service")).containsExactly(List.of("60"));
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aClusterThatStopsAsAWholeForgetsNothing(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(5), seed)) {
-      cluster.run(A_WHILE);
-      // Committed at the last moment: no peer has heard of them.
+  void fullClusterCrashLosesNoCommits(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(5), seed)) {
+      cluster.run(SETTLING_TIME);
+      // The nodes crash before these commits reach any peer.
       IntStream.range(0, 5).forEach(node -> cluster.write(node, INSERT, node, "last", 80));
       cluster.run(Duration.ofMillis(1));
       IntStream.range(0, 5).forEach(cluster::crash);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       IntStream.range(0, 5).forEach(cluster::restart);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 0)).containsExactly("last", "last", "last", "last", "last");
     }
   }
 
-  /// Its timestamps and its birth were of that time, and no peer would have them.
+  /// While the clock is ahead, peers reject the node's timestamps and its generation timestamp.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void aNodeWhoseClockWasFarAheadComesBackOnceItIsRight(long seed) {
+  void nodeRejoinsAfterFutureClockIsCorrected(long seed) {
     boolean restarts = seed % 2 == 0;
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.write(3, INSERT, 0, "before", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.crash(3);
       cluster.shiftClock(3, TWO_YEARS);
       cluster.restart(3);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.write(3, INSERT, 1, "from the future", 80);
       cluster.write(0, INSERT, 2, "meanwhile", 80);
       cluster.run(Duration.ofMinutes(2));
-      assertThat(cluster.belief(0, 3)).isNotEqualTo(Liveness.ALIVE);
+      assertThat(cluster.memberState(0, 3)).isNotEqualTo(Liveness.ALIVE);
 
       if (restarts) {
         cluster.crash(3);
       }
       cluster.shiftClock(3, TWO_YEARS.negated());
       if (restarts) {
-        cluster.crash(1); // and one that has to remember
+        cluster.crash(1); // also restart a peer, which must rely on its persisted members
         cluster.restart(1);
         cluster.restart(3);
       }
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       cluster.write(3, "UPDATE service SET name = 'after' WHERE id = 0");
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 0)).containsExactly("after", "from the future", "meanwhile");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aNodeWhoseClockHadLostItsTimeComesBackOnceItIsRight(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
+  void nodeRejoinsAfterUnsetClockIsCorrected(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.write(3, INSERT, 0, "before", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.crash(3);
       cluster.shiftClock(3, SINCE_1970.negated());
       cluster.restart(3);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.write(3, INSERT, 1, "in 1970", 80);
       cluster.write(0, INSERT, 2, "meanwhile", 80);
       cluster.run(Duration.ofMinutes(2));
       cluster.shiftClock(3, SINCE_1970);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 0)).containsExactly("before", "in 1970", "meanwhile");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aClusterWhoseClocksWereAllFarAheadSurvivesThatTheyAreSetRightOneByOne(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
+  void clusterConvergesWhenFutureClocksAreCorrectedOneByOne(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
       IntStream.range(0, 4).forEach(node -> cluster.shiftClock(node, TWO_YEARS));
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       IntStream.range(0, 4).forEach(node -> cluster.write(node, INSERT, node, "a", 80));
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       for (int node = 0; node < 4; node++) {
         cluster.shiftClock(node, TWO_YEARS.negated());
         cluster.run(Duration.ofMinutes(1));
         cluster.write(node, INSERT, 10 + node, "b", 80);
       }
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 0)).containsExactly("a", "a", "a", "a", "b", "b", "b", "b");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aLargeTransactionBecomesVisibleWhole(long seed) {
+  void largeTransactionBecomesVisibleAtomically(long seed) {
     int rows = 10_000;
-    try (var cluster = new SimCluster(SimConfig.calm(3), seed)) {
-      cluster.run(A_WHILE);
-      cluster.chaos(Duration.ofMinutes(1)).begin(Fault.LOSS, new SeededRandom(seed));
-      cluster.writeLot(0, rows);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(3), seed)) {
+      cluster.run(SETTLING_TIME);
+      cluster.faultInjector(Duration.ofMinutes(1)).begin(Fault.LOSS, new SeededRandom(seed));
+      cluster.writeLargeTransaction(0, rows);
       boolean seen = false;
       for (int i = 0; i < 400; i++) {
         cluster.run(Duration.ofMillis(25));
@@ -197,23 +197,23 @@ class StoriesTest {
       }
       assertThat(seen).isTrue();
       cluster.run(Duration.ofMinutes(1));
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void anEmptyNodeJoinsAndHasEverything(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
+  void emptyNodeReceivesAllRowsAfterJoining(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
       cluster.crash(3);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       for (int i = 0; i < 30; i++) {
         cluster.write(i % 3, INSERT, i, "before", 80);
       }
-      cluster.writeLot(1, 2_000);
-      cluster.run(A_WHILE);
+      cluster.writeLargeTransaction(1, 2_000);
+      cluster.run(SETTLING_TIME);
       cluster.restart(3);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(cluster.query(3, "SELECT count(*) FROM service")).containsExactly(List.of("30"));
       assertThat(cluster.query(3, "SELECT count(*) FROM piece")).containsExactly(List.of("2000"));
     }
@@ -221,29 +221,29 @@ class StoriesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void theLivingAgreeWithoutTheDead(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(6), seed)) {
-      cluster.run(A_WHILE);
+  void liveNodesConvergeWhileOneIsDown(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(6), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.write(5, INSERT, 5, "heard", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.crash(5);
       cluster.write(0, INSERT, 1, "after", 80);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 4)).containsExactly("after", "heard");
     }
   }
 
-  /// Of two equal writes a node keeps one and tells later comers that the other is cleared. If
-  /// two nodes kept different ones, who asks each for what the other kept would get neither.
-  /// There are so many that the newcomer asks both.
+  /// When two nodes write the same value, a node keeps one version and reports the other as
+  /// cleared. If two nodes kept different versions, a new node that requested from each the version
+  /// it had cleared would get neither. There are enough writes that the new node syncs from both.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void aNewcomerGetsWhatTwoNodesWroteAlike(long seed) {
-    int newcomer = 4;
+  void newNodeReceivesRowsWrittenIdenticallyByTwoNodes(long seed) {
+    int newNode = 4;
     int pairs = 300;
-    try (var cluster = new SimCluster(SimConfig.calm(5), seed)) {
-      cluster.crash(newcomer);
-      cluster.run(A_WHILE);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(5), seed)) {
+      cluster.crash(newNode);
+      cluster.run(SETTLING_TIME);
       cluster.isolate(0, 1);
       for (int pair = 0; pair < pairs; pair++) {
         for (int writer : List.of(0, 2)) {
@@ -255,11 +255,11 @@ class StoriesTest {
       cluster.crash(0);
       cluster.crash(2);
       cluster.heal(0, 1);
-      cluster.runToAgreement();
-      cluster.restart(newcomer);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
+      cluster.restart(newNode);
+      cluster.awaitConvergence();
       for (String table : List.of("service", "tag")) {
-        assertThat(cluster.query(newcomer, "SELECT count(*) FROM " + table))
+        assertThat(cluster.query(newNode, "SELECT count(*) FROM " + table))
             .containsExactly(List.of("" + pairs));
       }
     }
@@ -267,106 +267,106 @@ class StoriesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aNodeThatLeavesIsGoneAtOnceAndComesBack(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(6), seed)) {
-      cluster.run(A_WHILE);
+  void leavingNodeIsMarkedDownPromptlyAndCanRejoin(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(6), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.leave(2);
       cluster.run(Duration.ofSeconds(3));
       for (int node = 0; node < 6; node++) {
         if (node != 2) {
-          assertThat(cluster.belief(node, 2)).as("node %d", node).isEqualTo(Liveness.DOWN);
+          assertThat(cluster.memberState(node, 2)).as("node %d", node).isEqualTo(Liveness.DOWN);
         }
       }
       cluster.crash(2);
       cluster.write(0, INSERT, 1, "missed", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.restart(2);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 2)).containsExactly("missed");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void nodesThatHeldEachOtherForDownFindEachOtherAgain(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(6), seed)) {
-      cluster.run(A_WHILE);
+  void nodesThatDeclaredEachOtherDownReconnect(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(6), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.isolate(0, 1, 2);
       cluster.run(Duration.ofMinutes(10));
-      assertThat(cluster.belief(0, 5)).isEqualTo(Liveness.DOWN);
-      assertThat(cluster.belief(5, 0)).isEqualTo(Liveness.DOWN);
+      assertThat(cluster.memberState(0, 5)).isEqualTo(Liveness.DOWN);
+      assertThat(cluster.memberState(5, 0)).isEqualTo(Liveness.DOWN);
       cluster.write(0, INSERT, 1, "left", 80);
       cluster.write(5, INSERT, 2, "right", 80);
       cluster.heal(0, 1, 2);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 1)).isEqualTo(names(cluster, 4)).hasSize(2);
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aClockThatIsAnHourAheadDragsNobodyAlongAndLosesNothing(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
+  void laterWriteWinsOverNodeWithClockAnHourAhead(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
       cluster.shiftClock(1, Duration.ofHours(1));
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.write(1, INSERT, 1, "from the future", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.write(2, "UPDATE service SET name = 'from now' WHERE id = 1");
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 1)).containsExactly("from now");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void whatADiskForgotWithThePowerComesBack(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
+  void changesLostInPowerFailureAreSyncedAgain(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
       cluster.write(3, INSERT, 1, "own", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       cluster.write(0, INSERT, 2, "merged", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       assertThat(names(cluster, 3)).containsExactly("own", "merged");
-      cluster.faulty().losePower(3);
+      cluster.hostFaults().losePower(3);
       cluster.restart(3);
       assertThat(names(cluster, 3)).containsExactly("own");
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
       assertThat(names(cluster, 3)).containsExactly("own", "merged");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aChangeThatOneNodeRefusesReachesAllOthersAndItselfLater(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
-      cluster.faulty().refuseChanges(2, true);
+  void rejectedChangeReachesOtherNodesAndIsRetriedLater(long seed) {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
+      cluster.hostFaults().rejectChanges(2, true);
       cluster.write(0, INSERT, 1, "poison", 8_001);
       cluster.write(0, INSERT, 2, "harmless", 80);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       assertThat(names(cluster, 2)).containsExactly("harmless");
       assertThat(names(cluster, 3)).containsExactly("poison", "harmless");
-      cluster.faulty().refuseChanges(2, false);
-      cluster.runToAgreement();
+      cluster.hostFaults().rejectChanges(2, false);
+      cluster.awaitConvergence();
       assertThat(names(cluster, 2)).containsExactly("poison", "harmless");
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void whatIsWrittenToANewColumnWaitsForTheNodesThatLackIt(long seed) {
+  void newColumnValuesAppearWhenNodesMigrate(long seed) {
     String zones = "SELECT count(*) FROM service WHERE zone IS NOT NULL";
-    try (var cluster = new SimCluster(SimConfig.calm(4), seed)) {
-      cluster.run(A_WHILE);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
+      cluster.run(SETTLING_TIME);
       IntStream.range(0, 20).forEach(id -> cluster.write(0, INSERT, id, "row", 80));
-      cluster.run(A_WHILE);
-      cluster.faulty().changeSchema(1);
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
+      cluster.hostFaults().changeSchema(1);
+      cluster.run(SETTLING_TIME);
       List<List<String>> written = cluster.query(1, zones);
       assertThat(written).isNotEqualTo(List.of(List.of("0")));
-      IntStream.of(0, 2, 3).forEach(node -> cluster.faulty().changeSchema(node));
+      IntStream.of(0, 2, 3).forEach(node -> cluster.hostFaults().changeSchema(node));
       assertThat(cluster.query(3, zones)).isEqualTo(written);
-      cluster.runToAgreement();
+      cluster.awaitConvergence();
     }
   }
 
@@ -375,10 +375,10 @@ class StoriesTest {
   void broadcastAloneReachesNearlyEveryNode(long seed) {
     int nodes = 20;
     int writes = 10;
-    try (var cluster = new SimCluster(SimConfig.calm(nodes), seed, WITHOUT_SYNC)) {
-      cluster.run(A_WHILE);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(nodes), seed, WITHOUT_SYNC)) {
+      cluster.run(SETTLING_TIME);
       IntStream.range(0, writes).forEach(i -> cluster.write(i, INSERT, i, "told", 80));
-      cluster.run(A_WHILE);
+      cluster.run(SETTLING_TIME);
       int arrived =
           IntStream.range(0, nodes)
               .map(node -> cluster.query(node, "SELECT id FROM service").size())
@@ -390,18 +390,18 @@ class StoriesTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void syncAloneReachesEveryNode(long seed) {
-    try (var cluster = new SimCluster(SimConfig.calm(12), seed, WITHOUT_BROADCAST)) {
-      cluster.run(A_WHILE);
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(12), seed, WITHOUT_BROADCAST)) {
+      cluster.run(SETTLING_TIME);
       IntStream.range(0, 10).forEach(i -> cluster.write(i, INSERT, i, "asked for", 80));
-      cluster.writeLot(0, 500);
-      cluster.runToAgreement();
+      cluster.writeLargeTransaction(0, 500);
+      cluster.awaitConvergence();
     }
   }
 
   static final BugInjection WITHOUT_SYNC =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.OpenSync ? List.of() : List.of(effect);
         }
       };
@@ -409,7 +409,7 @@ class StoriesTest {
   static final BugInjection WITHOUT_BROADCAST =
       new BugInjection() {
         @Override
-        public List<Effect> done(int host, Effect effect) {
+        public List<Effect> filterEffect(int host, Effect effect) {
           return Bugs.isPush(effect) ? List.of() : List.of(effect);
         }
       };

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clusters under random faults whose nodes part and meet again, and whose clients make, change and
-/// drop tables while nodes do not hear each other. `-Dverdigris.sim.table-seeds=N` runs so many,
-/// `-Dverdigris.sim.table-seed=N` replays one; both together run so many from that one on.
-class ClientsTablesTest {
-  /// Each of the rules that [RulesOfTablesTest] breaks shows in at least two of them.
+/// Runs clusters under random faults while clients create, alter and drop tables during network
+/// partitions. `-Dverdigris.sim.table-seeds=N` runs N seeds and `-Dverdigris.sim.table-seed=N`
+/// replays one. With both, the run starts at the given seed.
+class DdlSimulationTest {
+  /// Enough seeds that each rule broken by [ReplicationRulesTest] is detected in at least two.
   private static final int SEEDS = 40;
 
   private static final int NODES = 3;
@@ -29,8 +29,8 @@ class ClientsTablesTest {
           + " UNION ALL SELECT tbl_name, name, sql, 0, 0, 0, 0 FROM sqlite_schema"
           + " WHERE type = 'index' AND name LIKE 'by%' ORDER BY 1, 2";
 
-  /// For what nodes do in the place of others.
-  private static final Duration SETTLED_MAX = Duration.ofMinutes(2);
+  /// The time allowed for nodes to resolve orphaned rows written by other nodes.
+  private static final Duration ORPHAN_RESOLUTION_TIMEOUT = Duration.ofMinutes(2);
 
   static LongStream seeds() {
     Long first = Long.getLong("verdigris.sim.table-seed");
@@ -45,21 +45,22 @@ class ClientsTablesTest {
   }
 
   static void run(long seed, BugInjection bug) {
-    try (var cluster = new SimCluster(SimConfig.swarm(NODES, seed).changingTables(), seed, bug)) {
-      cluster.runToRest(); // which compares the rows
-      ConflictsAtRest.await(cluster, NODES, SETTLED_MAX);
+    try (var cluster = new SimCluster(SimConfig.swarm(NODES, seed).withClientDdl(), seed, bug)) {
+      cluster.runWorkload(); // also compares the rows
+      ConstraintConflictCheck.await(cluster, NODES, ORPHAN_RESOLUTION_TIMEOUT);
       List<List<@Nullable String>> first = cluster.query(0, SCHEMA);
       for (int node = 1; node < NODES; node++) {
         assertThat(cluster.query(node, SCHEMA)).isEqualTo(first);
       }
-      ConflictsAtRest.check(cluster, NODES);
+      ConstraintConflictCheck.check(cluster, NODES);
       for (String table : List.of("made0", "made1", "made2", "made3")) {
         checkRows(cluster, table);
       }
     }
   }
 
-  /// Columns stand in the order in which a node has got them.
+  /// Compares a table's rows with the columns sorted by name, because column order depends on the
+  /// order in which a node received them.
   private static void checkRows(SimCluster cluster, String table) {
     String columns =
         cluster
@@ -78,7 +79,7 @@ class ClientsTablesTest {
         assertThat(cluster.query(node, rows)).as("%s of node %d", table, node).isEqualTo(first);
       }
       assertThatCode(() -> cluster.query(0, "EXPLAIN INSERT INTO " + table + " DEFAULT VALUES"))
-          .as("what clients write to %s", table)
+          .as("%s accepts inserts", table)
           .doesNotThrowAnyException();
     }
   }

@@ -2,14 +2,14 @@ package dev.verdigris.sim;
 
 import dev.verdigris.protocol.Event;
 
-/// Counts what nodes announce and what happens to them.
-final class Tally {
+/// Counts node events, applied batches, crashes and actor resets.
+final class EventCounters {
   long suspicions;
   long syncs;
   long dropped;
   long batches;
   long crashes;
-  long begunAnew;
+  long actorResets;
 
   void count(Event event) {
     switch (event) {

@@ -21,90 +21,90 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class ClaimsTest {
+class ReplicaCheckTest {
   private final ModelReplica model = new ModelReplica();
-  private final TreeMap<ActorId, ActorVersions> books = new TreeMap<>();
+  private final TreeMap<ActorId, ActorVersions> versionVector = new TreeMap<>();
   private final TreeMap<RowKey, SortedMap<String, SqlValue>> rows = new TreeMap<>();
 
   @Test
-  void whatIsHeldAndShownIsFine() {
+  void acceptsAppliedVersionWithItsRow() {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
-    holds(A, 1);
-    shows("one");
+    markApplied(A, 1);
+    putRow("one");
     assertThatCode(this::check).doesNotThrowAnyException();
   }
 
   @Test
-  void whatIsNeitherHeldNorShownIsFineUntilTheRest() {
+  void acceptsMissingVersionOnlyBeforeConvergence() {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
     assertThatCode(this::check).doesNotThrowAnyException();
-    assertThatThrownBy(() -> Claims.checkAtRest(holdings(), model))
+    assertThatThrownBy(() -> ReplicaCheck.checkConverged(replicaState(), model))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("lacks");
+        .hasMessageContaining("is missing");
   }
 
   @Test
-  void aHeldVersionWhoseRowsAreMissingIsFound() {
+  void detectsAppliedVersionWithMissingRow() {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
-    holds(A, 1);
+    markApplied(A, 1);
     assertThatThrownBy(this::check)
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("shows")
-        .hasMessageContaining("gone");
+        .hasMessageContaining("absent");
   }
 
   @Test
-  void aHeldVersionThatALaterOneHasOverwrittenMayBeAbsent() {
+  void acceptsMissingValueThatWasOverwritten() {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
     model.merge(wrote(B, 1, cell("name", "two", 2, 1)));
-    holds(A, 1);
+    markApplied(A, 1);
     assertThatCode(this::check).doesNotThrowAnyException();
   }
 
   @Test
-  void aHeldDeletionWhoseRowIsStillShownIsFound() {
+  void detectsRowVisibleAfterAppliedDeletion() {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
     model.merge(wrote(B, 1, row(2)));
-    holds(A, 1);
-    holds(B, 1);
-    shows("one");
+    markApplied(A, 1);
+    markApplied(B, 1);
+    putRow("one");
     assertThatThrownBy(this::check)
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("still shows");
   }
 
   @Test
-  void aRowOfWhichNoVersionIsHeldIsFound() {
+  void detectsRowWithoutAppliedVersion() {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
-    shows("one");
+    putRow("one");
     assertThatThrownBy(this::check)
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("holds none of the versions");
+        .hasMessageContaining("has applied none of the versions");
   }
 
   @Test
-  void aRowThatNobodyWroteIsFound() {
-    shows("from nowhere");
+  void detectsRowThatWasNeverWritten() {
+    putRow("from nowhere");
     assertThatThrownBy(this::check)
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("nobody wrote");
+        .hasMessageContaining("never written");
   }
 
-  private void holds(ActorId actor, long version) {
-    books.put(
+  private void markApplied(ActorId actor, long version) {
+    versionVector.put(
         actor,
         new ActorVersions(new DbVersion(version), RangeSet.EMPTY, Collections.emptyNavigableMap()));
   }
 
-  private void shows(String name) {
+  private void putRow(String name) {
     rows.put(ROW, new TreeMap<>(Map.of("name", SqlValue.of(name))));
   }
 
   private void check() {
-    Claims.checkAlways(holdings(), model);
+    ReplicaCheck.checkAlways(replicaState(), model);
   }
 
-  private ReplicaState holdings() {
-    return new ReplicaState("node", books, rows);
+  private ReplicaState replicaState() {
+    return new ReplicaState("node", versionVector, rows);
   }
 }

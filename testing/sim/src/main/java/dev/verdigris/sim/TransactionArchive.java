@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Every transaction of a world without databases, kept once for all hosts.
-final class Archive {
-  /// About what a chunk of the production store holds.
+/// Stores every transaction of a simulation without databases, in one copy shared by all hosts.
+final class TransactionArchive {
+  /// The approximate size of a chunk in the production store.
   private static final int CHUNK_BYTES = 8 << 10;
 
   private static final int VALUE_BYTES = 64;
@@ -29,12 +29,14 @@ final class Archive {
 
   private final Map<ActorId, List<List<Changeset.Full>>> transactions = new HashMap<>();
 
-  /// By head: what is held of an actor of which everything up to the head is held.
-  private final List<ActorVersions> completeBooks = new ArrayList<>(List.of(ActorVersions.EMPTY));
+  /// Shared gap-free version vector entries, indexed by head version.
+  private final List<ActorVersions> completeVersions =
+      new ArrayList<>(List.of(ActorVersions.EMPTY));
 
-  /// Writes down the next transaction of an actor.
+  /// Records an actor's next transaction and returns its chunks.
   ///
-  /// @param rows at least 1
+  ///
+  /// @param rows the number of rows, at least 1
   List<Changeset.Full> commit(ActorId actor, DbVersion version, int rows, Timestamp when) {
     var chunks = new ArrayList<Changeset.Full>();
     var last = new Seq(rows - 1L);
@@ -54,7 +56,7 @@ final class Archive {
     }
     List<List<Changeset.Full>> own = transactions.computeIfAbsent(actor, _ -> new ArrayList<>());
     while (own.size() >= version.value()) {
-      own.removeLast(); // lost with the host that wrote it
+      own.removeLast(); // lost together with the host that wrote it
     }
     own.add(List.copyOf(chunks));
     return chunks;
@@ -64,17 +66,18 @@ final class Archive {
     return new Change("service", KEY, "note", VALUE, 1, 1, new Seq(seq));
   }
 
-  /// The chunks of a transaction.
+  /// Returns the chunks of a transaction.
   List<Changeset.Full> read(ActorId actor, long version) {
     return transactions.getOrDefault(actor, List.of()).get((int) version - 1);
   }
 
-  /// One book for all who hold everything up to a head.
+  /// Returns the shared entry that contains every version up to `head`.
   ActorVersions complete(DbVersion head) {
-    while (completeBooks.size() <= head.value()) {
-      completeBooks.add(
-          new ActorVersions(new DbVersion(completeBooks.size()), RangeSet.EMPTY, new TreeMap<>()));
+    while (completeVersions.size() <= head.value()) {
+      completeVersions.add(
+          new ActorVersions(
+              new DbVersion(completeVersions.size()), RangeSet.EMPTY, new TreeMap<>()));
     }
-    return completeBooks.get((int) head.value());
+    return completeVersions.get((int) head.value());
   }
 }

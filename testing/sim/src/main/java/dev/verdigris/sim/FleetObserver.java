@@ -8,11 +8,11 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.sim.stats.Deliveries;
-import dev.verdigris.sim.stats.Membership;
-import dev.verdigris.sim.stats.Traffic;
 import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.sim.schedule.Schedule;
+import dev.verdigris.sim.stats.Deliveries;
+import dev.verdigris.sim.stats.MembershipStats;
+import dev.verdigris.sim.stats.Traffic;
 import dev.verdigris.store.Commit;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,41 +24,45 @@ import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Watches production nodes and draws the figures of a fleet from what it sees.
-final class Measure implements SimObserver {
-  /// Where a link counts as long-haul.
+/// Observes production nodes and collects the statistics of a [Fleet] run.
+final class FleetObserver implements SimObserver {
+  /// The round-trip time above which a link counts as long-haul.
   static final long LONG_HAUL_NANOS = Duration.ofMillis(150).toNanos();
 
   private static final int UNMEASURED = -1;
 
-  private final LatencyModel terrain;
+  private final LatencyModel latencyModel;
   private final Deliveries deliveries;
   private final Traffic traffic;
-  private final Membership membership;
+  private final MembershipStats membership;
   private final Map<ActorId, Origin> origins = new HashMap<>();
   private @Nullable Schedule clock;
   private @Nullable List<SimHost> hosts;
 
-  /// The transactions of one host.
+  /// Tracks the transactions of one host.
   private static final class Origin {
-    /// Asked for, not committed yet.
-    final ArrayDeque<Integer> asked = new ArrayDeque<>();
+    /// The transactions that were submitted but have not committed.
+    final ArrayDeque<Integer> submitted = new ArrayDeque<>();
 
-    /// By version, from 1.
+    /// The transaction numbers by version, starting at version 1.
     final List<Integer> messages = new ArrayList<>();
 
-    /// Every one before it is measured everywhere, or not at all.
+    /// All transactions before this index are either delivered everywhere or not measured.
     int firstOpen;
   }
 
-  Measure(LatencyModel terrain, Deliveries deliveries, Traffic traffic, Membership membership) {
-    this.terrain = terrain;
+  FleetObserver(
+      LatencyModel latencyModel,
+      Deliveries deliveries,
+      Traffic traffic,
+      MembershipStats membership) {
+    this.latencyModel = latencyModel;
     this.deliveries = deliveries;
     this.traffic = traffic;
     this.membership = membership;
   }
 
-  void watch(World world) {
+  void attach(World world) {
     clock = world.schedule;
     hosts = world.hosts;
   }
@@ -67,14 +71,14 @@ final class Measure implements SimObserver {
     return Objects.requireNonNull(clock).elapsedNanos();
   }
 
-  /// The next transaction that commits at the host is this one.
-  void asked(SimHost host, int message) {
-    origin(host.actor).asked.add(message);
+  /// Records that `message` is the next transaction submitted to the host.
+  void submitted(SimHost host, int message) {
+    origin(host.actor).submitted.add(message);
   }
 
-  /// What was asked for and not committed is lost.
+  /// Discards the host's uncommitted transactions.
   void crashed(SimHost host) {
-    origin(host.actor).asked.clear();
+    origin(host.actor).submitted.clear();
   }
 
   private Origin origin(ActorId actor) {
@@ -84,7 +88,7 @@ final class Measure implements SimObserver {
   @Override
   public void committed(SimHost host, Commit commit) {
     Origin origin = origin(host.actor);
-    int message = origin.asked.remove();
+    int message = origin.submitted.remove();
     origin.messages.add(message);
     if (deliveries.isMeasured(message)) {
       deliveries.committed(message, host.index, now());
@@ -92,24 +96,25 @@ final class Measure implements SimObserver {
   }
 
   @Override
-  public void applied(SimHost host, SortedMap<ActorId, ActorVersions> moved) {
-    moved.forEach(
-        (actor, book) -> {
+  public void applied(SimHost host, SortedMap<ActorId, ActorVersions> updated) {
+    updated.forEach(
+        (actor, actorVersions) -> {
           Origin origin = origin(actor);
           for (int i = origin.firstOpen; i < origin.messages.size(); i++) {
             int message = origin.messages.get(i);
-            boolean over = !deliveries.isMeasured(message) || deliveries.isEverywhere(message);
-            if (over && i == origin.firstOpen) {
+            boolean finished = !deliveries.isMeasured(message) || deliveries.isEverywhere(message);
+            if (finished && i == origin.firstOpen) {
               origin.firstOpen++;
-            } else if (!over && book.holds(new DbVersion(i + 1L))) {
+            } else if (!finished && actorVersions.holds(new DbVersion(i + 1L))) {
               deliveries.applied(message, host.index, now());
             }
           }
         });
   }
 
-  /// @return the measured transaction it begins; [#UNMEASURED] if it begins none
-  private int begins(Changeset.Full chunk) {
+  /// Returns the number of the transaction that the chunk starts, or [#UNMEASURED] if it is not a
+  /// first chunk.
+  private int transactionStartedBy(Changeset.Full chunk) {
     return chunk.seqs().first().value() == 0
         ? origin(chunk.actor()).messages.get((int) chunk.version().value() - 1)
         : UNMEASURED;
@@ -119,9 +124,9 @@ final class Measure implements SimObserver {
   public void sent(SimHost from, int to, Message message) {
     traffic.add(message);
     if (message instanceof Message.Push push) {
-      boolean longHaul = 2 * terrain.oneWayNanos(from.index, to) > LONG_HAUL_NANOS;
+      boolean longHaul = 2 * latencyModel.oneWayNanos(from.index, to) > LONG_HAUL_NANOS;
       for (Message.Rumor rumor : push.rumors()) {
-        if (deliveries.isMeasured(begins(rumor.changeset()))) {
+        if (deliveries.isMeasured(transactionStartedBy(rumor.changeset()))) {
           deliveries.sent(longHaul);
         }
       }
@@ -132,7 +137,7 @@ final class Measure implements SimObserver {
   public void received(SimHost at, Message message) {
     if (message instanceof Message.Push push) {
       for (Message.Rumor rumor : push.rumors()) {
-        int measured = begins(rumor.changeset());
+        int measured = transactionStartedBy(rumor.changeset());
         if (deliveries.isMeasured(measured)) {
           deliveries.copied(measured, at.index);
         }
@@ -146,14 +151,14 @@ final class Measure implements SimObserver {
   }
 
   @Override
-  public void announced(SimHost host, Event event) {
+  public void onEvent(SimHost host, Event event) {
     switch (event) {
       case Event.MemberSuspected(var member, _) -> membership.suspected(isAlive(member));
       case Event.MemberDown(var member, var reason) -> {
         int index = SimHost.indexOf(member.address());
-        boolean well = !Objects.requireNonNull(hosts).get(index).isStarved;
+        boolean healthy = !Objects.requireNonNull(hosts).get(index).isStarved;
         membership.declaredDown(
-            index, isAlive(member), well, reason == Event.DownReason.SILENT, now());
+            index, isAlive(member), healthy, reason == Event.DownReason.SILENT, now());
       }
       case Event.MemberUp _,
           Event.SuspicionRefuted _,
@@ -177,7 +182,7 @@ final class Measure implements SimObserver {
     }
   }
 
-  /// Whether this life goes on.
+  /// Returns whether a process with this identity is still running.
   private boolean isAlive(Identity member) {
     SimProcess process =
         Objects.requireNonNull(hosts).get(SimHost.indexOf(member.address())).process();

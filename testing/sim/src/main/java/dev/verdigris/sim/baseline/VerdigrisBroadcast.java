@@ -23,94 +23,102 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The broadcast of the production node, without the node: for clusters whose tables of members
-/// would not fit in memory. All nodes know all others and where they live, from the start.
-public final class OurBroadcast implements BaselineProtocol {
-  /// Within so much, nodes are next to each other.
+/// Runs the production broadcast layer without the rest of the node, for clusters whose member
+/// tables would not fit in memory. Every node knows all members and their latency zones from the
+/// start.
+public final class VerdigrisBroadcast implements BaselineProtocol {
+  /// Nodes with a lower round-trip time are in the same latency zone.
   private static final double NEAR_RTT_MILLIS = 6;
 
-  /// A name that is told or asked for.
-  private static final int NAME_BYTES = 26;
+  /// The size of an advertised or requested message ID.
+  private static final int ID_BYTES = 26;
 
-  private final BaselineHarness stage;
+  private final BaselineHarness harness;
   private final Node[] nodes;
   private final Map<RumorId, Integer> messages = new HashMap<>();
 
-  public OurBroadcast(BaselineHarness stage) {
-    this.stage = stage;
-    nodes = new Node[stage.nodes()];
-    var firstOf = new ArrayList<Integer>();
+  public VerdigrisBroadcast(BaselineHarness harness) {
+    this.harness = harness;
+    nodes = new Node[harness.nodes()];
+    var zoneLeaders = new ArrayList<Integer>();
     for (int i = 0; i < nodes.length; i++) {
-      nodes[i] = new Node(i, neighbourhood(i, firstOf));
+      nodes[i] = new Node(i, zone(i, zoneLeaders));
     }
-    for (int i = 0; i < firstOf.size(); i++) {
-      shareMap(i + 1, firstOf.get(i));
+    for (int i = 0; i < zoneLeaders.size(); i++) {
+      shareMap(i + 1, zoneLeaders.get(i));
     }
   }
 
-  /// @param firstOf the first node of each neighbourhood known so far
-  private int neighbourhood(int node, List<Integer> firstOf) {
-    for (int i = 0; i < firstOf.size(); i++) {
-      if (stage.rttMillis(node, firstOf.get(i)) < NEAR_RTT_MILLIS) {
+  /// Returns a node's latency zone, creating one if necessary.
+  ///
+  ///
+  /// @param zoneLeaders the first node of each zone found so far
+  private int zone(int node, List<Integer> zoneLeaders) {
+    for (int i = 0; i < zoneLeaders.size(); i++) {
+      if (harness.rttMillis(node, zoneLeaders.get(i)) < NEAR_RTT_MILLIS) {
         return i + 1;
       }
     }
-    firstOf.add(node);
-    return firstOf.size();
+    zoneLeaders.add(node);
+    return zoneLeaders.size();
   }
 
-  /// @param first whose distances all in the neighbourhood take for theirs
-  private void shareMap(int neighbourhood, int first) {
+  /// Gives all nodes of a zone the same cluster map.
+  ///
+  ///
+  /// @param first the node whose round-trip times the whole zone uses
+  private void shareMap(int zone, int first) {
     var peers = new ArrayList<Peer>();
     for (Node node : nodes) {
-      var rtt = Duration.ofNanos((long) (stage.rttMillis(first, node.index) * 1e6));
-      peers.add(new Peer(node.actor, node.address, rtt, null, node.neighbourhood, false));
+      var rtt = Duration.ofNanos((long) (harness.rttMillis(first, node.index) * 1e6));
+      peers.add(new Peer(node.actor, node.address, rtt, null, node.zone, false));
     }
     var map = new ClusterMap(peers);
     for (Node node : nodes) {
-      if (node.neighbourhood == neighbourhood) {
-        node.broadcast.map(map, neighbourhood);
+      if (node.zone == zone) {
+        node.broadcast.map(map, zone);
       }
     }
   }
 
   @Override
   public void originate(int node, int message) {
-    stage.originate(node, message);
+    harness.originate(node, message);
     nodes[node].originate(message);
   }
 
   @Override
   public void crash(int node) {
-    stage.crashed().set(node);
+    harness.crashed().set(node);
   }
 
   private Moment now() {
-    return new Moment(stage.schedule().elapsedNanos());
+    return new Moment(harness.schedule().elapsedNanos());
   }
 
   private final class Node {
     private final int index;
-    private final int neighbourhood;
-    private final ActorId actor = new ActorId(stage.random().nextLong(), stage.random().nextLong());
+    private final int zone;
+    private final ActorId actor =
+        new ActorId(harness.random().nextLong(), harness.random().nextLong());
     private final NodeAddress address;
     private final Broadcast broadcast;
     private long version;
 
-    /// Counts timers; only the last one that was started goes off.
+    /// The sequence number of the latest timer, which is the only one that fires.
     private long timer;
 
-    Node(int index, int neighbourhood) {
+    Node(int index, int zone) {
       this.index = index;
-      this.neighbourhood = neighbourhood;
+      this.zone = zone;
       address = new NodeAddress(0, index, 1);
       broadcast =
           new Broadcast(
               BroadcastConfig.DEFAULT,
               actor,
               ClusterId.DEFAULT,
-              new Broadcast.Roster(List::of, () -> neighbourhood),
-              stage.random());
+              new Broadcast.Roster(List::of, () -> zone),
+              harness.random());
     }
 
     void originate(int message) {
@@ -136,12 +144,12 @@ public final class OurBroadcast implements BaselineProtocol {
         send((int) to.low(), push);
       } else if (effect instanceof Effect.StartTimer(TimerKey.PushDue _, var after)) {
         long started = ++timer;
-        stage
+        harness
             .schedule()
             .after(
                 after,
                 () -> {
-                  if (timer == started && !stage.crashed().get(index)) {
+                  if (timer == started && !harness.crashed().get(index)) {
                     broadcast.timerFired();
                     settle();
                   }
@@ -150,12 +158,12 @@ public final class OurBroadcast implements BaselineProtocol {
     }
 
     private void send(int to, Message.Push push) {
-      push.rumors().forEach(rumor -> stage.countPayload(index, to, numberOf(rumor)));
-      int names = push.held().size() + push.wanted().size();
-      if (names > 0) {
-        stage.sendControl(index, to, names * NAME_BYTES, () -> nodes[to].receive(push));
+      push.rumors().forEach(rumor -> harness.countPayload(index, to, numberOf(rumor)));
+      int idCount = push.held().size() + push.wanted().size();
+      if (idCount > 0) {
+        harness.sendControl(index, to, idCount * ID_BYTES, () -> nodes[to].receive(push));
       } else {
-        stage.send(index, to, () -> nodes[to].receive(push));
+        harness.send(index, to, () -> nodes[to].receive(push));
       }
     }
 
@@ -165,14 +173,14 @@ public final class OurBroadcast implements BaselineProtocol {
 
     private void receive(Message.Push push) {
       for (Message.Rumor rumor : push.rumors()) {
-        if (stage.arrived(index, numberOf(rumor))) {
+        if (harness.arrived(index, numberOf(rumor))) {
           broadcast.relay(rumor, push.sender(), now());
         } else {
           broadcast.duplicate(rumor.changeset());
         }
       }
       for (RumorId id : push.held()) {
-        if (!stage.hasSeen(index, messages.getOrDefault(id, -1))) {
+        if (!harness.hasSeen(index, messages.getOrDefault(id, -1))) {
           broadcast.heard(id, push.sender(), now());
         }
       }

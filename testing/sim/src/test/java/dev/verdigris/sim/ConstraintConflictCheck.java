@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What must be true of promises about several rows, once all nodes hold the same: all show the
-/// same rows, of which none is lost, and list the same conflicts.
-final class ConflictsAtRest {
-  private static final Duration LOOK = Duration.ofSeconds(5);
+/// Checks `UNIQUE` and foreign key constraints after convergence: all nodes must have the same rows
+/// and the same conflicts, and no row may be lost.
+final class ConstraintConflictCheck {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private static final String CONFLICTS =
       "SELECT kind, table_name, \"key\", columns, value, "
@@ -20,12 +20,12 @@ final class ConflictsAtRest {
       "SELECT table_name, \"key\", value "
           + "FROM verdigris_conflicts WHERE table_name IN ('pet', 'toy')";
 
-  private static final String CHILDREN_OF_NOBODY =
+  private static final String ROWS_WITHOUT_PARENT =
       "SELECT 'pet', id FROM pet WHERE NOT EXISTS "
           + "(SELECT 1 FROM owner WHERE id = pet.owner) UNION ALL SELECT 'toy', id FROM toy "
           + "WHERE pet IS NOT NULL AND NOT EXISTS (SELECT 1 FROM pet p WHERE p.id = toy.pet)";
 
-  private static final String USURPERS =
+  private static final String LATER_WRITE_WINNERS =
       "SELECT v.\"key\", v.value FROM verdigris_conflicts v "
           + "JOIN crsql_changes w ON w.\"table\" = 'member' AND w.cid = v.columns "
           + "AND w.pk = v.pk "
@@ -33,7 +33,7 @@ final class ConflictsAtRest {
           + "AND h.pk = v.other_pk WHERE v.table_name = 'member' "
           + "AND CAST(h.ts AS INTEGER) > CAST(w.ts AS INTEGER)";
 
-  private static final String WAIT_FOR_NOBODY =
+  private static final String WAITING_FOR_UNUSED_VALUE =
       "SELECT \"key\", columns, value "
           + "FROM verdigris_conflicts WHERE table_name = 'member' AND NOT EXISTS (SELECT 1 "
           + "FROM member m WHERE value = CASE columns WHEN 'email' THEN m.email "
@@ -42,7 +42,7 @@ final class ConflictsAtRest {
   private final SimCluster cluster;
   private final List<List<List<@Nullable String>>> tables;
 
-  private ConflictsAtRest(SimCluster cluster, int nodes) {
+  private ConstraintConflictCheck(SimCluster cluster, int nodes) {
     this.cluster = cluster;
     this.tables =
         IntStream.range(0, nodes)
@@ -51,45 +51,43 @@ final class ConflictsAtRest {
             .toList();
   }
 
-  /// Runs until what the schema says of rows without a parent is done, for at most `max`. Until
-  /// then all nodes list the same.
+  /// Checks that all nodes list the same conflicts, then runs for at most `max` until all orphaned
+  /// rows are resolved.
   static void await(SimCluster cluster, int nodes, Duration max) {
-    new ConflictsAtRest(cluster, nodes).sameEverywhere("verdigris_conflicts", CONFLICTS);
+    new ConstraintConflictCheck(cluster, nodes)
+        .assertSameOnAllNodes("verdigris_conflicts", CONFLICTS);
     for (Duration left = max;
         !left.isNegative()
-            && !new ConflictsAtRest(cluster, 1).rows(0, "verdigris_conflicts", ORPHANS).isEmpty();
-        left = left.minus(LOOK)) {
-      cluster.run(LOOK);
-      cluster.runToAgreement();
+            && !new ConstraintConflictCheck(cluster, 1)
+                .rows(0, "verdigris_conflicts", ORPHANS)
+                .isEmpty();
+        left = left.minus(POLL_INTERVAL)) {
+      cluster.run(POLL_INTERVAL);
+      cluster.awaitConvergence();
     }
   }
 
   static void check(SimCluster cluster, int nodes) {
-    new ConflictsAtRest(cluster, nodes).check();
+    new ConstraintConflictCheck(cluster, nodes).check();
   }
 
   private void check() {
-    List<List<@Nullable String>> conflicts = sameEverywhere("verdigris_conflicts", CONFLICTS);
-    sameEverywhere("member", "SELECT id, entry, email, login FROM member ORDER BY id");
-    assertThat(rows(0, "verdigris_conflicts", ORPHANS))
-        .as("rows without a parent that nobody has settled")
-        .isEmpty();
+    List<List<@Nullable String>> conflicts = assertSameOnAllNodes("verdigris_conflicts", CONFLICTS);
+    assertSameOnAllNodes("member", "SELECT id, entry, email, login FROM member ORDER BY id");
+    assertThat(rows(0, "verdigris_conflicts", ORPHANS)).as("unresolved orphaned rows").isEmpty();
     assertThat(
-            rows(
-                0,
-                "journal",
-                "SELECT id FROM journal WHERE entry = '" + Workload.LEFT_BEHIND + "'"))
-        .as("rows of dropped tables in new ones")
+            rows(0, "journal", "SELECT id FROM journal WHERE entry = '" + Workload.STALE_ROW + "'"))
+        .as("rows of dropped tables in recreated tables")
         .isEmpty();
-    assertThat(rows(0, "toy", CHILDREN_OF_NOBODY))
-        .as("rows without a parent that are not even listed")
+    assertThat(rows(0, "toy", ROWS_WITHOUT_PARENT))
+        .as("orphaned rows not listed as conflicts")
         .isEmpty();
     if (conflicts.stream().anyMatch(conflict -> conflict.contains("member"))) {
-      assertThat(cluster.query(0, WAIT_FOR_NOBODY))
-          .as("members who wait for what nobody has")
+      assertThat(cluster.query(0, WAITING_FOR_UNUSED_VALUE))
+          .as("members waiting for an unused unique value")
           .isEmpty();
-      assertThat(cluster.query(0, USURPERS))
-          .as("members who have what was written to another one before")
+      assertThat(cluster.query(0, LATER_WRITE_WINNERS))
+          .as("members that won a unique value despite a later write")
           .isEmpty();
     }
     assertThat(
@@ -98,15 +96,20 @@ final class ConflictsAtRest {
                 "member",
                 "SELECT id FROM journal j WHERE entry = 'member' "
                     + "AND NOT EXISTS (SELECT 1 FROM member WHERE entry = j.id)"))
-        .as("members that are lost")
+        .as("lost members")
         .isEmpty();
-    assertThat(rows(0, "pet", "SELECT id FROM toy WHERE pet IS NULL AND id >= " + Workload.KEEPERS))
-        .as("pets that are lost")
+    assertThat(
+            rows(
+                0,
+                "pet",
+                "SELECT id FROM toy WHERE pet IS NULL AND id >= " + Workload.FIRST_PERMANENT_OWNER))
+        .as("lost pets")
         .isEmpty();
   }
 
-  /// Nodes may have a list of conflicts that is empty, and others none.
-  private List<List<@Nullable String>> sameEverywhere(String table, String query) {
+  /// Asserts that a query returns the same rows on every node. A missing table counts as empty,
+  /// because some nodes may never have created the conflicts table.
+  private List<List<@Nullable String>> assertSameOnAllNodes(String table, String query) {
     List<List<@Nullable String>> first = rows(0, table, query);
     for (int node = 1; node < tables.size(); node++) {
       assertThat(rows(node, table, query)).as("%s of node %d", table, node).isEqualTo(first);

@@ -12,11 +12,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a database through plain SQL, the way a client would.
-final class Tables {
-  /// @param keys the columns of the primary key, in its order
-  /// @param columns the others
-  private record Shape(String table, List<String> keys, List<String> columns) {
+/// Accesses a database with plain SQL, as a client would.
+final class SqlAccess {
+  /// The columns of a table.
+  ///
+  ///
+  /// @param keys the primary key columns, in key order
+  /// @param columns the remaining columns
+  private record TableColumns(String table, List<String> keys, List<String> columns) {
     String select() {
       var all = new ArrayList<>(keys);
       all.addAll(columns);
@@ -25,59 +28,61 @@ final class Tables {
   }
 
   /// The tables of [Workload#SCHEMA].
-  private static final List<Shape> SHAPES =
+  private static final List<TableColumns> TABLES =
       List.of(
-          new Shape("service", List.of("id"), List.of("name", "port", "note")),
-          new Shape("tag", List.of("host", "tag"), List.of()),
-          new Shape("piece", List.of("lot", "number"), List.of("body")));
+          new TableColumns("service", List.of("id"), List.of("name", "port", "note")),
+          new TableColumns("tag", List.of("host", "tag"), List.of()),
+          new TableColumns("piece", List.of("lot", "number"), List.of("body")));
 
-  /// The tables of [Workload#SCHEMA_LATER].
-  private static final List<Shape> SHAPES_LATER =
+  /// The tables of [Workload#MIGRATED_SCHEMA].
+  private static final List<TableColumns> MIGRATED_TABLES =
       List.of(
-          new Shape("service", List.of("id"), List.of("name", "port", "note", "zone")),
-          SHAPES.get(1),
-          SHAPES.get(2),
-          new Shape("lease", List.of("id"), List.of("holder")));
+          new TableColumns("service", List.of("id"), List.of("name", "port", "note", "zone")),
+          TABLES.get(1),
+          TABLES.get(2),
+          new TableColumns("lease", List.of("id"), List.of("holder")));
 
-  private static final Shape JOURNAL = new Shape("journal", List.of("id"), List.of("entry"));
+  private static final TableColumns JOURNAL =
+      new TableColumns("journal", List.of("id"), List.of("entry"));
 
-  private Tables() {}
+  private SqlAccess() {}
 
-  /// Whether [#rows] has the rows of a table.
-  static boolean areShown(String table) {
+  /// Returns whether [#rows] includes a table.
+  static boolean isCompared(String table) {
     return table.equals(JOURNAL.table())
-        || SHAPES_LATER.stream().anyMatch(shape -> shape.table().equals(table));
+        || MIGRATED_TABLES.stream().anyMatch(tableColumns -> tableColumns.table().equals(table));
   }
 
-  /// Everything a client can see.
+  /// Returns all rows that a client can see.
   ///
-  /// @param later whether the tables are those of [Workload#SCHEMA_LATER]
-  static SortedMap<RowKey, SortedMap<String, SqlValue>> rows(Replica replica, boolean later) {
+  ///
+  /// @param migrated whether the database uses [Workload#MIGRATED_SCHEMA]
+  static SortedMap<RowKey, SortedMap<String, SqlValue>> rows(Replica replica, boolean migrated) {
     var rows = new TreeMap<RowKey, SortedMap<String, SqlValue>>();
-    var shapes = new ArrayList<>(later ? SHAPES_LATER : SHAPES);
+    var tables = new ArrayList<>(migrated ? MIGRATED_TABLES : TABLES);
     if (!query(replica, "SELECT 1 FROM sqlite_schema WHERE name = 'journal'").isEmpty()) {
-      shapes.add(JOURNAL);
+      tables.add(JOURNAL);
     }
-    for (Shape shape : shapes) {
+    for (TableColumns tableColumns : tables) {
       read(
           replica,
-          shape.select(),
+          tableColumns.select(),
           row -> {
             var keys = new ArrayList<SqlValue>();
-            for (int i = 0; i < shape.keys().size(); i++) {
+            for (int i = 0; i < tableColumns.keys().size(); i++) {
               keys.add(value(row, i));
             }
             var values = new TreeMap<String, SqlValue>();
-            for (int i = 0; i < shape.columns().size(); i++) {
-              values.put(shape.columns().get(i), value(row, shape.keys().size() + i));
+            for (int i = 0; i < tableColumns.columns().size(); i++) {
+              values.put(tableColumns.columns().get(i), value(row, tableColumns.keys().size() + i));
             }
-            rows.put(new RowKey(shape.table(), PackedKey.pack(keys)), values);
+            rows.put(new RowKey(tableColumns.table(), PackedKey.pack(keys)), values);
           });
     }
     return rows;
   }
 
-  /// The rows of a query, each value as text.
+  /// Runs a query and returns each value as a string.
   static List<List<@Nullable String>> query(Replica replica, String sql) {
     var rows = new ArrayList<List<@Nullable String>>();
     read(
@@ -125,7 +130,7 @@ final class Tables {
     };
   }
 
-  /// Runs statements as one transaction of a client's session.
+  /// Runs statements within a client's transaction.
   static void run(LocalSession session, List<Workload.Sql> statements) {
     for (Workload.Sql sql : statements) {
       try (Statement statement = session.prepare(sql.text())) {

@@ -9,15 +9,15 @@ import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.MessageCodec;
 import dev.verdigris.wire.SyncCodec;
 
-/// Turns messages into bytes and back, as a transport does, and insists that nothing changes.
-final class OverTheWire {
-  private OverTheWire() {}
+/// Encodes and decodes messages as a transport does, and asserts that they are unchanged.
+final class CodecRoundTrip {
+  private CodecRoundTrip() {}
 
   static Message pass(Message message) {
     try {
       return same(message, MessageCodec.decode(MessageCodec.encode(message)));
     } catch (MalformedMessage e) {
-      throw new InvariantViolation("our own message is malformed: " + e.getMessage());
+      throw new InvariantViolation("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
@@ -25,18 +25,18 @@ final class OverTheWire {
     try {
       return same(message, SyncCodec.decode(SyncCodec.encode(message)));
     } catch (MalformedMessage e) {
-      throw new InvariantViolation("our own message is malformed: " + e.getMessage());
+      throw new InvariantViolation("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
   private static <T> T same(T sent, Decoded<T> decoded) {
     return switch (decoded) {
       case Decoded.Known<T>(var received, _) -> {
-        LazyAssert.hold(received.equals(sent), () -> "sent " + sent + ", received " + received);
+        LazyAssert.check(received.equals(sent), () -> "sent " + sent + ", received " + received);
         yield received;
       }
       case Decoded.Unknown<T>(var kind) ->
-          throw new InvariantViolation("our own message is of unknown kind " + kind);
+          throw new InvariantViolation("an encoded message has the unknown kind " + kind);
     };
   }
 }

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/// Lets faults happen from now until a given moment, at which every one of them has undone itself.
-/// Only clocks stay as they are: nothing ever promises that they agree.
-public final class Chaos {
+/// Injects faults until a deadline, by which all of them have been reverted. Clock offsets remain,
+/// because the protocols never assume synchronized clocks.
+public final class FaultInjector {
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(8);
-  private static final Duration SPELL_MIN = Duration.ofMillis(500);
-  private static final Duration SPELL_MAX = Duration.ofSeconds(12);
+  private static final Duration FAULT_DURATION_MIN = Duration.ofMillis(500);
+  private static final Duration FAULT_DURATION_MAX = Duration.ofSeconds(12);
   private static final Duration CLOG_MAX = Duration.ofSeconds(8);
   private static final double LOSS_MAX = 0.3;
   private static final double DUPLICATION_MAX = 0.3;
@@ -32,31 +32,33 @@ public final class Chaos {
   private final FaultyHosts hosts;
   private final long endNanos;
 
-  public Chaos(Schedule schedule, SimNetwork network, FaultyHosts hosts, Duration howLong) {
+  public FaultInjector(
+      Schedule schedule, SimNetwork network, FaultyHosts hosts, Duration duration) {
     this.schedule = schedule;
     this.network = network;
     this.hosts = hosts;
-    endNanos = schedule.elapsedNanos() + howLong.toNanos();
+    endNanos = schedule.elapsedNanos() + duration.toNanos();
   }
 
-  public void begin(Fault fault, SeededRandom chance) {
-    RandomGenerator random = chance.stream(fault.name());
+  public void begin(Fault fault, SeededRandom seededRandom) {
+    RandomGenerator random = seededRandom.stream(fault.name());
     switch (fault) {
-      case LOSS -> weather(random, LOSS_MAX, (now, share) -> now.withLoss(share));
+      case LOSS -> degradeNetwork(random, LOSS_MAX, (now, share) -> now.withLoss(share));
       case DUPLICATION ->
-          weather(random, DUPLICATION_MAX, (now, share) -> now.withDuplication(share));
-      case REORDERING -> weather(random, REORDERING_MAX, (now, share) -> now.withReordering(share));
-      case DELAY -> spells(random, () -> slowLinks(random));
-      case PARTITION -> spells(random, () -> partition(random));
-      case ONE_WAY_CUT -> spells(random, () -> oneWayCut(random));
-      case CLOGGED_LINKS -> spells(random, () -> clog(random));
-      case CRASH -> spells(random, () -> crash(random, spell(random)));
+          degradeNetwork(random, DUPLICATION_MAX, (now, share) -> now.withDuplication(share));
+      case REORDERING ->
+          degradeNetwork(random, REORDERING_MAX, (now, share) -> now.withReordering(share));
+      case DELAY -> repeat(random, () -> slowLinks(random));
+      case PARTITION -> repeat(random, () -> partition(random));
+      case ONE_WAY_CUT -> repeat(random, () -> oneWayCut(random));
+      case CLOGGED_LINKS -> repeat(random, () -> clog(random));
+      case CRASH -> repeat(random, () -> crash(random, faultDuration(random)));
       case MASS_CRASH -> schedule.at(between(random), () -> massCrash(random));
-      case POWER_LOSS -> spells(random, () -> losePower(random));
+      case POWER_LOSS -> repeat(random, () -> losePower(random));
       case ABSENCE -> crash(random, endNanos - schedule.elapsedNanos());
-      case SLOW_DISK -> spells(random, () -> slowDisk(random));
-      case FAILED_APPLY -> spells(random, () -> failedApplies(random));
-      case POISONED_CHANGE -> spells(random, () -> refuseChanges(random));
+      case SLOW_DISK -> repeat(random, () -> slowDisk(random));
+      case FAILED_APPLY -> repeat(random, () -> failedApplies(random));
+      case POISONED_CHANGE -> repeat(random, () -> rejectChanges(random));
       case SCHEMA_CHANGE -> {
         for (int host = 0; host < hosts.count(); host++) {
           int changing = host;
@@ -65,7 +67,7 @@ public final class Chaos {
       }
       case CLOCK_SKEW -> skewClocks(random);
       case CLOCK_JUMP ->
-          spells(
+          repeat(
               random,
               () ->
                   hosts.shiftClock(
@@ -77,19 +79,19 @@ public final class Chaos {
     NetworkConditions of(NetworkConditions now, double share);
   }
 
-  /// One kind of bad weather over the whole time.
-  private void weather(RandomGenerator random, double shareMax, Change change) {
+  /// Degrades one network property until the deadline.
+  private void degradeNetwork(RandomGenerator random, double shareMax, Change change) {
     double share = random.nextDouble(shareMax);
-    become(now -> change.of(now, share));
-    schedule.at(endNanos, () -> become(now -> change.of(now, 0)));
+    updateConditions(now -> change.of(now, share));
+    schedule.at(endNanos, () -> updateConditions(now -> change.of(now, 0)));
   }
 
-  private void become(UnaryOperator<NetworkConditions> change) {
-    network.weather(change.apply(network.weather()));
+  private void updateConditions(UnaryOperator<NetworkConditions> change) {
+    network.setConditions(change.apply(network.conditions()));
   }
 
-  /// Repeats a fault, with pauses, until the end.
-  private void spells(RandomGenerator random, Runnable fault) {
+  /// Repeats a fault at random intervals until the deadline.
+  private void repeat(RandomGenerator random, Runnable fault) {
     long at =
         schedule.elapsedNanos() + SeededRandom.between(PAUSE_MIN, PAUSE_MAX, random).toNanos();
     if (at < endNanos) {
@@ -97,17 +99,17 @@ public final class Chaos {
           at,
           () -> {
             fault.run();
-            spells(random, fault);
+            repeat(random, fault);
           });
     }
   }
 
-  /// @return nanoseconds from now to the end of a spell
-  private long spell(RandomGenerator random) {
-    return SeededRandom.between(SPELL_MIN, SPELL_MAX, random).toNanos();
+  /// Returns a random fault duration in nanoseconds.
+  private long faultDuration(RandomGenerator random) {
+    return SeededRandom.between(FAULT_DURATION_MIN, FAULT_DURATION_MAX, random).toNanos();
   }
 
-  /// Some moment from now to the end.
+  /// Returns a random moment between now and the deadline.
   private long between(RandomGenerator random) {
     return random.nextLong(schedule.elapsedNanos(), endNanos);
   }
@@ -122,8 +124,8 @@ public final class Chaos {
 
   private void slowLinks(RandomGenerator random) {
     Duration delay = SeededRandom.between(Duration.ofMillis(50), DELAY_MAX, random);
-    become(now -> now.withDelay(delay));
-    undoAfter(spell(random), () -> become(now -> now.withDelay(Duration.ZERO)));
+    updateConditions(now -> now.withDelay(delay));
+    undoAfter(faultDuration(random), () -> updateConditions(now -> now.withDelay(Duration.ZERO)));
   }
 
   private void partition(RandomGenerator random) {
@@ -139,35 +141,35 @@ public final class Chaos {
         }
       }
     }
-    cut(links, spell(random));
+    cut(links, faultDuration(random));
   }
 
   private void oneWayCut(RandomGenerator random) {
     int host = anyHost(random);
-    boolean deaf = random.nextBoolean();
+    boolean inbound = random.nextBoolean();
     var links = new ArrayList<int[]>();
     for (int other = 0; other < hosts.count(); other++) {
       if (other != host && random.nextInt(4) != 0) {
-        links.add(deaf ? new int[] {other, host} : new int[] {host, other});
+        links.add(inbound ? new int[] {other, host} : new int[] {host, other});
       }
     }
-    cut(links, spell(random));
+    cut(links, faultDuration(random));
   }
 
   private void cut(List<int[]> links, long nanos) {
     links.forEach(link -> network.cut(link[0], link[1]));
-    undoAfter(nanos, () -> links.forEach(link -> network.mend(link[0], link[1])));
+    undoAfter(nanos, () -> links.forEach(link -> network.restore(link[0], link[1])));
   }
 
-  /// For less time than what breaks a connection.
+  /// Stalls a host's links for less than the idle timeout, so that connections survive.
   private void clog(RandomGenerator random) {
     int host = anyHost(random);
-    boolean deaf = random.nextBoolean();
-    long nanos = Math.min(spell(random), CLOG_MAX.toNanos());
+    boolean inbound = random.nextBoolean();
+    long nanos = Math.min(faultDuration(random), CLOG_MAX.toNanos());
     for (int other = 0; other < hosts.count(); other++) {
       if (other != host) {
-        int from = deaf ? other : host;
-        int to = deaf ? host : other;
+        int from = inbound ? other : host;
+        int to = inbound ? host : other;
         network.clog(from, to);
         undoAfter(nanos, () -> network.unclog(from, to));
       }
@@ -183,21 +185,21 @@ public final class Chaos {
         crashed.add(host);
       }
     }
-    undoAfter(spell(random), () -> crashed.forEach(hosts::restart));
+    undoAfter(faultDuration(random), () -> crashed.forEach(hosts::restart));
   }
 
   private void losePower(RandomGenerator random) {
     int host = anyHost(random);
     if (hosts.isUp(host)) {
       hosts.losePower(host);
-      undoAfter(spell(random), () -> hosts.restart(host));
+      undoAfter(faultDuration(random), () -> hosts.restart(host));
     }
   }
 
-  private void refuseChanges(RandomGenerator random) {
+  private void rejectChanges(RandomGenerator random) {
     int host = anyHost(random);
-    hosts.refuseChanges(host, true);
-    undoAfter(spell(random), () -> hosts.refuseChanges(host, false));
+    hosts.rejectChanges(host, true);
+    undoAfter(faultDuration(random), () -> hosts.rejectChanges(host, false));
   }
 
   private void crash(RandomGenerator random, long nanos) {
@@ -211,13 +213,13 @@ public final class Chaos {
   private void slowDisk(RandomGenerator random) {
     int host = anyHost(random);
     hosts.slowDisk(host, SeededRandom.between(Duration.ofMillis(5), SLOW_MAX, random));
-    undoAfter(spell(random), () -> hosts.slowDisk(host, Duration.ZERO));
+    undoAfter(faultDuration(random), () -> hosts.slowDisk(host, Duration.ZERO));
   }
 
   private void failedApplies(RandomGenerator random) {
     int host = anyHost(random);
     hosts.failApplies(host, random.nextDouble(FAILED_MAX));
-    undoAfter(spell(random), () -> hosts.failApplies(host, 0));
+    undoAfter(faultDuration(random), () -> hosts.failApplies(host, 0));
   }
 
   private void skewClocks(RandomGenerator random) {

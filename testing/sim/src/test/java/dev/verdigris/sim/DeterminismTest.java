@@ -10,26 +10,26 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class SameSeedSameRunTest {
+class DeterminismTest {
   private static final int NODES = 5;
   private static final int SEEDS = 2;
   private static final List<SimStats> FIRST =
-      LongStream.rangeClosed(1, SEEDS).mapToObj(SameSeedSameRunTest::run).toList();
+      LongStream.rangeClosed(1, SEEDS).mapToObj(DeterminismTest::run).toList();
 
   @Test
-  void aSeedRunsTheSameWayAgain() {
+  void sameSeedGivesSameTrace() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       assertThat(run(seed)).as("seed %d", seed).isEqualTo(FIRST.get((int) seed - 1));
     }
   }
 
   @Test
-  void seedsDiffer() {
+  void differentSeedsGiveDifferentTraces() {
     assertThat(FIRST).extracting(SimStats::traceHash).doesNotHaveDuplicates();
   }
 
   @Test
-  void aSeedRunsTheSameWayInAnotherJvm() throws Exception {
+  void sameSeedGivesSameTraceInAnotherJvm() throws Exception {
     String java = ProcessHandle.current().info().command().orElseThrow();
     var process =
         new ProcessBuilder(
@@ -39,16 +39,16 @@ class SameSeedSameRunTest {
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                SameSeedSameRunTest.class.getName())
+                DeterminismTest.class.getName())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).isZero();
-    assertThat(said.trim()).isEqualTo(hashes());
+    assertThat(output.trim()).isEqualTo(hashes());
   }
 
   @Test
-  void turningMessagesIntoBytesChangesNothing() {
+  void encodingMessagesDoesNotChangeTrace() {
     assertThat(run(3, true).traceHash()).isEqualTo(run(3, false).traceHash());
   }
 
@@ -75,7 +75,7 @@ class SameSeedSameRunTest {
             encoded,
             Duration.ofMinutes(5));
     try (var cluster = new SimCluster(config, seed)) {
-      return cluster.runToRest();
+      return cluster.runWorkload();
     }
   }
 }

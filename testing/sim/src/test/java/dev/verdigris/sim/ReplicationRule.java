@@ -10,31 +10,32 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// The rules by which nodes that part end with the same tables, rows and conflicts, each with a way
-/// to break it.
-enum RuleOfTables {
-  /// Without it two nodes give one key to two rows, as with SQLite's own: the greatest, plus one.
-  NODES_PICK_KEYS_THAT_NO_OTHER_PICKS(
-      "members that are lost",
+/// The rules that make partitioned nodes converge on the same tables, rows and conflicts, each with
+/// an injected bug that breaks it.
+enum ReplicationRule {
+  /// Without this rule, two nodes assign the same key to different rows, as SQLite's default of the
+  /// maximum plus one does.
+  GENERATED_KEYS_ARE_UNIQUE_ACROSS_NODES(
+      "lost members",
       () ->
-          clients(
+          rewritingSql(
               sql ->
                   sql.replace(
                       "member (entry, email, login) VALUES (",
                       "member (id, entry, email, login) VALUES ("
                           + "(SELECT ifnull(max(id), 0) + 1 FROM member), "))),
 
-  WHO_WROTE_A_UNIQUE_VALUE_FIRST_HAS_IT("verdigris_conflicts", () -> Bugs.FORGOTTEN_TIMES),
+  EARLIEST_WRITE_WINS_UNIQUE_VALUE("verdigris_conflicts", () -> Bugs.TIMESTAMPS_DISCARDED),
 
-  /// Without it the row goes that has lost.
-  A_ROW_WAITS_FOR_ITS_UNIQUE_VALUE(
-      "members that are lost",
+  /// Without this rule, the row that loses a `UNIQUE` conflict disappears.
+  ROW_LOSING_UNIQUE_CONFLICT_IS_KEPT(
+      "lost members",
       () ->
-          clients(
+          rewritingSql(
               sql -> sql.replace("TEXT UNIQUE, login", "TEXT UNIQUE ON CONFLICT IGNORE, login"))),
 
-  /// Without it a node takes what a row shows for what was written to it.
-  WHAT_A_WAITING_ROW_IS_TOLD_IS_KEPT(
+  /// Without this rule, a node mistakes a row's placeholder for the value that was written.
+  LOSING_ROW_KEEPS_ITS_WRITTEN_VALUE(
       changes ->
           changes.stream()
               .map(
@@ -46,14 +47,14 @@ enum RuleOfTables {
                           : change)
               .toList()),
 
-  /// Without it they stay where the parent was deleted without knowing of them.
-  ROWS_OF_A_DELETED_PARENT_GO_AS_THE_SCHEMA_SAYS(
+  /// Without this rule, child rows remain on a node that deleted their parent concurrently.
+  ON_DELETE_ACTIONS_APPLY_TO_ORPHANS(
       without(change -> change.table().equals("pet") && change.causalLength() % 2 == 0)),
 
-  A_TABLE_IS_ON_ALL_NODES(without(RuleOfTables::isOfSchema)),
+  TABLE_DEFINITIONS_REPLICATE(without(ReplicationRule::isOfSchema)),
 
-  /// Without it each node keeps its own.
-  OF_TWO_DEFINITIONS_THE_SAME_ONE_WINS(
+  /// Without this rule, each node keeps its own definition.
+  CONFLICTING_DEFINITIONS_CONVERGE(
       changes ->
           changes.stream()
               .map(
@@ -70,58 +71,61 @@ enum RuleOfTables {
                           : change)
               .toList()),
 
-  /// Without it nodes that hear of a drop late, or of a definition again, have the table.
-  A_DROP_IS_REMEMBERED(
+  /// Without this rule, a table survives on nodes that receive the drop late or the definition
+  /// again.
+  DROPPED_TABLE_STAYS_DROPPED(
       without(
           change ->
               isOfSchema(change)
                   && change.column().equals("definition")
                   && change.value().equals(SqlValue.NULL))),
 
-  /// Without it a table of the same name begins with the rows of the one before, and one that is
-  /// renamed leaves its own behind.
+  /// Without this rule, a recreated table starts with the old rows, and a renamed table leaves its
+  /// rows under the old name.
   THE_ROWS_OF_A_DROPPED_TABLE_ARE_DELETED(
       without(change -> change.table().startsWith("made") && change.causalLength() % 2 == 0)),
 
-  /// Without it they are lost.
-  ROWS_WAIT_FOR_THEIR_TABLE("as gone instead", RuleOfTables::impatience);
+  /// Without this rule, rows that arrive before their table are lost.
+  ROWS_ARRIVING_BEFORE_TABLE_ARE_KEPT(
+      "as absent instead", ReplicationRule::dropRowsOfUnknownTables);
 
-  /// What is said when the rule is broken, as a pattern.
+  /// A regular expression for the failure message when the rule is broken.
   final String symptom;
 
   private final Supplier<BugInjection> bug;
 
-  RuleOfTables(String symptom, Supplier<BugInjection> bug) {
+  ReplicationRule(String symptom, Supplier<BugInjection> bug) {
     this.symptom = symptom;
     this.bug = bug;
   }
 
-  /// One node merges something else, and has other rows or tables in the end.
-  RuleOfTables(UnaryOperator<List<Change>> merged) {
-    this("hold the same versions but|as gone instead", () -> merging(merged));
+  /// Creates a rule whose bug alters the changes that one node merges, so that its rows or tables
+  /// diverge.
+  ReplicationRule(UnaryOperator<List<Change>> merged) {
+    this("have the same versions but|as absent instead", () -> merging(merged));
   }
 
   BugInjection broken() {
     return bug.get();
   }
 
-  /// All clients say something else.
-  private static BugInjection clients(UnaryOperator<String> said) {
+  /// Rewrites the SQL of all clients.
+  private static BugInjection rewritingSql(UnaryOperator<String> rewrite) {
     return new BugInjection() {
       @Override
-      public List<Workload.Sql> sent(int host, List<Workload.Sql> statements) {
+      public List<Workload.Sql> filterStatements(int host, List<Workload.Sql> statements) {
         return statements.stream()
-            .map(sql -> new Workload.Sql(said.apply(sql.text()), sql.values()))
+            .map(sql -> new Workload.Sql(rewrite.apply(sql.text()), sql.values()))
             .toList();
       }
     };
   }
 
-  /// One node merges something else.
+  /// Rewrites the changes that one node merges.
   private static BugInjection merging(UnaryOperator<List<Change>> merged) {
     return new BugInjection() {
       @Override
-      public List<Changeset> applied(int host, List<Changeset> batch) {
+      public List<Changeset> filterBatch(int host, List<Changeset> batch) {
         return host != 1
             ? batch
             : batch.stream()
@@ -160,13 +164,13 @@ enum RuleOfTables {
         change.seq());
   }
 
-  /// One node has no room for rows of tables that it has not heard of.
-  private static BugInjection impatience() {
+  /// Makes one node drop the rows of tables whose definition it has not received.
+  private static BugInjection dropRowsOfUnknownTables() {
     var known = new TreeSet<String>();
     return merging(
         changes -> {
           changes.stream()
-              .filter(RuleOfTables::isOfSchema)
+              .filter(ReplicationRule::isOfSchema)
               .forEach(
                   change -> {
                     try {

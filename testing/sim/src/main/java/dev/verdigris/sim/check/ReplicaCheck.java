@@ -6,18 +6,19 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// A node's books claim what its rows show, no more and no less.
+/// Checks that a node's version vector and its rows agree.
 ///
-/// The model has seen every transaction ever committed, so it knows which one each surviving value
-/// comes from. A node that claims to hold that transaction must show that value; and a node that
-/// shows a row must hold at least one whole transaction that wrote it. What the model knows to be
-/// overwritten may be absent: a peer may have answered that it is cleared.
-public final class Claims {
-  private Claims() {}
+/// The model has seen every committed transaction, so it knows which one wrote each surviving
+/// value. A node that has applied that transaction must show the value, and a node that shows a row
+/// must have at least one complete transaction that wrote it. Overwritten values may be absent,
+/// because a peer may have reported their version as cleared.
+public final class ReplicaCheck {
+  private ReplicaCheck() {}
 
-  /// Holds at any moment.
+  /// Checks the invariants that hold at all times.
   ///
-  /// @throws dev.verdigris.model.InvariantViolation if it does not
+  ///
+  /// @throws dev.verdigris.model.InvariantViolation if one is violated
   public static void checkAlways(ReplicaState node, ModelReplica model) {
     for (Map.Entry<RowKey, ModelReplica.Row> entry : model.rows().entrySet()) {
       checkClaimed(node, entry.getKey(), entry.getValue());
@@ -25,15 +26,15 @@ public final class Claims {
     for (RowKey key : node.rows().keySet()) {
       ModelReplica.@Nullable Row row = model.rows().get(key);
       if (row == null) {
-        throw new InvariantViolation(node.node() + " shows a row nobody wrote: " + key);
+        throw new InvariantViolation(node.node() + " shows a row that was never written: " + key);
       }
-      LazyAssert.hold(
+      LazyAssert.check(
           row.writers().stream().anyMatch(node::holds),
           () ->
               node.node()
                   + " shows "
                   + key
-                  + " but holds none of the versions that wrote it: "
+                  + " but has applied none of the versions that wrote it: "
                   + row.writers());
     }
   }
@@ -41,14 +42,14 @@ public final class Claims {
   private static void checkClaimed(ReplicaState node, RowKey key, ModelReplica.Row row) {
     @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
     if (!row.isAlive() || row.cells().isEmpty()) {
-      LazyAssert.hold(
-          !node.holds(row.lifeOrigin()) || (shown != null) == row.isAlive(),
+      LazyAssert.check(
+          !node.holds(row.causalLengthOrigin()) || (shown != null) == row.isAlive(),
           () ->
               node.node()
-                  + " holds "
-                  + row.lifeOrigin()
+                  + " has applied "
+                  + row.causalLengthOrigin()
                   + " but "
-                  + (shown == null ? "lacks " : "still shows ")
+                  + (shown == null ? "is missing " : "still shows ")
                   + key
                   + ": "
                   + row);
@@ -57,18 +58,18 @@ public final class Claims {
         .forEach(
             (column, cell) -> {
               if (node.holds(cell.origin())) {
-                LazyAssert.hold(
+                LazyAssert.check(
                     shown != null && sameValue(cell.value(), shown.get(column)),
                     () ->
                         node.node()
-                            + " holds "
+                            + " has applied "
                             + cell.origin()
                             + " but shows "
                             + key
                             + " "
                             + column
                             + " as "
-                            + (shown == null ? "gone" : shown.get(column))
+                            + (shown == null ? "absent" : shown.get(column))
                             + " instead of "
                             + cell.value()
                             + ": "
@@ -77,38 +78,39 @@ public final class Claims {
             });
   }
 
-  /// Holds once everything has arrived everywhere.
+  /// Checks the invariants that hold after convergence.
   ///
-  /// @throws dev.verdigris.model.InvariantViolation if it does not
-  public static void checkAtRest(ReplicaState node, ModelReplica model) {
+  ///
+  /// @throws dev.verdigris.model.InvariantViolation if one is violated
+  public static void checkConverged(ReplicaState node, ModelReplica model) {
     checkAlways(node, model);
     model
         .rows()
         .forEach(
             (key, row) -> {
               @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
-              LazyAssert.hold(
+              LazyAssert.check(
                   (shown != null) == row.isAlive(),
                   () ->
                       node.node()
-                          + " at rest "
-                          + (shown == null ? "lacks " : "still shows ")
+                          + " after convergence "
+                          + (shown == null ? "is missing " : "still shows ")
                           + key
                           + ": "
                           + row);
               row.cells()
                   .forEach(
                       (column, cell) ->
-                          LazyAssert.hold(
+                          LazyAssert.check(
                               shown != null && sameValue(cell.value(), shown.get(column)),
                               () ->
                                   node.node()
-                                      + " at rest shows "
+                                      + " after convergence shows "
                                       + key
                                       + " "
                                       + column
                                       + " as "
-                                      + (shown == null ? "gone" : shown.get(column))
+                                      + (shown == null ? "absent" : shown.get(column))
                                       + ": "
                                       + row));
             });

@@ -1,0 +1,67 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.sim.check.ModelReplica;
+import dev.verdigris.sim.check.ReplicaCheck;
+import dev.verdigris.sim.check.ReplicaState;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Records every transaction committed on any node, which defines the expected converged state.
+final class CommitLedger {
+  private final ModelReplica model = new ModelReplica();
+  private final TreeMap<ActorId, ActorVersions> expected = new TreeMap<>();
+  private long commits;
+
+  /// Records a local commit.
+  ///
+  ///
+  /// @param chunks the complete transaction, read back immediately after the commit
+  void committed(ActorId actor, ActorVersions own, List<Changeset.Full> chunks) {
+    commits++;
+    expected.put(actor, own);
+    chunks.forEach(
+        chunk ->
+            model.merge(
+                new Changeset.Full(
+                    chunk.actor(),
+                    chunk.version(),
+                    chunk.changes().stream()
+                        .filter(change -> SqlAccess.isCompared(change.table()))
+                        .toList(),
+                    chunk.seqs(),
+                    chunk.lastSeq(),
+                    chunk.timestamp())));
+  }
+
+  long commits() {
+    return commits;
+  }
+
+  /// Returns the versions of an actor that every node must have after convergence.
+  ActorVersions expected(ActorId actor) {
+    return expected.getOrDefault(actor, ActorVersions.EMPTY);
+  }
+
+  /// Checks a node's rows against its version vector.
+  ///
+  ///
+  /// @throws dev.verdigris.model.InvariantViolation if they contradict each other
+  void checkInvariants(SimHost host) {
+    ReplicaCheck.checkAlways(replicaState(host), model);
+  }
+
+  /// Checks a node after convergence.
+  ///
+  ///
+  /// @throws dev.verdigris.model.InvariantViolation if any data is missing or wrong
+  void checkConverged(SimHost host) {
+    ReplicaCheck.checkConverged(replicaState(host), model);
+  }
+
+  private static ReplicaState replicaState(SimHost host) {
+    return new ReplicaState(host.toString(), host.versionVector(), host.store.rows());
+  }
+}
