@@ -1,4 +1,4 @@
--- What a new application of Laravel begins with.
+-- The initial schema of a new Laravel application.
 create table "users" ("id" integer primary key autoincrement not null, "name" varchar not null, "email" varchar not null, "email_verified_at" datetime, "password" varchar not null, "remember_token" varchar, "created_at" datetime, "updated_at" datetime);
 create unique index "users_email_unique" on "users" ("email");
 create table "password_reset_tokens" ("email" varchar not null, "token" varchar not null, "created_at" datetime, primary key ("email"));

@@ -1,4 +1,4 @@
--- A small library that learns better names, as migrations of Django, Rails and people write them.
+-- A small library whose tables and columns are renamed by Django, Rails and handwritten migrations.
 CREATE TABLE writer (id INTEGER PRIMARY KEY, fullname TEXT NOT NULL UNIQUE);
 CREATE TABLE book (id INTEGER PRIMARY KEY, writer INTEGER NOT NULL REFERENCES writer (id) ON DELETE CASCADE, title TEXT NOT NULL);
 CREATE INDEX book_title ON book (title);

@@ -1,4 +1,4 @@
--- Wholesale, with the tables of Northwind: keys of letters, a reference to the table itself.
+-- Wholesale: the Northwind tables, with alphabetic keys and a self-referencing foreign key.
 CREATE TABLE Categories (CategoryID INTEGER PRIMARY KEY AUTOINCREMENT, CategoryName TEXT, Description TEXT, Picture BLOB);
 CREATE TABLE Customers (CustomerID TEXT, CompanyName TEXT, City TEXT, Country TEXT, PRIMARY KEY (CustomerID));
 CREATE TABLE Employees (EmployeeID INTEGER PRIMARY KEY AUTOINCREMENT, LastName TEXT, BirthDate DATE, ReportsTo INTEGER, FOREIGN KEY (ReportsTo) REFERENCES Employees (EmployeeID));

@@ -260,7 +260,7 @@ class DevNodeTest {
     assertThat(cli.execute("db", "vacuum", socket[0], socket[1])).as(cli.err()).isZero();
     assertThat(cli.out())
         .matches(
-            " INFO verdigris::admin: the database's file had \\d+ MiB"
+            " INFO verdigris::admin: the database file was \\d+ MiB"
                 + ".* \\d+ MiB; writes waited for .* s\n");
     assertThat(cli.execute("db", "vacuum", "--max-wait", "0", socket[0], socket[1])).isEqualTo(2);
   }
@@ -272,7 +272,7 @@ class DevNodeTest {
     assertThat(cli.out()).isEqualTo(" INFO verdigris::admin: the log filter is http=debug\n");
     assertThat(cli.execute("log", "set", "warn,inof", socket[0], socket[1])).isEqualTo(1);
     assertThat(cli.out()).contains("the log filter is warn\n");
-    assertThat(cli.err()).contains("left out of the filter: \"inof\" is neither a level");
+    assertThat(cli.err()).contains("ignored invalid directives: \"inof\" is neither a level");
     assertThat(cli.execute("log", "reset", socket[0], socket[1])).isZero();
     assertThat(cli.out()).endsWith("the log filter is info\n");
   }

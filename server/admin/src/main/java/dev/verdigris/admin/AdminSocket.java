@@ -37,21 +37,24 @@ import tools.jackson.core.JacksonException;
 
 /// Serves the admin socket.
 ///
-/// A frame is four bytes of length, big-endian, and as many of JSON, both ways. A command is
-/// answered with any number of `Log` and `Json` frames and then with `"Success"` or an `Error`;
-/// many commands may follow each other on one connection. The socket has mode 0600 from the moment
-/// it exists: it is made in a folder of mode 0700 and moved to its place. Whatever becomes of the
-/// mode, only our own user and root are answered.
+/// In both directions, a frame is a 4-byte big-endian length followed by that many bytes of JSON.
+/// The response to a command is any number of `Log` and `Json` frames, followed by `"Success"` or
+/// an `Error`. A client may send many commands on one connection, one after another.
+///
+/// The socket has mode 0600 from the moment it is reachable: it is created in a directory with mode
+/// 0700 and then moved to its final path. Even if the mode is changed later, only the node's own
+/// user and root are served.
 public final class AdminSocket implements AutoCloseable {
   static final int COMMAND_BYTES_MAX = 1024 * 1024;
   static final int CONNECTIONS_MAX = 64;
 
-  /// What Unix says in the mode of a file about its kind.
+  /// The bits of a Unix file mode that hold the file type (`S_IFMT`).
   private static final int FILE_KIND = 0xF000;
 
   private static final int SOCKET = 0xC000;
 
-  /// Where the process has no file descriptors left, who waits to be accepted goes on waiting.
+  /// The delay after a failed accept. If the process has run out of file descriptors, the
+  /// connection stays pending and an immediate retry would spin.
   private static final long ACCEPT_PAUSE_NANOS = 1_000_000_000;
 
   private static final System.Logger LOG = System.getLogger(AdminSocket.class.getName());
@@ -77,9 +80,9 @@ public final class AdminSocket implements AutoCloseable {
     this.routes = List.copyOf(routes);
   }
 
-  /// Listens at `path`, replacing a socket that a dead process left there.
+  /// Listens at `path`, replacing a stale socket that a terminated process left there.
   ///
-  /// @throws IOException if the path cannot be used, or a living process listens there
+  /// @throws IOException if the path cannot be used, or another process is listening on it
   public static AdminSocket open(Path path, List<AdminRoute<?>> routes) throws IOException {
     Path place = path.toAbsolutePath();
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -104,23 +107,23 @@ public final class AdminSocket implements AutoCloseable {
     return socket;
   }
 
-  /// Only a socket that nobody listens on may be replaced.
+  /// Throws unless the path is unused or is a socket that no process listens on.
   private static void requireFree(Path place) throws IOException {
     if (!Files.exists(place)) {
       return;
     }
     if (((int) Files.getAttribute(place, "unix:mode") & FILE_KIND) != SOCKET) {
-      throw new FileAlreadyExistsException(place.toString()); // as /dev/null does
+      throw new FileAlreadyExistsException(place.toString()); // for example, /dev/null
     }
     try (SocketPath way = SocketPath.to(place);
         var _ = SocketChannel.open(way.address())) {
-      throw new IOException("another process listens there");
+      throw new IOException("another process is listening on it");
     } catch (ConnectException _) {
-      // Refused: whoever made it is gone.
+      // The connection was refused, so the process that created the socket has exited.
     }
   }
 
-  /// @return what tells the socket from any other that may come to be at its place
+  /// @return the file key, which distinguishes this socket from a later one at the same path
   private static @Nullable Object listen(ServerSocketChannel server, Path place)
       throws IOException {
     Files.createDirectories(Objects.requireNonNull(place.getParent()));
@@ -170,7 +173,11 @@ public final class AdminSocket implements AutoCloseable {
     try (client) {
       UserPrincipal peer = userOf(client);
       if (peer != null && !mayAsk(peer, owner)) {
-        error(client, "this node answers its own user and root, not " + peer.getName());
+        error(
+            client,
+            "permission denied for user "
+                + peer.getName()
+                + ": only the node's own user and root may use the admin socket");
         return;
       }
       while (true) {
@@ -179,21 +186,21 @@ public final class AdminSocket implements AutoCloseable {
           return;
         }
         if (!answer(client, parse(frame))) {
-          error(client, "not a command this node knows");
+          error(client, "unknown admin command or invalid arguments");
           return;
         }
       }
     } catch (ClosedChannelException | EOFException _) {
-      // The client left, or we are closing.
+      // The client disconnected, or the socket is closing.
     } catch (IOException failure) {
-      LOG.log(System.Logger.Level.DEBUG, "admin connection broke", failure);
+      LOG.log(System.Logger.Level.DEBUG, "admin connection failed", failure);
     } finally {
       open.remove(client);
       connections.release();
     }
   }
 
-  /// Null where the system does not tell.
+  /// Returns the user of the client process, or null if the operating system does not report it.
   private static @Nullable UserPrincipal userOf(SocketChannel client) throws IOException {
     return client.supportedOptions().contains(ExtendedSocketOptions.SO_PEERCRED)
         ? client.getOption(ExtendedSocketOptions.SO_PEERCRED).user()
@@ -295,9 +302,9 @@ public final class AdminSocket implements AutoCloseable {
     if (length < 0 || length > COMMAND_BYTES_MAX) {
       error(
           client,
-          "a command of "
+          "the command is too large: "
               + Integer.toUnsignedString(length)
-              + " bytes; at most "
+              + " bytes; the limit is "
               + COMMAND_BYTES_MAX);
       return null;
     }
@@ -319,8 +326,8 @@ public final class AdminSocket implements AutoCloseable {
     }
   }
 
-  /// Stops listening, ends every connection and removes the socket file, unless another process
-  /// has put its own there.
+  /// Stops listening, closes every connection and removes the socket file, unless another process
+  /// has replaced it with its own.
   @Override
   public void close() throws IOException {
     server.close();

@@ -81,7 +81,7 @@ class AdminSocketTest {
 
   @Test
   void aPathMayBeLongerThanThoseOfSocketsMayBe() throws IOException {
-    int bytesMax = 103; // on macOS
+    int bytesMax = 103; // the limit on macOS
     int left = bytesMax - (folder + "//admin.sock").length();
     for (int length : new int[] {left, left + 1, 255}) {
       Path place = folder.resolve("x".repeat(length)).resolve("admin.sock");
@@ -91,7 +91,7 @@ class AdminSocketTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place)))
             .isEqualTo("rw-------");
         assertThatThrownBy(() -> AdminSocket.open(place, ACCEPT_ALL))
-            .hasMessageContaining("another process listens");
+            .hasMessageContaining("another process is listening");
       }
       assertThat(place.getParent()).isEmptyDirectory();
     }
@@ -99,7 +99,7 @@ class AdminSocketTest {
 
   @Test
   void aNodeThatStopsLeavesTheSocketOfAnotherWhereItIs() throws IOException {
-    Files.delete(path()); // as those do who clean up in /tmp
+    Files.delete(path()); // as a job that cleans /tmp would
     try (var _ = AdminSocket.open(path(), ACCEPT_ALL)) {
       socket.close();
       try (AdminClient client = AdminClient.connect(path())) {
@@ -111,7 +111,8 @@ class AdminSocketTest {
 
   @Test
   void whatIsNoSocketStays() throws Exception {
-    Path pipe = folder.resolve("pipe"); // stands for /dev/null, where no test may go
+    // a special file like /dev/null, which a test must not put at risk
+    Path pipe = folder.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
     Object kind = Files.getAttribute(pipe, "unix:mode");
     assertThatThrownBy(() -> AdminSocket.open(pipe, ACCEPT_ALL))
@@ -148,7 +149,7 @@ class AdminSocketTest {
     try (AdminClient client = AdminClient.connect(path())) {
       client.ask("{\"Cluster\":{\"SetId\":65535}}", replies);
       assertThatThrownBy(() -> client.ask("{\"Cluster\":{\"SetId\":65536}}", replies))
-          .hasMessageContaining("not a command");
+          .hasMessageContaining("unknown admin command");
     }
     assertThat(said).containsExactly("log cluster 65535");
   }
@@ -179,7 +180,7 @@ class AdminSocketTest {
       try (AdminClient client = AdminClient.connect(path())) {
         assertThatThrownBy(() -> client.ask(nonsense, replies))
             .as(nonsense)
-            .hasMessage("not a command this node knows");
+            .hasMessage("unknown admin command or invalid arguments");
       }
     }
   }
@@ -190,7 +191,7 @@ class AdminSocketTest {
       raw.write(ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).flip());
       var answer = ByteBuffer.allocate(1_000);
       while (raw.read(answer) >= 0) {
-        // Until the node hangs up.
+        // Read until the node closes the connection.
       }
       assertThat(
               new String(
@@ -198,7 +199,7 @@ class AdminSocketTest {
                   4,
                   answer.position() - 4,
                   java.nio.charset.StandardCharsets.UTF_8))
-          .contains("at most");
+          .contains("the command is too large");
     }
   }
 
@@ -216,7 +217,7 @@ class AdminSocketTest {
   @Test
   void aSocketInUseIsNotTakenButADeadOneIs() throws IOException {
     assertThatThrownBy(() -> AdminSocket.open(path(), ACCEPT_ALL))
-        .hasMessageContaining("another process listens");
+        .hasMessageContaining("another process is listening");
     Path dead = folder.resolve("dead.sock");
     try (var former = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       former.bind(UnixDomainSocketAddress.of(dead));

@@ -126,7 +126,10 @@ public final class Agent implements AutoCloseable {
     if (cause instanceof InvariantViolation) {
       supervisor.fail(cause);
     } else {
-      LOG.log(Level.ERROR, "a thread died of a bug name=" + thread.getName(), cause);
+      LOG.log(
+          Level.ERROR,
+          "thread terminated by an uncaught exception name=" + thread.getName(),
+          cause);
     }
   }
 

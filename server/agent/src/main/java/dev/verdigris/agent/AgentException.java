@@ -1,6 +1,6 @@
 package dev.verdigris.agent;
 
-/// The agent cannot start or go on. The message says what to do about it.
+/// Thrown when the server cannot start or keep running. The message tells the operator what to do.
 public final class AgentException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -19,7 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Who is in the cluster, and our own place in it.
+/// The admin commands for cluster membership: listing members, rejoining and changing the cluster
+/// ID.
 record ClusterOperations(NodeContext node) {
   void listMembers(Replies replies) throws IOException, InterruptedException {
     SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
@@ -89,7 +90,7 @@ record ClusterOperations(NodeContext node) {
     return json;
   }
 
-  /// What is not known yet is null.
+  /// Returns the lag of a peer as JSON. Values that are not known yet are null.
   private static Map<String, @Nullable Object> lagOf(PeerBehind peer) {
     PeerLag.Behind behind = peer.behind();
     var json = new LinkedHashMap<String, @Nullable Object>();

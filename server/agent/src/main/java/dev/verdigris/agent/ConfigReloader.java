@@ -26,35 +26,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Takes up what changes in the configuration while the node runs: when it is told to, and when the
-/// files have changed. A configuration that has a mistake changes nothing. Safe for any thread.
+/// Applies configuration changes while the node runs, on request and when the files change. An
+/// invalid configuration changes nothing. Thread-safe.
 final class ConfigReloader implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ConfigReloader.class.getName());
 
-  /// Long enough for somebody who edits the file and types `verdigris reload` to be the one who
-  /// is told.
+  /// Long enough that an operator who edits the file and runs `verdigris reload` usually triggers
+  /// the reload, and so sees its result.
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
 
   private static final List<String> OF_SCHEMA = List.of("db.schema_paths", "db.ddl");
 
-  /// @param takesUp tests the path of a key
+  /// @param matchesKey tests whether the listener handles the key with a given path
   private record User(Predicate<String> takesUp, Part part) {}
 
-  /// A part of the node that goes by some keys.
+  /// Applies the values of some reloadable keys to a part of the node.
   interface Part {
-    /// @throws ReloadFailedException if it goes on as before
+    /// @throws ReloadFailedException if the previous values remain in effect
     void use(Config next) throws ReloadFailedException;
   }
 
-  /// What became of a configuration.
+  /// The result of a reload.
   ///
-  /// @param changed keys that have another value from now on
-  /// @param refused why parts of the node go on as before; they are asked again the next time
-  /// @param left keys whose new value waits for the next start
-  /// @param oddities as `Config.warnings`, without those that were said before
+  ///
+  /// @param changed the keys whose new values are now in effect
+  /// @param failures the errors of the listeners that kept their previous values; they are retried
+  ///     at the next reload
+  /// @param needRestart the keys whose new values take effect only after a restart
+  /// @param warnings the entries of `Config.warnings` that the previous configuration did not have
   record Outcome(
       List<String> changed, List<String> refused, List<String> left, List<String> oddities) {
-    /// A line for each thing there is to say, besides what was refused.
+    /// Returns the result as lines for the operator, excluding the failures.
     List<String> lines() {
       var lines = new ArrayList<String>();
       oddities.forEach(oddity -> lines.add("configuration: " + oddity));
@@ -62,10 +64,10 @@ final class ConfigReloader implements AutoCloseable {
         lines.add("configuration changed: " + String.join(", ", changed));
       }
       if (!left.isEmpty()) {
-        lines.add("changed in the configuration, and needs a restart: " + String.join(", ", left));
+        lines.add("restart required to apply: " + String.join(", ", left));
       }
       if (lines.isEmpty() && refused.isEmpty()) {
-        lines.add("the configuration is in force already");
+        lines.add("the configuration is unchanged");
       }
       return lines;
     }
@@ -74,14 +76,14 @@ final class ConfigReloader implements AutoCloseable {
   private final Config started;
   private final SchemaReconciler schema;
   private final List<User> users = new ArrayList<>();
-  private Config current; // guarded by this, as is what follows
+  private Config current; // guarded by this, as are the fields below
   private FileWatcher files;
   private List<String> left = List.of();
-  private Set<String> pending = Set.of(); // keys that parts of the node could not go by
-  private @Nullable String mistake; // that the last look found
+  private Set<String> pending = Set.of(); // keys that a listener failed to apply
+  private @Nullable String mistake; // the configuration error that the last poll found
   private @Nullable Thread thread;
 
-  /// @param started what the node was started with
+  /// @param initial the configuration that the process started with
   ConfigReloader(Config started, SchemaReconciler schema) {
     this.started = started;
     this.schema = schema;
@@ -90,29 +92,32 @@ final class ConfigReloader implements AutoCloseable {
     on(
         List.of("db.schema_paths", "db.schema_strict", "db.ddl"),
         next -> schema.use(NodeSettingsMapper.of(next).schema()));
-    on(List.of("paths"), _ -> {}); // the paths themselves have changed with it
+    on(List.of("paths"), _ -> {}); // a change shows up as changes of the resolved paths
   }
 
-  /// Has a part of the node take up `keys`, which are those that say so of themselves. Before
-  /// [#start].
+  /// Registers a listener for `keys` and the keys below them, which must be declared reloadable.
+  /// Call this before [#start].
   ///
-  /// @param part is given a configuration in which at least one has changed
+  /// @param listener receives a configuration in which at least one of the keys has changed
   void on(List<String> keys, Part part) {
     on(key -> keys.stream().anyMatch(own -> key.equals(own) || key.startsWith(own + ".")), part);
   }
 
-  /// Does the same as [#on(List, Part)] for the keys whose paths match a predicate.
+  /// Does the same as [#on(List, Listener)] for the keys whose paths match a predicate.
   void on(Predicate<String> keys, Part part) {
     users.add(new User(keys, part));
   }
 
-  /// Has `latest` taken up, and then looks at the files, if there are any, until this is closed.
+  /// Applies `latest`, and then polls the configuration files, if there are any, until this
+  /// reloader is closed.
   ///
-  /// @param latest `started`, or a later one that the node has taken up before it began anew
+  /// @param latest the initial configuration, or a later one that the node applied before it
+  ///     restarted as a new actor
   void start(Config latest) {
     for (EffectiveSetting key : started.settings()) {
       if (key.isReloadable() && users.stream().noneMatch(user -> user.takesUp().test(key.key()))) {
-        throw new IllegalStateException("nobody takes up " + key.key());
+        throw new IllegalStateException(
+            "no listener is registered for reloadable key " + key.key());
       }
     }
     if (latest != started) {
@@ -132,17 +137,19 @@ final class ConfigReloader implements AutoCloseable {
                       look();
                     }
                   } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt(); // closed
+                    Thread.currentThread().interrupt(); // the reloader was closed
                   }
                 });
   }
 
-  /// What is in force; keys that need a restart have their new values already.
+  /// Returns the most recently loaded configuration. Keys that require a restart already have their
+  /// new values in it.
   synchronized Config config() {
     return current;
   }
 
-  /// Every key as the node goes by it; what waits for a restart has the value of the start.
+  /// Returns the effective value of every key. Keys that require a restart have the values they had
+  /// at startup.
   synchronized List<EffectiveSetting> inForce() {
     Map<String, EffectiveSetting> now =
         current.settings().stream().collect(Collectors.toMap(EffectiveSetting::key, key -> key));
@@ -151,7 +158,8 @@ final class ConfigReloader implements AutoCloseable {
             .filter(key -> !key.isReloadable())
             .map(
                 key -> {
-                  EffectiveSetting next = now.get(key.key()); // from where it stands now
+                  // has the current origin, such as the line number
+                  EffectiveSetting next = now.get(key.key());
                   return next != null && next.value().equals(key.value()) ? next : key;
                 });
     return Stream.concat(kept, now.values().stream().filter(EffectiveSetting::isReloadable))
@@ -159,8 +167,9 @@ final class ConfigReloader implements AutoCloseable {
         .toList();
   }
 
-  /// Reads the files again if they have changed, or had a mistake, which may lie in a file that
-  /// only they name. Tables change only if their paths have.
+  /// Reloads the configuration if its files have changed, or if the last attempt failed: the error
+  /// may be in a file that only the rejected configuration refers to. The schema is applied only if
+  /// `db.schema_paths` or `db.ddl` has changed.
   void look() {
     if (haveFilesChanged()) {
       logged(
@@ -192,7 +201,7 @@ final class ConfigReloader implements AutoCloseable {
     return files.haveCome();
   }
 
-  /// Reads the configuration and the schema files again; the log says what became of them.
+  /// Reloads the configuration and the schema files, and logs the result.
   void all() {
     logged(
         () -> {
@@ -207,16 +216,16 @@ final class ConfigReloader implements AutoCloseable {
     } catch (ConfigException | StoreException problem) {
       LOG.log(
           Level.ERROR,
-          "the configuration cannot be used, the former stays in force: {0}",
+          "configuration reload failed, the previous configuration remains in effect: {0}",
           problem.getMessage());
     } catch (SchemaRefused _) {
-      // The keeper has logged it.
+      // SchemaReconciler has already logged the error.
     }
   }
 
-  /// Reads the configuration again and has it taken up.
+  /// Reads the configuration again and applies it.
   ///
-  /// @throws ConfigException if it has a mistake; nothing has changed
+  /// @throws ConfigException if it is invalid, in which case nothing has changed
   synchronized Outcome read() {
     List<Path> names = current.files();
     var known = new FileWatcher(names);
@@ -226,7 +235,7 @@ final class ConfigReloader implements AutoCloseable {
     return outcome;
   }
 
-  /// Has the parts of the node take up what differs in `next`.
+  /// Notifies the listeners of the keys that differ in `next`.
   private synchronized Outcome take(Config next) {
     var changed = new TreeSet<>(differences(current, next, true));
     changed.addAll(pending);
@@ -261,8 +270,7 @@ final class ConfigReloader implements AutoCloseable {
     return outcome;
   }
 
-  /// The keys that have another value, of those that are taken up while the node runs, or of the
-  /// others.
+  /// Returns the keys whose values differ: either among the reloadable keys or among the others.
   private static List<String> differences(Config before, Config after, boolean live) {
     Map<String, Optional<Object>> old = values(before, live);
     Map<String, Optional<Object>> now = values(after, live);

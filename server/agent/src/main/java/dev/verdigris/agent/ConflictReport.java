@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What operators are told of conflicts; `docs/admin.md` describes it.
+/// Builds the reply to the `Conflicts` admin command. The manual's page on the admin socket
+/// describes the format.
 final class ConflictReport {
-  /// Conflicts in one answer.
+  /// The maximum number of conflicts in one reply.
   private static final int SHOWN_MAX = 1_000;
 
   private ConflictReport() {}
@@ -24,11 +25,11 @@ final class ConflictReport {
     long all = store.conflictCount();
     if (all > shown.size()) {
       replies.log(
-          "the first "
+          "showing the first "
               + shown.size()
               + " of "
               + all
-              + " conflicts; SELECT * FROM verdigris_conflicts has all of them");
+              + " conflicts; run SELECT * FROM verdigris_conflicts to see all of them");
     }
     replies.json(shown.stream().map(ConflictReport::json).toList());
   }

@@ -78,7 +78,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
   }
 
   void shutDown(Replies replies) throws IOException {
-    replies.log("ending what is under way");
+    replies.log("shutting down gracefully");
     stopRequest.make();
   }
 

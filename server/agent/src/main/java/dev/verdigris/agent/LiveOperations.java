@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What operators see of live queries.
+/// The admin commands that list and describe live queries.
 record LiveOperations(LiveQueries live) {
 
   List<Map<String, @Nullable Object>> list() {
@@ -25,9 +25,9 @@ record LiveOperations(LiveQueries live) {
         .toList();
   }
 
-  /// Of one, by the hash of its text or else by its id.
+  /// Describes one live query, selected by the hash of its SQL or, if that is null, by its ID.
   ///
-  /// @throws IllegalArgumentException if neither is given, or there is none
+  /// @throws IllegalArgumentException if neither is given, or no query matches
   Map<String, @Nullable Object> info(@Nullable String hash, @Nullable String id) {
     if (hash == null && id == null) {
       throw new IllegalArgumentException("specify hash or id for subscription");

@@ -62,7 +62,7 @@ final class Operations implements AdminHandler<AdminCommand> {
           replies.log("nothing to reload: this node compresses without dictionaries");
       case BasicCommand.PLUMTREE_STATS ->
           throw new IllegalStateException(
-              "this node does not broadcast by plumtree: see `cluster stats`");
+              "Plumtree statistics are not available; use `verdigris cluster stats`");
       case BasicCommand.MEMBERS -> cluster.listMembers(replies);
       case BasicCommand.MEMBERSHIP_STATES -> cluster.listMembershipStates(replies);
       case BasicCommand.CLUSTER_LAG -> cluster.reportLag(replies);

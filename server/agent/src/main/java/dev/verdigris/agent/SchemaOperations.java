@@ -7,7 +7,8 @@ import dev.verdigris.store.SchemaAdministration;
 import dev.verdigris.store.SchemaResult;
 import java.io.IOException;
 
-/// What the schema is, and reading its files and the configuration again.
+/// The admin commands that describe the schema, and that reload the configuration and the schema
+/// files.
 record SchemaOperations(
     ConfigReloader config, SchemaReconciler schema, SchemaAdministration store) {
   void reportState(Replies replies) throws IOException {
@@ -33,7 +34,7 @@ record SchemaOperations(
   private void apply(Permission permission, Replies replies) throws IOException {
     SchemaReconciler.Applied applied = schema.apply(permission);
     for (String path : applied.unreadable()) {
-      replies.log("schema file left out: " + path);
+      replies.log("skipped unreadable schema file: " + path);
     }
     SchemaResult result = applied.result();
     if (result == null) {
@@ -44,12 +45,12 @@ record SchemaOperations(
       replies.log(
           "table "
               + table
-              + " is in no schema file and stays; to drop it: verdigris "
-              + "reload --allow-destructive");
+              + " is not in any schema file and was kept; to drop it, run verdigris reload"
+              + " --allow-destructive");
     }
     replies.log(
         result.changed().isEmpty()
-            ? "the schema is in force already"
+            ? "the schema is unchanged"
             : "schema applied, changed: " + String.join(", ", result.changed()));
   }
 }

@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What operators are told of the schema; `docs/admin.md` describes it.
+/// Builds the replies to the schema admin commands. The manual's page on the admin socket describes
+/// the format.
 final class SchemaReport {
   private SchemaReport() {}
 
@@ -34,7 +35,8 @@ final class SchemaReport {
     return json;
   }
 
-  /// Who says what the table is; null if that is nobody any more.
+  /// Returns where the table is defined: a file and line, or `cluster`. Returns null if it is no
+  /// longer defined anywhere.
   private static @Nullable String origin(SchemaReconciler keeper, SchemaView.Table table) {
     SourceLocation place = keeper.places().get(table.name());
     return place != null
@@ -42,14 +44,14 @@ final class SchemaReport {
         : table.isOfCluster() ? "cluster" : null;
   }
 
-  /// The schema as a file of one, with where each table comes from.
+  /// Returns the schema as the text of a schema file, with the origin of each table as a comment.
   static String sql(SchemaReconciler keeper, SchemaView view) {
     var text = new StringBuilder();
     for (SchemaView.Table table : view.tables()) {
       String origin = origin(keeper, table);
       text.append(text.isEmpty() ? "" : "\n")
           .append("-- ")
-          .append(origin == null ? "in no schema file any more" : "from " + origin)
+          .append(origin == null ? "no longer in any schema file" : "from " + origin)
           .append('\n');
       table.statements().forEach(statement -> text.append(statement).append(";\n"));
     }

@@ -26,7 +26,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Figures of all parts of the node.
+/// The admin commands that report the statistics of the node and its components, and the digest of
+/// its data.
 record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<?>> components) {
   Map<String, Object> all() throws InterruptedException {
     ProtocolStats node = this.node.protocolStats();
@@ -63,7 +64,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     return json;
   }
 
-  /// Whether the database is well, and if not, since when and why; and what room it has.
+  /// Returns the health status of the database, with the start and reason of any problem, and its
+  /// free disk space.
   static Map<String, Object> health(Health health, DiskSpace room) {
     var json = new LinkedHashMap<String, Object>();
     switch (health) {
@@ -88,7 +90,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     return json;
   }
 
-  /// On the loop's thread.
+  /// Returns the tombstone GC statistics. Must run on the event loop.
   private static Map<String, @Nullable Object> deletions(
       Stability stability, ReaperStats reaper, long pushesBehind) {
     var json = new LinkedHashMap<String, @Nullable Object>();
@@ -131,7 +133,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     return json;
   }
 
-  /// @param commitsSkipped commits of our own that never reached the node to be broadcast
+  /// @param commitsSkipped the number of local commits that never reached the state machine to be
+  ///     broadcast
   private static Map<String, Object> broadcast(BroadcastStats stats, long commitsSkipped) {
     var json = new LinkedHashMap<String, Object>();
     json.put("originated", stats.originated());
@@ -153,7 +156,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     return json;
   }
 
-  /// @param droppedBefore messages that were dropped before they reached the node
+  /// @param droppedBefore the number of messages that were dropped before they reached the state
+  ///     machine
   private static Map<String, Object> intake(IntakeStats stats, long droppedBefore) {
     var json = new LinkedHashMap<String, Object>();
     json.put("queued", stats.queued());

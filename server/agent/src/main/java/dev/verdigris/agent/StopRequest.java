@@ -2,7 +2,8 @@ package dev.verdigris.agent;
 
 import org.jspecify.annotations.Nullable;
 
-/// The way from an operator who wants the node to end to the process, which alone can do that.
+/// Forwards an operator's shutdown request to the owner of the process, because the node cannot
+/// exit the process itself.
 final class StopRequest {
   private volatile @Nullable Runnable process;
 
@@ -10,12 +11,14 @@ final class StopRequest {
     this.process = process;
   }
 
-  /// @throws IllegalStateException if the node is part of another program
+  /// Runs the handler on a new thread.
+  ///
+  /// @throws IllegalStateException if there is no handler because the node is embedded in another
+  ///     program
   void make() {
     Runnable asked = process;
     if (asked == null) {
-      throw new IllegalStateException(
-          "the node is part of another program," + " which it cannot end");
+      throw new IllegalStateException("cannot shut down: the node is embedded in another program");
     }
     Thread.ofPlatform().name("stop").daemon().start(asked);
   }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the node holds of every actor, and what it misses.
+/// The admin commands that report which versions of each actor the node has and which are missing.
 record SyncOperations(NodeContext node) {
   void reportState(Replies replies) throws IOException, InterruptedException {
     replies.log("generating the sync state");
@@ -34,7 +34,7 @@ record SyncOperations(NodeContext node) {
     }
   }
 
-  /// @param peers whoever hears nobody does not know what it misses
+  /// @param peers the number of peers; with none, the node cannot know which versions it is missing
   static Map<String, Object> lag(LagView lag, int peers) {
     var json = new LinkedHashMap<String, Object>();
     json.put("versions", lag.versions());

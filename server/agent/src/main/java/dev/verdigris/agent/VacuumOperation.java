@@ -12,8 +12,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Has the database's file made smaller, and says meanwhile how far that is. It is given up when
-/// whoever has asked for it is gone.
+/// Runs a vacuum and reports its progress periodically. The vacuum is cancelled if the client
+/// disconnects.
 final class VacuumOperation {
   private static final long SAY_EVERY_MILLIS = 500;
 
@@ -33,7 +33,8 @@ final class VacuumOperation {
       }
     } catch (ExecutionException failure) {
       Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-      throw new IllegalStateException("the database is as it was: " + cause.getMessage(), cause);
+      throw new IllegalStateException(
+          "vacuum failed and the database is unchanged: " + cause.getMessage(), cause);
     } finally {
       vacuum.stop();
     }
@@ -43,34 +44,35 @@ final class VacuumOperation {
     switch (outcome) {
       case Vacuum.Outcome.Done done ->
           replies.log(
-              "the database's file had "
+              "the database file was "
                   + mib(done.bytesBefore())
-                  + (done.isCut() ? " and now has " : ", and once nobody reads old rows has ")
+                  + (done.isCut()
+                      ? " and is now "
+                      : " and, once the open read transactions end, will be ")
                   + mib(done.bytesNow())
                   + "; writes waited for "
                   + "%.1f s".formatted(done.writersWaited().toMillis() / 1e3));
       case Vacuum.Outcome.NoRoom(var needed, var free) ->
           throw new IllegalStateException(
-              "the disk of the database has "
+              "not enough disk space for the vacuum: "
                   + mib(free)
-                  + " free, and the work needs "
+                  + " is free, but it temporarily needs "
                   + mib(needed)
-                  + " until it is done: twice what the rows take. Nothing was"
-                  + " changed");
+                  + " (twice the size of the data). The database is unchanged");
       case Vacuum.Outcome.GivenUp(var at) ->
           throw new IllegalStateException(
-              "writes have waited for as long as they may, while "
+              "vacuum cancelled because writes were blocked for too long while "
                   + text(at)
-                  + ". Nothing was changed; --max-wait lets them wait for longer");
+                  + ". The database is unchanged; raise --max-wait to allow more time");
     }
   }
 
   private static String text(Vacuum.Progress at) {
     return switch (at.stage()) {
-      case WAITING -> "others wrote";
-      case COPYING -> "the rows were copied: " + part(at);
-      case REPLACING -> "the copy was put in place: " + part(at);
-      case CUTTING -> "the file was cut";
+      case WAITING -> "waiting for other writers";
+      case COPYING -> "copying the rows: " + part(at);
+      case REPLACING -> "replacing the database with the copy: " + part(at);
+      case CUTTING -> "truncating the file";
     };
   }
 

@@ -22,10 +22,11 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The book of versions: whether the protocols know it as the database has it, and what is held or
-/// waits of a single version.
+/// The admin commands for version vectors: comparing those in memory with those in the database,
+/// and inspecting or merging a single version.
 record VersionOperations(NodeContext node, Replication store) {
-  /// How often what moves while it is compared is read again.
+  /// The maximum number of times that the comparison is repeated because version vectors changed
+  /// during it.
   private static final int READINGS_MAX = 20;
 
   void describe(ActorId actor, DbVersion version, Replies replies)
@@ -33,7 +34,7 @@ record VersionOperations(NodeContext node, Replication store) {
     replies.json(state(known(actor), actor, version));
   }
 
-  /// What the protocols know, what the database has, and the actors of whom that differs.
+  /// The version vectors in memory and in the database, and the actors for which they differ.
   private record Comparison(
       SortedMap<ActorId, ActorVersions> known,
       SortedMap<ActorId, ActorVersions> stored,
@@ -48,7 +49,7 @@ record VersionOperations(NodeContext node, Replication store) {
       stored = store.storedBooks();
       var actors = new TreeSet<>(known.keySet());
       actors.addAll(stored.keySet());
-      actors.remove(store.actor()); // of our own, the protocols hear a moment later
+      actors.remove(store.actor()); // the state machine learns of local commits with a short delay
       boolean moves = false;
       different.clear();
       for (ActorId actor : actors) {
@@ -91,10 +92,10 @@ record VersionOperations(NodeContext node, Replication store) {
     replies.json(json);
     if (!found.different().isEmpty()) {
       throw new IllegalStateException(
-          "the node takes the versions of "
+          "the in-memory version vectors of "
               + found.different().size()
-              + " actors for others than its database has:"
-              + " `sync reconcile-gaps` mends that");
+              + " actors differ from the database; run `verdigris sync reconcile-gaps` to fix"
+              + " them");
     }
   }
 
@@ -109,7 +110,7 @@ record VersionOperations(NodeContext node, Replication store) {
     }
     replies.log(
         "compared the versions of all actors with the database: "
-            + (different == 0 ? "none differ" : different + " differed and were mended"));
+            + (different == 0 ? "none differ" : different + " differed and were corrected"));
   }
 
   private ActorVersions known(ActorId actor) throws InterruptedException {
@@ -126,30 +127,31 @@ record VersionOperations(NodeContext node, Replication store) {
     Partial partial = book.partials().get(version);
     if (partial != null) {
       throw new IllegalArgumentException(
-          "of version "
+          "version "
               + version
-              + " the positions "
+              + " is incomplete: sequence numbers "
               + partial.missing()
-              + " are missing: the node asks its peers for them");
+              + " are missing and will be requested from peers");
     }
     if (!book.holds(version)) {
-      throw new IllegalArgumentException("nothing has come of version " + version);
+      throw new IllegalArgumentException("version " + version + " has not been received");
     }
     RemoteResult retried = store.retryParked();
     for (ParkedVersion parked : retried.parked()) {
       if (parked.actor().equals(actor) && parked.version().equals(version)) {
-        throw new IllegalStateException("version " + version + " waits still: " + parked.reason());
+        throw new IllegalStateException(
+            "version " + version + " is still parked: " + parked.reason());
       }
     }
     replies.log(
         "version "
             + version
-            + " is merged (rows changed by all that waited: "
+            + " is merged (rows changed by all retried versions: "
             + retried.touched().rows()
             + ")");
   }
 
-  /// In upstream's words.
+  /// Returns the state of a version in Corrosion's format, including its misspelling of "unknown".
   private @Nullable Object state(ActorVersions book, ActorId actor, DbVersion version) {
     Partial partial = book.partials().get(version);
     if (partial != null) {

@@ -3,9 +3,9 @@ package dev.verdigris.config;
 import dev.verdigris.access.User;
 import java.util.List;
 
-/// Who may ask.
+/// The users who may access the node.
 ///
-/// @param users also the one who has `api.authorization.bearer-token`
+/// @param users includes the implicit user that `api.authorization.bearer-token` defines
 public record AccessConfig(List<User> users) {
   public AccessConfig {
     users = List.copyOf(users);

@@ -20,7 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// `[[access.users]]`: who may ask, and what they may do.
+/// `[[access.users]]`: the users, their credentials and their roles.
 final class AccessSection implements Section<AccessConfig> {
   private static final String SECTION = "access";
 
@@ -50,7 +50,7 @@ final class AccessSection implements Section<AccessConfig> {
         values.reject(
             NAME,
             user,
-            "two of " + USERS + " are called " + name + ": put what proves to be them into one");
+            USERS + " has two users named " + name + ": merge their credentials into one entry");
       }
       List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
       if (passwords.stream().anyMatch(password -> !password.isAlike(passwords.getFirst()))) {
@@ -59,15 +59,14 @@ final class AccessSection implements Section<AccessConfig> {
             user,
             "the passwords of "
                 + name
-                + " cannot be good at the"
-                + " same time, as they were made apart: make the new one with"
-                + " `verdigris access password --user "
+                + " must use the same salt and iteration count to be valid at the same time: create"
+                + " the new one with `verdigris access password --user "
                 + name
                 + "`");
       }
       for (TokenHash token : credentials(TOKENS, values, user)) {
         if (!tokens.add(token)) {
-          values.reject(TOKENS, user, "a token of " + name + " is there twice");
+          values.reject(TOKENS, user, "a token of " + name + " is listed more than once");
         }
       }
       if (passwords.isEmpty()
@@ -76,13 +75,14 @@ final class AccessSection implements Section<AccessConfig> {
         values.warn(
             "the user "
                 + name
-                + " has no way to prove who they are: add what"
-                + " `verdigris access password` or `verdigris access token` prints");
+                + " has no credentials: add the output of `verdigris access password` or `verdigris"
+                + " access token`");
       }
     }
   }
 
-  /// Users whose key is misspelled would leave the API open to all.
+  /// Rejects unknown keys that resemble access keys, because ignoring a misspelled user could leave
+  /// the API unauthenticated.
   private static void refuseMisspelled(Values values) {
     for (Setting unknown : values.misspellings(TOKENS, SECTION)) {
       values.reject(
@@ -90,8 +90,8 @@ final class AccessSection implements Section<AccessConfig> {
           unknown.name()
               + " ("
               + unknown.origin()
-              + ") is no key, and"
-              + " may leave the API open to all: those of [["
+              + ") is an unknown key, and ignoring it could leave the API unauthenticated: the keys"
+              + " of [["
               + USERS
               + "]] are name,"
               + " role, passwords, tokens and certificates");

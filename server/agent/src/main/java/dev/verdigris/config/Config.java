@@ -24,19 +24,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that can be set, as a node reads it. Fields carry the names of their keys;
-/// `docs/configuration.md` says what each one trades. [Section] says how to add a section.
+/// The complete configuration of a server. Record components are named after their keys, which
+/// `docs/reference/configuration.md` describes. [Section] explains how to add a section.
 public final class Config {
-  /// Where the file is looked for unless the command says otherwise.
+  /// The configuration file that is used unless the command line specifies another.
   public static final Path DEFAULT_FILE = Path.of("/etc/corrosion/config.toml");
 
-  /// @param schemaStrict whether a schema that is refused keeps the node from starting
-  /// @param ddl what clients' statements do that change tables
-  /// @param cacheSizeKib as `PRAGMA cache_size` takes it: negative is KiB, positive is pages; of
-  ///     all connections together
-  /// @param synchronous what a commit waits for
-  /// @param subscriptionsPath folder for the results of live queries; null for one beside the
-  ///     database
+  /// The `[db]` section.
+  ///
+  ///
+  /// @param schemaStrict whether a rejected schema prevents the node from starting
+  /// @param ddl how DDL statements from clients are handled
+  /// @param cacheSizeKib the page cache size of all connections together. As in `PRAGMA
+  ///     cache_size`, a negative value counts KiB and a positive value counts pages
+  /// @param synchronous the durability of a commit, as in `PRAGMA synchronous`
+  /// @param subscriptionsPath the directory for live query results; null for a directory next to
+  ///     the database
   public record Db(
       Path path,
       List<Path> schemaPaths,
@@ -45,16 +48,18 @@ public final class Config {
       long cacheSizeKib,
       Synchronous synchronous,
       @Nullable Path subscriptionsPath) {
-    /// As SQLite names them.
+    /// The supported values of SQLite's `PRAGMA synchronous`.
     public enum Synchronous {
       NORMAL,
       FULL
     }
 
-    /// The rest of the file is in the system's cache, which gives way to whoever needs memory.
+    /// The default cache size. The operating system caches the rest of the file, and can reclaim
+    /// that memory when another process needs it.
     public static final long CACHE_SIZE_KIB = -StorageSettings.CACHE_KIB_DEFAULT;
 
-    /// What Corrosion has if nothing is said, and so what files for it often say.
+    /// Corrosion's default cache size, which configuration files written for Corrosion often
+    /// repeat.
     public static final long CACHE_SIZE_KIB_OF_CORROSION = -1_048_576;
 
     public Db(Path path, List<Path> schemaPaths, boolean schemaStrict, long cacheSizeKib) {
@@ -68,12 +73,12 @@ public final class Config {
           null);
     }
 
-    /// What holds if nothing is said: whoever has schema files keeps the schema in them.
+    /// Returns the default DDL mode: if there are schema files, they define the schema.
     static Ddl ddlFor(List<Path> schemaPaths) {
       return SchemaSettings.defaultDdl(schemaPaths);
     }
 
-    /// Where the results of live queries are.
+    /// Returns the directory for live query results.
     public Path subscriptions() {
       return subscriptionsPath != null
           ? subscriptionsPath
@@ -81,12 +86,14 @@ public final class Config {
     }
   }
 
-  /// @param bearerToken what every request must carry; null if anyone may ask
+  /// The `[api]` section.
+  ///
+  /// @param bearerToken the token that authenticates requests; null if none is configured
   public record Api(
       List<InetSocketAddress> bindAddrs,
       @Nullable String endpointName,
       @Nullable String bearerToken) {
-    /// Keeps the token out of logs.
+    /// Omits the token, so that it cannot reach a log.
     @Override
     public String toString() {
       return "Api[bindAddrs="
@@ -99,9 +106,13 @@ public final class Config {
     }
   }
 
-  /// @param externalAddr what we tell peers to dial; null for the bound address
-  /// @param tls null exactly if `plaintext`
-  /// @param memberId which part of the cluster we belong to, 0 to 65,535; null for none
+  /// The `[gossip]` section.
+  ///
+  ///
+  /// @param externalAddr the address that is advertised to peers; null for the bound address
+  /// @param tls null if and only if `plaintext` is true
+  /// @param memberId the subgroup of the cluster that this node belongs to, 0 to 65,535; null for
+  ///     none
   public record Gossip(
       InetSocketAddress bindAddr,
       @Nullable InetSocketAddress externalAddr,
@@ -114,7 +125,7 @@ public final class Config {
       @Nullable Integer memberId,
       Broadcast broadcast,
       boolean compression) {
-    /// How changes of ours are pushed.
+    /// The algorithm that broadcasts local changes.
     public enum Broadcast {
       PLUMTREE,
       GOSSIP
@@ -128,17 +139,21 @@ public final class Config {
     public static final Path UDS_PATH = Path.of("/var/run/corrosion/admin.sock");
   }
 
-  /// @param walThresholdMib size of the write-ahead log at which all is done to empty it
+  /// The `[perf]` section.
+  ///
+  /// @param walThresholdMib the size of the write-ahead log at which the node forces a checkpoint
+  ///     to empty it
   public record Perf(long walThresholdMib) {
     public static final long WAL_THRESHOLD_MIB = StorageSettings.WAL_THRESHOLD_MIB_DEFAULT;
   }
 
-  /// For how long deleted rows are remembered.
+  /// The `[reaper]` section: how long the tombstones of deleted rows are retained.
   ///
-  /// @param retention of the tables that have none of their own; null for ever
-  /// @param tables those that have
-  /// @param checkInterval between the beginnings of two looks at all tables
-  /// @param rowLimit rows that are forgotten in one transaction at most
+  ///
+  /// @param retention the retention for tables without their own; null to retain tombstones forever
+  /// @param tables the tables that have their own retention
+  /// @param checkInterval the time between the starts of two scans of all tables
+  /// @param rowLimit the maximum number of tombstones that one transaction removes
   public record Reaper(
       @Nullable Duration retention,
       SortedMap<String, Table> tables,
@@ -147,17 +162,18 @@ public final class Config {
     public static final Duration CHECK_INTERVAL = Duration.ofHours(1);
     public static final long ROW_LIMIT = 500;
 
-    /// Deletions are remembered for as long at least, so that all can hear of them.
+    /// The minimum retention of tombstones, which gives every node time to learn of a deletion.
     public static final Duration RETENTION_MIN = Duration.ofDays(1);
 
-    /// @param matchFilter a condition in SQL on the key's columns; null for none
+    /// @param matchFilter an SQL condition on the primary key columns; null for none
     public record Table(Duration retention, @Nullable String matchFilter) {}
 
     public Reaper {
       tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
     }
 
-    /// The longest retention there is; empty if nothing is ever forgotten.
+    /// Returns the longest configured retention, or empty if tombstones are never
+    /// garbage-collected.
     public Optional<Duration> longest() {
       return Stream.concat(
               Stream.ofNullable(retention), tables.values().stream().map(Table::retention))
@@ -165,7 +181,9 @@ public final class Config {
     }
   }
 
-  /// @param colors null for those of a terminal
+  /// The `[log]` section.
+  ///
+  /// @param colors null to use colors only on a terminal
   public record Log(boolean json, @Nullable Boolean colors, LogFilter filter) {}
 
   private final Map<Class<?>, Object> sections = new HashMap<>();
@@ -175,8 +193,8 @@ public final class Config {
   private final ConfigSource source;
   private final List<Path> files;
 
-  /// @param secrets files that hold secrets
-  /// @throws ConfigException if `values` do not make a configuration
+  /// @param secrets the files from which secrets were read
+  /// @throws ConfigException if `values` has errors
   Config(ConfigSchema schema, ParsedValues values, ConfigSource source, List<Path> secrets) {
     if (!values.problems().isEmpty()) {
       throw new ConfigException(
@@ -198,19 +216,24 @@ public final class Config {
     files = Stream.concat(Stream.ofNullable(source.file()), secrets.stream()).toList();
   }
 
-  /// @throws ConfigException if the file cannot be read or does not make a configuration
+  /// Reads a configuration file and applies the overrides in `environment`.
+  ///
+  /// @throws ConfigException if the file cannot be read or the configuration is invalid
   public static Config load(Path file, Map<String, String> environment) {
     return new ConfigSource(file, environment, List.of()).read();
   }
 
-  /// @param text that is in no file
-  /// @param fileName for messages
+  /// Parses a configuration that is not stored in a file.
+  ///
+  ///
+  /// @param text the configuration as TOML
+  /// @param fileName the name that messages use for it
   public static Config parse(String text, String fileName, Map<String, String> environment) {
     return new ConfigSource(null, text, List.of(), environment, List.of())
         .parse(ConfigSchema.DEFAULT, text, fileName);
   }
 
-  /// The values of one section.
+  /// Returns the values of one section.
   ///
   /// @param type the record of the section, such as `Config.Perf.class`
   public <T> T get(Class<T> type) {
@@ -245,7 +268,7 @@ public final class Config {
     return get(Reaper.class);
   }
 
-  /// What is odd, though the node starts: keys without effect, old names.
+  /// Returns the problems that do not prevent startup, such as ignored keys and deprecated names.
   public List<String> warnings() {
     return warnings;
   }
@@ -273,12 +296,13 @@ public final class Config {
     return schema;
   }
 
-  /// Where it can be read again.
+  /// Returns the source from which the configuration can be read again.
   public ConfigSource source() {
     return source;
   }
 
-  /// What it was read from: the file, if there is one, and those with secrets.
+  /// Returns the files that were read: the configuration file, if there is one, and the secret
+  /// files.
   public List<Path> files() {
     return files;
   }

@@ -1,7 +1,7 @@
 package dev.verdigris.config;
 
-/// A configuration that cannot be used. The message names the key, where it stands and what to
-/// write instead.
+/// Thrown when the configuration is invalid. The message gives the key, where it is set, and how to
+/// correct it.
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 /// The sections and keys that a configuration may have. Also finds the key that a path refers to,
 /// allowing for aliases, case and misspellings. Immutable.
 public final class ConfigSchema {
-  /// A key, and which one of those that its path stands for.
+  /// A key together with a value for its wildcard.
   ///
-  /// @param name what stands in the place of the `*`; empty if there is none
+  /// @param name the name or index that replaces the `*`; empty if the key has no wildcard
   record Place(Key<?> key, String name) {
-    /// As it is written in the documents.
+    /// Returns the full path, spelled as in the manual.
     String path() {
       return key.named(name);
     }
 
-    /// The head under which it is written.
+    /// Returns the header of the TOML table that contains the key, for messages.
     String section() {
       String path = path();
       String section = path.substring(0, path.lastIndexOf('.'));
@@ -35,8 +35,8 @@ public final class ConfigSchema {
           : "[[" + key.path().substring(0, any) + "]] number " + (Integer.parseInt(name) + 1);
     }
 
-    /// Written out: each start would wait for Java to make those of a record, and of the key's
-    /// parts. A path has one key.
+    /// Written by hand, because bootstrapping the generated methods of this record and of the key's
+    /// components would slow down every start. A path identifies its key.
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Place place
@@ -110,7 +110,8 @@ public final class ConfigSchema {
     return path.toLowerCase(Locale.ROOT).replace('-', '_');
   }
 
-  /// The key at `written`, whatever its capitals, hyphens and aliases.
+  /// Returns the key at the path `written`, ignoring case, treating `-` as `_`, and resolving
+  /// aliases.
   Optional<Place> at(List<String> written) {
     return patterns.stream()
         .filter(
@@ -127,7 +128,7 @@ public final class ConfigSchema {
     return pattern.key().path().contains(ANY) ? "0" : "";
   }
 
-  /// Whether `written` is a section, or a table in one.
+  /// Returns whether `written` is a section or a table nested in one.
   boolean isTable(List<String> written) {
     return patterns.stream()
         .anyMatch(
@@ -136,7 +137,7 @@ public final class ConfigSchema {
                     && begins(pattern.parts().subList(0, written.size()), written));
   }
 
-  /// Whether `written` is a table whose name users do not choose.
+  /// Returns whether `written` is a table with a fixed name rather than a user-defined one.
   boolean isNamedByUs(List<String> written) {
     return patterns.stream()
         .anyMatch(
@@ -146,12 +147,12 @@ public final class ConfigSchema {
                     && begins(pattern.parts().subList(0, written.size()), written));
   }
 
-  /// Whether `path` is `table` or lies in it.
+  /// Returns whether `path` is `table` or is nested in it.
   static boolean isIn(String table, String path) {
     return begins(parts(path), parts(table));
   }
 
-  /// A `*` on either side equals every name.
+  /// Returns whether `path` starts with `prefix`. A `*` on either side matches any name.
   private static boolean begins(List<String> path, List<String> start) {
     return start.size() <= path.size()
         && IntStream.range(0, start.size())
@@ -162,8 +163,8 @@ public final class ConfigSchema {
                         || normal(path.get(i)).equals(normal(start.get(i))));
   }
 
-  /// The key that was probably meant by one that is none: the same in another section, or one
-  /// that differs in a letter or two.
+  /// Suggests the key that an unknown key was probably meant to be: one with the same name in
+  /// another section, or one within an edit distance of two.
   Optional<String> meantBy(String unknown) {
     String written = normal(unknown);
     String name = lastPart(written);
@@ -182,7 +183,7 @@ public final class ConfigSchema {
     return path.substring(path.lastIndexOf('.') + 1);
   }
 
-  /// As [#letters], with what users have named left as they did.
+  /// Returns the [#editDistance] between two paths, not counting user-defined names.
   private static int distance(String path, String written) {
     List<String> parts = parts(path);
     List<String> given = parts(written);
@@ -193,7 +194,8 @@ public final class ConfigSchema {
     return letters(normal(path), written);
   }
 
-  /// How many letters have to be put in, taken out or replaced to make one of the other.
+  /// Returns the Levenshtein distance: the number of insertions, deletions and substitutions that
+  /// turn one string into the other.
   private static int letters(String a, String b) {
     int[] row = IntStream.rangeClosed(0, b.length()).toArray();
     for (int i = 1; i <= a.length(); i++) {

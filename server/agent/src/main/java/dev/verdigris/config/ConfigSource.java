@@ -12,22 +12,24 @@ import org.tomlj.Toml;
 import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
-/// Where a configuration comes from, so that it can be read again: a file, over it the environment,
-/// and over both the options of the command.
+/// The inputs of a configuration, kept so that it can be read again. Environment variables override
+/// the file, and command-line options override both.
 ///
-/// @param file null if there is none
-/// @param text what stands in the place of the file if there is none
-/// @param defaults what holds unless any of the others says something else
+///
+/// @param file the configuration file; null if there is none
+/// @param text the TOML to use if there is no file
+/// @param defaults default values that the command supplies
 public record ConfigSource(
     @Nullable Path file,
     String text,
     List<Option> defaults,
     Map<String, String> environment,
     List<Option> options) {
-  /// A value that is set by something else than the file or the environment.
+  /// A value that is set neither in the file nor in the environment.
   ///
-  /// @param key as the documents write it
-  /// @param origin what sets it, for messages, such as `--db-path`
+  ///
+  /// @param key the path of the key, spelled as in the manual
+  /// @param origin what sets the value, for messages, such as `--db-path`
   public record Option(String key, String value, String origin) {}
 
   public ConfigSource {
@@ -40,16 +42,16 @@ public record ConfigSource(
     this(file, "", List.of(), environment, options);
   }
 
-  /// Without a file, and with those of the variables only that no other program can have meant.
+  /// Returns a source without a file. Variables without a prefix are ignored, because they may be
+  /// intended for another program; the log level variables still apply.
   public static ConfigSource withoutFile(
       List<Option> defaults, Map<String, String> environment, List<Option> options) {
     return new ConfigSource(null, "", defaults, Environment.prefixed(environment), options);
   }
 
-  /// Reads it as it is now.
+  /// Reads the current configuration.
   ///
-  /// @throws ConfigException if it does not make a configuration; the message names all that is
-  ///     wrong, a line each
+  /// @throws ConfigException if it is invalid; the message lists every error on its own line
   public Config read() {
     return read(ConfigSchema.DEFAULT);
   }
@@ -65,14 +67,14 @@ public record ConfigSource(
       throw new ConfigException(
           "cannot read the configuration: "
               + failure.getMessage()
-              + "; give another with --config");
+              + "; specify another file with --config");
     }
   }
 
-  /// With `contents` in the place of what is in the file.
+  /// Reads the configuration, using `contents` as the text of the file.
   Config parse(ConfigSchema schema, String contents, String fileName) {
     var settings = new Settings(schema, fileName);
-    if (!contents.isEmpty()) { // a node for development need not wait for the parser
+    if (!contents.isEmpty()) { // avoids loading the TOML parser for a development node
       settings.addFile(toml(contents, fileName));
     }
     defaults.forEach(option -> set(settings, option));
@@ -113,16 +115,17 @@ public record ConfigSource(
     return toml;
   }
 
-  /// What to write instead of what people write most often.
+  /// Returns a hint for the most common syntax errors, or an empty string.
   private static String advice(String problem) {
     if (problem.contains("\\u00a0")) {
-      return "; it is a space copied from a page or document: type it anew";
+      return "; this is a non-breaking space, probably pasted from a document: replace it with a"
+          + " normal space";
     }
     if (problem.contains("expected a value")) {
-      return "; write text in straight quotes, as in path = \"/var/lib/state.db\"";
+      return "; put strings in straight quotes, as in path = \"/var/lib/state.db\"";
     }
     if (problem.contains("escape sequence")) {
-      return "; write \\\\ for a backslash, or put the text in 'single quotes'";
+      return "; write \\\\ for a backslash, or put the string in 'single quotes'";
     }
     return problem.contains("previously defined") ? "; remove one of the two" : "";
   }

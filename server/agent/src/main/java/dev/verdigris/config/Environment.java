@@ -15,22 +15,23 @@ import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlParseResult;
 
-/// Variables that override keys: `VERDIGRIS__DB__PATH` sets `db.path`.
+/// Applies the environment variables that override keys: `VERDIGRIS__DB__PATH` sets `db.path`.
 ///
-/// `CORROSION__` is as good a prefix; where both are set, ours wins. Names without a prefix, as
-/// Corrosion has them, count if they begin with one of its sections, and are warned of: any
-/// program may have a variable `LOG__LEVEL`.
+/// The prefix `CORROSION__` also works; if both are set, `VERDIGRIS__` wins. Corrosion's names
+/// without a prefix apply if they start with one of its sections. They cause a warning, because any
+/// program may use a variable such as `LOG__LEVEL`.
 final class Environment {
   static final String PREFIX = "VERDIGRIS__";
 
-  /// The later one wins.
+  /// In increasing order of precedence.
   private static final List<String> PREFIXES = List.of("CORROSION__", PREFIX);
 
   private static final Set<String> CORROSIONS_SECTIONS =
       Set.of("admin", "api", "consul", "db", "gossip", "log", "perf", "reaper", "telemetry");
   private static final Pattern ELEMENT = Pattern.compile("(.*)\\[(.*)]");
 
-  /// Say how much is logged; the later one wins. The first is what every program in Rust reads.
+  /// The variables that set the log filter, in increasing order of precedence. `RUST_LOG` is the
+  /// convention for Rust programs such as Corrosion.
   private static final List<String> LOG_LEVEL = List.of("RUST_LOG", "VERDIGRIS_LOG");
 
   private final Settings settings;
@@ -40,12 +41,12 @@ final class Environment {
     this.settings = settings;
   }
 
-  /// The name of the variable for a key.
+  /// Returns the name of the variable for a key.
   static String variable(String path) {
     return PREFIX + path.replace(".", "__").replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
-  /// Those of `variables` that have a prefix, or say how much is logged.
+  /// Returns the variables that have a known prefix or set the log filter.
   static Map<String, String> prefixed(Map<String, String> variables) {
     var some = new TreeMap<>(variables);
     some.keySet()
@@ -56,7 +57,9 @@ final class Environment {
     return some;
   }
 
-  /// @return what is odd about them
+  /// Applies the variables to the settings.
+  ///
+  /// @return the warnings that they cause
   List<String> add(Map<String, String> variables) {
     for (String name : LOG_LEVEL) {
       String value = variables.getOrDefault(name, "");
@@ -74,10 +77,10 @@ final class Environment {
             warnings.add(
                 "environment "
                     + name
-                    + " is read as a setting of this node: call it "
+                    + " is applied as a setting of this node: rename it to "
                     + PREFIX
                     + name.toUpperCase(Locale.ROOT)
-                    + ", as other programs may use the short name");
+                    + ", because other programs may use the unprefixed name");
             set(name, name, value);
           }
         });
@@ -103,7 +106,8 @@ final class Environment {
     List<String> path = path(name);
     var setting = new Setting(value, String.join(".", path), origin, 0);
     boolean isList =
-        !variable.equals(name) // As Corrosion reads it, the value is never a list.
+        // Corrosion never parses the value of an unprefixed variable as a list.
+        !variable.equals(name)
             && settings.schema().at(path).filter(place -> place.key().type().isList()).isPresent();
     settings.override(isList ? list(setting, value) : setting, path);
   }
@@ -112,7 +116,7 @@ final class Environment {
     return Arrays.asList(name.toLowerCase(Locale.ROOT).split("__", -1));
   }
 
-  /// Separated by commas; or as TOML and JSON have it, for values with a comma.
+  /// Parses a comma-separated list, or a TOML or JSON array, whose elements may contain commas.
   private static Setting list(Setting setting, String text) {
     var elements = new ArrayList<Setting>();
     if (text.strip().startsWith("[")) {
@@ -134,7 +138,8 @@ final class Environment {
     return new Setting(value, setting.name(), setting.origin(), 0);
   }
 
-  /// `GOSSIP__BOOTSTRAP[0]`, which shells refuse and `env` allows.
+  /// Sets one element of a list, as in `GOSSIP__BOOTSTRAP[0]`. Shells reject such a name, but `env`
+  /// accepts it.
   private void setElement(List<String> path, String index, Setting value) {
     Place place = settings.schema().at(path).orElse(null);
     Setting before = place == null ? null : settings.at(place);
@@ -146,9 +151,9 @@ final class Environment {
           value.origin()
               + ": the list has "
               + list.size()
-              + " elements, so the number in ["
+              + " elements, so the index ["
               + index
-              + "] must be one from 0 to "
+              + "] must be from 0 to "
               + list.size());
     } else if (at == list.size()) {
       list.add(value);

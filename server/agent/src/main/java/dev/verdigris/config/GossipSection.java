@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `[gossip]`: how nodes find and trust each other, and what they send.
+/// `[gossip]`: peer discovery, peer authentication and the transport between nodes.
 final class GossipSection implements Section<Gossip> {
   private static final Key<InetSocketAddress> BIND_ADDR =
       Key.of("gossip.bind_addr", ADDRESS).or("gossip.addr").required();
@@ -100,26 +100,25 @@ final class GossipSection implements Section<Gossip> {
         values.warn(
             "gossip.bootstrap ("
                 + values.origin(BOOTSTRAP)
-                + ") names \""
+                + ") contains \""
                 + peer
-                + "\", which is left out: "
+                + "\", which is ignored: "
                 + wrong.getMessage());
       }
     }
     if (values.get(PLAINTEXT)) {
       if (values.has(TLS)) {
         values.warn(
-            "gossip.tls has no effect, as gossip.plaintext ("
+            "gossip.tls has no effect because gossip.plaintext ("
                 + values.origin(PLAINTEXT)
-                + ") is true: peers do not check each other");
+                + ") is true: peers are not authenticated");
       }
       return;
     }
     if (!values.has(TLS)) {
       values.reject(
-          "gossip.tls is missing: name certificates made with"
-              + " `verdigris tls`, or set gossip.plaintext = true for a cluster whose members"
-              + " do not check each other");
+          "gossip.tls is missing: configure certificates created with `verdigris tls`, or set"
+              + " gossip.plaintext = true for a cluster without authentication or encryption");
       return;
     }
     values.require(CERT_FILE);
@@ -129,25 +128,25 @@ final class GossipSection implements Section<Gossip> {
       values.require(CLIENT_KEY_FILE);
       if (!values.isSet(CA_FILE)) {
         values.reject(
-            "gossip.tls.client needs gossip.tls.ca_file, against which peers'"
-                + " client certificates are checked");
+            "gossip.tls.client requires gossip.tls.ca_file to verify the client certificates of"
+                + " peers");
       }
     } else if (!values.isSet(CA_FILE) && !values.get(INSECURE)) {
       values.reject(
-          "gossip.tls.ca_file is missing: without it peers cannot be"
-              + " checked; set gossip.tls.insecure = true to accept any certificate");
+          "gossip.tls.ca_file is missing: set it to verify the certificates of peers, or set"
+              + " gossip.tls.insecure = true to accept any certificate");
     }
     if (values.isSet(CA_FILE) && values.get(INSECURE)) {
       values.warn(
           "gossip.tls.insecure ("
               + values.origin(INSECURE)
-              + ") has no effect beside"
-              + " gossip.tls.ca_file: certificates of peers are checked");
+              + ") has no effect because gossip.tls.ca_file is set: the certificates of peers are"
+              + " verified");
     }
     if (values.isSet(CRL_FILE) && !values.isSet(CA_FILE)) {
       values.reject(
-          "gossip.tls.crl_file needs gossip.tls.ca_file: without an authority any"
-              + " certificate is accepted, also one that is revoked");
+          "gossip.tls.crl_file requires gossip.tls.ca_file: without a CA, any certificate is"
+              + " accepted, even a revoked one");
     }
   }
 

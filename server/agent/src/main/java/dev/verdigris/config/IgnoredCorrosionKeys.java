@@ -3,22 +3,22 @@ package dev.verdigris.config;
 import java.util.List;
 import java.util.Optional;
 
-/// Keys of Corrosion that nothing here needs. They are accepted, and the log says once why they do
-/// nothing; `docs/configuration.md` has the same table.
+/// Corrosion keys that Verdigris does not need. They are accepted, and the node logs once why they
+/// have no effect. `docs/reference/configuration.md` has the same table.
 ///
-/// @param keys a table stands for all that is in it
+/// @param keys the paths of the keys; the path of a table covers all keys in it
 record IgnoredCorrosionKeys(List<String> keys, String why) {
   static final List<IgnoredCorrosionKeys> ALL =
       List.of(
           new IgnoredCorrosionKeys(
               List.of("gossip.broadcast.plumtree"),
-              "the tree is computed from round trips and has nothing to tune"),
+              "the broadcast tree is computed from round-trip times and has no parameters"),
           new IgnoredCorrosionKeys(
               List.of(
                   "gossip.compression.level",
                   "gossip.compression.dict_dir",
                   "gossip.compression.dict_file"),
-              "one level serves, and there are no dictionaries"),
+              "the compression level is fixed, and dictionaries are not used"),
           new IgnoredCorrosionKeys(
               List.of("gossip.disable_gso"), "segmentation offload is not used"),
           new IgnoredCorrosionKeys(
@@ -41,17 +41,18 @@ record IgnoredCorrosionKeys(List<String> keys, String why) {
                   "perf.apply_queue_min_batch_size",
                   "perf.apply_queue_step_base",
                   "perf.apply_queue_timeout"),
-              "what waits is merged in batches of a fixed size"),
+              "queued changes are merged in batches of a fixed size"),
           new IgnoredCorrosionKeys(
               List.of(
                   "perf.max_sync_backoff", "perf.min_sync_backoff", "perf.partial_retry_backoff"),
-              "how soon the next sync comes follows from what is missing"),
+              "the sync interval adapts to the versions that are missing"),
           new IgnoredCorrosionKeys(
               List.of("perf.sql_tx_timeout"),
               "the node's own transactions are short; clients set a timeout per request"),
           new IgnoredCorrosionKeys(
               List.of("reaper.check_orphaned_pks"),
-              "keys are not kept apart from what is known of their rows"));
+              "primary keys are stored with the CRDT metadata of their rows and cannot be"
+                  + " orphaned"));
 
   static Optional<String> why(String path) {
     return ALL.stream()

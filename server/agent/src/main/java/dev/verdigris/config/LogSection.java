@@ -7,7 +7,7 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.logs.LogFilter;
 import java.util.List;
 
-/// `[log]`: which events are written, and how.
+/// `[log]`: the log filter and the output format.
 final class LogSection implements Section<Config.Log> {
   private enum Format {
     PLAINTEXT,
@@ -17,7 +17,8 @@ final class LogSection implements Section<Config.Log> {
   private static final Key<Format> FORMAT =
       Key.of("log.format", Types.choice(Format.class)).orElse(Format.PLAINTEXT).live();
 
-  /// Differs from upstream, where files get colours if there is any `[log]`.
+  /// Has no default, so that only a terminal gets colors. Corrosion also writes colors to files
+  /// whenever a `[log]` section exists.
   private static final Key<Boolean> COLORS = Key.of("log.colors", Types.FLAG).live();
 
   private static final Key<String> LEVEL =
@@ -37,7 +38,10 @@ final class LogSection implements Section<Config.Log> {
   public void check(Values values) {
     for (String directive : LogFilter.parse(values.get(LEVEL)).invalid()) {
       values.warn(
-          "log.level (" + values.origin(LEVEL) + ") is applied without a part of it: " + directive);
+          "log.level ("
+              + values.origin(LEVEL)
+              + ") has an invalid directive, which is ignored: "
+              + directive);
     }
   }
 

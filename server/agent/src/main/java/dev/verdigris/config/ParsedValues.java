@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the settings mean: the value of every key, and all that is wrong with them.
+/// Converts raw settings to the typed value of every key, and collects the errors and warnings.
 final class ParsedValues implements Values {
-  /// The origin of what nobody has set.
+  /// The origin of a key that is not set.
   static final String DEFAULT = "default";
 
   private final Settings settings;
@@ -33,11 +33,11 @@ final class ParsedValues implements Values {
                   .map(why -> "has no effect: " + why)
                   .orElseGet(
                       () ->
-                          "is no key of this version and has no effect"
+                          "is an unknown key and has no effect"
                               + settings
                                   .schema()
                                   .meantBy(unknown.name())
-                                  .map(key -> "; is " + key + " meant?")
+                                  .map(key -> "; did you mean " + key + "?")
                                   .orElse("")));
     }
     for (Key<?> key : settings.schema().keys()) {
@@ -46,7 +46,8 @@ final class ParsedValues implements Values {
     settings.schema().sections().forEach(section -> section.check(this));
   }
 
-  /// Everywhere that a key stands, or might stand.
+  /// Returns every instance of a key, whether set or not: one for each table that its wildcard
+  /// matches.
   List<Place> places(Key<?> key) {
     int any = key.path().indexOf(".*");
     return any < 0
@@ -85,7 +86,11 @@ final class ParsedValues implements Values {
             + writtenInstead(place.key())
                 .map(
                     setting ->
-                        "is " + setting.name() + " (" + setting.origin() + ") meant? If not, ")
+                        "is "
+                            + setting.name()
+                            + " ("
+                            + setting.origin()
+                            + ") a misspelling of it? If not, ")
                 .orElse("")
             + "add "
             + path.substring(path.lastIndexOf('.') + 1)
@@ -97,7 +102,7 @@ final class ParsedValues implements Values {
             + Environment.variable(path));
   }
 
-  /// What may be a misspelled `key`.
+  /// Returns an unknown setting that may be a misspelling of `key`.
   private Optional<Setting> writtenInstead(Key<?> key) {
     return settings.unknown().stream()
         .filter(
@@ -112,7 +117,8 @@ final class ParsedValues implements Values {
     try {
       return Optional.ofNullable(setting == null ? key.fallback() : key.type().read(setting));
     } catch (InvalidValueException _) {
-      return Optional.ofNullable(key.fallback()); // It was refused already.
+      // The constructor has already reported the error.
+      return Optional.ofNullable(key.fallback());
     }
   }
 
@@ -121,7 +127,7 @@ final class ParsedValues implements Values {
     return origin(new Place(key, ""));
   }
 
-  /// Where the value at `place` comes from.
+  /// Returns where the value of a key comes from.
   String origin(Place place) {
     Setting setting = settings.at(place);
     return setting == null ? DEFAULT : setting.origin();
@@ -187,7 +193,7 @@ final class ParsedValues implements Values {
     warnings.add(oddity);
   }
 
-  /// In the order of the file; what does not stand there comes last.
+  /// Returns the errors in file order, followed by those that have no line in the file.
   List<String> problems() {
     return problems.stream()
         .sorted(

@@ -1,12 +1,12 @@
 package dev.verdigris.config;
 
-/// How relative paths are meant.
+/// The `[paths]` section: how relative paths are resolved.
 public record PathsConfig(RelativeTo relativeTo) {
-  /// Where they begin.
+  /// The base directory of relative paths.
   public enum RelativeTo {
-    /// In the folder in which the command was started.
+    /// The working directory of the process.
     WORKING_FOLDER,
-    /// In the folder of the configuration file.
+    /// The directory of the configuration file.
     FILE
   }
 }

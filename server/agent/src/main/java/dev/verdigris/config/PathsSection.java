@@ -7,7 +7,8 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.config.PathsConfig.RelativeTo;
 import java.util.List;
 
-/// `[paths]`: where the relative paths of all sections begin. [RelativePaths] sees to it.
+/// `[paths]`: the base directory for the relative paths of all sections. [RelativePaths] applies
+/// it.
 final class PathsSection implements Section<PathsConfig> {
   static final Key<RelativeTo> RELATIVE_TO =
       Key.of("paths.relative_to", Types.choice(RelativeTo.class))

@@ -7,7 +7,7 @@ import dev.verdigris.component.config.Section;
 import dev.verdigris.component.config.Values;
 import java.util.List;
 
-/// `[perf]`: limits of resources.
+/// `[perf]`: resource limits.
 final class PerfSection implements Section<Config.Perf> {
   private static final Key<Long> WAL_THRESHOLD =
       Key.of("perf.wal_threshold_mb", number(1, 1 << 20))

@@ -1,6 +1,6 @@
 package dev.verdigris.config;
 
-/// Something that is wrong.
+/// A configuration error.
 ///
-/// @param line where it stands in the file; 0 if it does not stand there
+/// @param line the line in the file; 0 if the error has none
 record Problem(int line, String text) {}

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `[reaper]`: for how long deleted rows are remembered.
+/// `[reaper]`: how long the tombstones of deleted rows are retained.
 final class ReaperSection implements Section<Reaper> {
   private static final String TABLES = "reaper.tables";
   private static final Map<String, Duration> UNITS =
@@ -75,7 +75,7 @@ final class ReaperSection implements Section<Reaper> {
       }
     }
     throw new InvalidValueException(
-        setting, "a number and a unit of s, m, h, d, w or y, as \"30d\", up to" + " 100 years");
+        setting, "a number followed by s, m, h, d, w or y, such as \"30d\", and at most 100 years");
   }
 
   @Override
@@ -89,7 +89,7 @@ final class ReaperSection implements Section<Reaper> {
   private static void warnIfShort(String key, Optional<Duration> retention, Values values) {
     if (retention.filter(time -> time.compareTo(Reaper.RETENTION_MIN) < 0).isPresent()) {
       values.warn(
-          key + " is less than a day: deletions are remembered for a day all the" + " same");
+          key + " is less than the minimum of one day: tombstones are retained for one day");
     }
   }
 

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Relative paths that the file and variables set: begin in the folder of the file if it says so,
-/// and else in the current one, as Corrosion's do. What options of a command say is not meant: it
-/// was typed in the current folder.
+/// Resolves the relative paths in the configuration file and in environment variables. They are
+/// relative to the directory of the file if `paths.relative_to` specifies that, and otherwise to
+/// the working directory, as in Corrosion. Paths in command-line options are always relative to the
+/// working directory.
 final class RelativePaths {
   private static final int SHOWN_MAX = 3;
 
@@ -24,8 +25,8 @@ final class RelativePaths {
   private final Path folder;
   private final List<ConfigSource.Option> options;
 
-  /// @param file of the configuration
-  /// @param options what will override it
+  /// @param file the configuration file
+  /// @param options the command-line options that will override it
   RelativePaths(Settings settings, Path file, List<ConfigSource.Option> options) {
     this.options = options;
     this.settings = settings;
@@ -33,10 +34,10 @@ final class RelativePaths {
     this.folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
   }
 
-  /// Makes whole paths of them if they begin in the folder of the file.
+  /// Makes the paths absolute if they are relative to the directory of the file.
   ///
-  /// @return what is odd about them: that nobody has said where they begin, and the command was
-  ///     started in another folder than the file's
+  /// @return a warning if there are relative paths, `paths.relative_to` is not set, and the working
+  ///     directory is not the directory of the file
   Optional<String> settle() {
     Setting said = settings.at(new Place(PathsSection.RELATIVE_TO, ""));
     if (said != null) {
@@ -60,13 +61,12 @@ final class RelativePaths {
     return found.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "relative paths begin in the folder"
-                + " where this was started, and not in that of "
+            "relative paths are resolved against the working directory, not the directory of "
                 + file
                 + ": "
                 + String.join(", ", found.subList(0, Math.min(found.size(), SHOWN_MAX)))
-                + (found.size() > SHOWN_MAX ? " and so on" : "")
-                + ". Write whole paths, or set "
+                + (found.size() > SHOWN_MAX ? " and others" : "")
+                + ". Use absolute paths, or set "
                 + PathsSection.RELATIVE_TO.path()
                 + " = \"file\"");
   }
@@ -75,7 +75,7 @@ final class RelativePaths {
     try {
       return PathsSection.RELATIVE_TO.type().read(said) == RelativeTo.FILE;
     } catch (InvalidValueException _) {
-      return false; // It is refused later.
+      return false; // ParsedValues reports the error later.
     }
   }
 
@@ -98,7 +98,7 @@ final class RelativePaths {
     return new Setting(value, setting.name(), setting.origin(), setting.line());
   }
 
-  /// False also for what is no path, and for what begins in the home folder.
+  /// Also returns false for an invalid path and for a path in the home directory.
   private static boolean isRelative(Setting setting) {
     try {
       return !Types.PATH.read(setting).isAbsolute();

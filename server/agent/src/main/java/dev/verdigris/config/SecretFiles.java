@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Secrets that stand in files of their own, as systemd, Docker and Kubernetes hand them out. Each
-/// secret key has another beside it, with `-file` at its end, that names the file. It holds the
-/// secret in one line; of a key that takes a list, each in a line of its own.
+/// Reads secrets from separate files, as systemd, Docker and Kubernetes provide them. Each secret
+/// key has a variant with the suffix `-file` that specifies the file. The file contains the secret
+/// on one line, or one secret per line if the key accepts a list.
 final class SecretFiles {
   private static final int CHARS_MAX = 16 * 1024;
 
@@ -24,9 +24,9 @@ final class SecretFiles {
     this.settings = settings;
   }
 
-  /// Puts what the files hold in the place of the secrets.
+  /// Sets each secret key to the contents of its file.
   ///
-  /// @return the files that are named
+  /// @return the secret files that the configuration specifies
   List<Path> read() {
     for (Place place : settings.places()) {
       Key<?> secret = settings.schema().secretOf(place.key());
@@ -55,13 +55,13 @@ final class SecretFiles {
       return;
     }
     if (given != null && named.isInFile()) {
-      return; // What is said outside the file overrides it.
+      return; // A value from outside the configuration file takes precedence.
     }
     try {
       Path file = Types.PATH.read(named);
       files.add(file);
       boolean isList = secret.key().type().isList();
-      String origin = file + ", named by " + named.origin();
+      String origin = file + ", specified by " + named.origin();
       List<Setting> lines =
           lines(file, isList).stream()
               .map(line -> new Setting(line, named.name(), origin, named.line()))
@@ -70,20 +70,19 @@ final class SecretFiles {
           secret,
           isList ? new Setting(lines, named.name(), origin, named.line()) : lines.getFirst());
     } catch (InvalidValueException _) {
-      // Said of every value that is no path.
+      // ParsedValues reports every invalid path.
     } catch (TextFileException problem) {
       settings.refuse(
           named,
           named.name()
               + " ("
               + named.origin()
-              + ") names a file that"
-              + " gives no secret: "
+              + ") specifies an unusable secret file: "
               + problem.getMessage());
     }
   }
 
-  /// What it holds, without what ends the lines.
+  /// Returns the non-empty lines of a file, without surrounding whitespace.
   private static List<String> lines(Path file, boolean several) throws TextFileException {
     String text = TextFile.readUtf8(file).strip();
     if (text.isEmpty()) {
@@ -94,7 +93,7 @@ final class SecretFiles {
       throw new TextFileException(
           file.toString(),
           0,
-          "must hold the secret alone, in one" + " line of at most " + CHARS_MAX + " characters");
+          "must contain only the secret, on one line of at most " + CHARS_MAX + " characters");
     }
     return lines;
   }

@@ -14,7 +14,8 @@ import org.tomlj.TomlArray;
 import org.tomlj.TomlPosition;
 import org.tomlj.TomlTable;
 
-/// All that was set, by the key that is meant: from the file, then from what overrides it.
+/// The raw settings, indexed by the key that they resolve to. The file is added first, and the
+/// overrides after it.
 final class Settings {
   private final Map<Place, Setting> byPlace = new LinkedHashMap<>();
   private final Set<List<String>> tables = new LinkedHashSet<>();
@@ -23,7 +24,7 @@ final class Settings {
   private final ConfigSchema schema;
   private final String fileName;
 
-  /// @param fileName of the configuration file, for messages
+  /// @param fileName the name of the configuration file, for messages
   Settings(ConfigSchema schema, String fileName) {
     this.schema = schema;
     this.fileName = fileName;
@@ -37,7 +38,7 @@ final class Settings {
     return fileName;
   }
 
-  /// Adds every leaf of the file.
+  /// Adds every value in the file.
   void addFile(TomlTable toml) {
     addTable(toml, List.of());
   }
@@ -102,7 +103,7 @@ final class Settings {
     }
   }
 
-  /// Sets a key, whatever it was before.
+  /// Sets a key, replacing any previous value.
   void override(Setting setting, List<String> path) {
     Place place = placeOf(setting, path);
     if (place != null) {
@@ -110,7 +111,8 @@ final class Settings {
     }
   }
 
-  /// Notes what is no key.
+  /// Resolves a path to its key. If there is none, records the setting as unknown or invalid and
+  /// returns null.
   private @Nullable Place placeOf(Setting setting, List<String> path) {
     Place place = schema.at(path).orElse(null);
     if (place == null && schema.isTable(path)) {
@@ -121,7 +123,7 @@ final class Settings {
               + setting.origin()
               + ") is a section: write ["
               + setting.name()
-              + "] in a line of its own, and its keys below");
+              + "] on its own line, followed by its keys");
     } else if (place == null) {
       unknown.add(setting);
     }
@@ -132,12 +134,12 @@ final class Settings {
     problems.add(new Problem(setting.line(), problem));
   }
 
-  /// Every place that has a value.
+  /// Returns every key that has a value.
   List<Place> places() {
     return List.copyOf(byPlace.keySet());
   }
 
-  /// The value of one of the [#places].
+  /// Returns the value of a key that [#keys] lists.
   Setting get(Place place) {
     return Objects.requireNonNull(byPlace.get(place));
   }
@@ -150,23 +152,23 @@ final class Settings {
     return byPlace.get(place);
   }
 
-  /// What was set and is no key.
+  /// Returns the settings whose keys are unknown.
   List<Setting> unknown() {
     return unknown;
   }
 
-  /// What is wrong whatever the values are.
+  /// Returns the errors that do not depend on the type of a value, such as duplicate keys.
   List<Problem> problems() {
     return problems;
   }
 
-  /// Whether a table is there, or any key in it.
+  /// Returns whether a table, or any key in it, is present.
   boolean has(String table) {
     return tables.stream().anyMatch(path -> isBelow(path, table, 0))
         || byPlace.keySet().stream().anyMatch(place -> ConfigSchema.isIn(table, place.path()));
   }
 
-  /// What users have named in a table: the names that stand for the `*` of `table.*`.
+  /// Returns the user-defined names in a table: those that match the `*` of `table.*`.
   List<String> names(String table) {
     var names = new LinkedHashSet<String>();
     tables.stream()

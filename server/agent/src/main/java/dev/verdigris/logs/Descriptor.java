@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The streams that a process begins with.
+/// The standard streams of the process.
 public enum Descriptor {
   INPUT(0),
   OUTPUT(1),
@@ -16,8 +16,8 @@ public enum Descriptor {
     this.number = number;
   }
 
-  /// Whether it is a terminal. The JDK tells only about input and output together, so Linux is
-  /// asked; elsewhere the answer is no.
+  /// Returns whether the stream is a terminal. The JDK only reports this for input and output
+  /// together, so this method reads Linux's `/proc`. On other systems it returns false.
   public boolean isTerminal() {
     try {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + number)).toString();

@@ -8,17 +8,19 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How much is logged: `warn,http=debug` is warnings of all, and more of the HTTP API.
+/// Selects the events to log. For example, `warn,http=debug` logs all warnings and errors, and
+/// debug output of the HTTP API.
 ///
-/// Directives are separated by commas. Each is a level, or `target=level`; a target alone stands
-/// for all it has to say. The most specific target wins, and of two that are the same the last.
+/// Directives are separated by commas. Each is a level or `target=level`; a target without a level
+/// enables all its events. The most specific target wins; of two equal targets, the last one wins.
 ///
-/// @param text as it was given, without what makes no sense
-/// @param level of everything that no target names
-/// @param levels by the name of a logger, for it and all below
-/// @param invalid directives that make no sense, each with why
+///
+/// @param text the filter as it was given, without the invalid directives
+/// @param level the level of the loggers that no target covers
+/// @param levels the levels by logger name; each also applies to the logger's descendants
+/// @param invalid the invalid directives, each with the reason
 public record LogFilter(String text, Level level, Map<String, Level> levels, List<String> invalid) {
-  /// From nothing to everything, as Corrosion numbers them.
+  /// The levels from least to most verbose. The ordinals are Corrosion's level numbers.
   public enum Level {
     OFF,
     ERROR,
@@ -30,7 +32,7 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
 
   public static final LogFilter DEFAULT = new LogFilter("info", Level.INFO, Map.of(), List.of());
 
-  /// More than a person writes.
+  /// Far more than a handwritten filter needs.
   static final int DIRECTIVES_MAX = 100;
 
   private static final Pattern DIRECTIVE =
@@ -43,7 +45,7 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
     invalid = List.copyOf(invalid);
   }
 
-  /// Reads what there is to read; the rest is [#invalid].
+  /// Parses the valid directives, and lists the others in [#invalid].
   public static LogFilter parse(String text) {
     Level level = Level.INFO;
     var levels = new TreeMap<String, Level>();
@@ -56,7 +58,7 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
       }
       String objection =
           valid.size() == DIRECTIVES_MAX
-              ? "is one of more than " + DIRECTIVES_MAX
+              ? "exceeds the limit of " + DIRECTIVES_MAX + " directives"
               : objection(directive);
       if (!objection.isEmpty()) {
         invalid.add('"' + directive + "\" " + objection);
@@ -75,23 +77,24 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
     return new LogFilter(String.join(",", valid), level, levels, invalid);
   }
 
-  /// At commas, but for those in brackets.
+  /// Splits at commas, except those inside brackets.
   private static List<String> split(String text) {
     return List.of(text.split(",(?![^\\[]*])", -1));
   }
 
-  /// Why a directive makes no sense, to follow it; empty if it does.
+  /// Returns why a directive is invalid, as a phrase that follows the directive, or an empty string
+  /// if it is valid.
   private static String objection(String directive) {
     Matcher parts = DIRECTIVE.matcher(directive);
     if (!parts.matches()) {
       return "is neither a level nor TARGET=LEVEL";
     }
     if (parts.group("span") != null) {
-      return "names a span, and the log of this node has none: write TARGET=LEVEL";
+      return "specifies a span, which is not supported: use TARGET=LEVEL";
     }
     String level = parts.group("level");
     if (level != null && !LEVEL.matcher(level.strip()).matches()) {
-      return "has no level: it must be off, error, warn, info, debug, trace or 0 to 5";
+      return "has an invalid level: it must be off, error, warn, info, debug, trace or 0 to 5";
     }
     String target = parts.group("target");
     boolean isWord = level == null && !LEVEL.matcher(target).matches();
@@ -110,7 +113,7 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
     };
   }
 
-  /// What is in force.
+  /// Returns the effective filter.
   @Override
   public String toString() {
     return text.isEmpty() ? "info" : text;

@@ -12,23 +12,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Sets the logging backend up: one line per event on standard output. It is the whole process's.
+/// Configures Logback to write one line per event to standard output. The configuration applies to
+/// the whole process.
 ///
-/// Where another backend is bound, as in an embedding application, nothing happens: it is set up
-/// there.
+/// If another backend is bound, as in an embedding application, these methods do nothing and the
+/// application configures logging.
 public final class Logging {
-  /// What libraries say, unless a filter names them.
+  /// The levels of third-party libraries, unless a filter overrides them.
   private static final Map<String, Level> LIBRARIES =
       Map.of(
           "io.netty", Level.WARN,
-          // That there is no hardware address, as in a tunnel's namespace, is of no interest.
+          // Suppresses the irrelevant warning about a missing MAC address, as in the network
+          // namespace of a tunnel.
           "io.netty.util.internal.MacAddressUtil", Level.ERROR);
 
   private Logging() {}
 
-  /// @param json whether a line is a JSON object, and not text
-  /// @param colors whether levels in text are coloured; null if that is for a terminal only,
-  ///     whose user has not set `NO_COLOR`
+  /// @param json whether each line is a JSON object instead of text
+  /// @param colors whether levels in text lines are colored; null to color them only on a terminal,
+  ///     and only if `NO_COLOR` is not set
   public static synchronized void set(boolean json, @Nullable Boolean colors, LogFilter filter) {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return;
@@ -48,7 +50,7 @@ public final class Logging {
     return (refused == null || refused.isEmpty()) && Descriptor.OUTPUT.isTerminal();
   }
 
-  /// Replaces the filter that was in force.
+  /// Replaces the current filter.
   public static synchronized void set(LogFilter filter) {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return;
@@ -59,7 +61,7 @@ public final class Logging {
       if (logger != root
           && !LIBRARIES.containsKey(logger.getName())
           && !filter.levels().containsKey(logger.getName())) {
-        logger.setLevel(null); // As the one above it.
+        logger.setLevel(null); // Inherit the level of the parent logger.
       }
     }
     LIBRARIES.forEach((name, level) -> context.getLogger(name).setLevel(level));
@@ -70,7 +72,7 @@ public final class Logging {
     return Level.toLevel(level.name());
   }
 
-  /// Without what is always the same, or is in the message.
+  /// Returns a JSON encoder that omits constant fields and those that repeat the message.
   private static Encoder<ILoggingEvent> json(LoggerContext context) {
     var encoder = new JsonEncoder();
     encoder.setWithSequenceNumber(false);

@@ -4,14 +4,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// What a filter calls the parts of a node, with the names of their loggers.
+/// Maps the targets of a log filter to logger names.
 ///
-/// A part is called as its package is (`http`, `dev.verdigris.http`), or as the module of Corrosion
-/// that did the same (`corro_agent::api::public`), or is any other logger by its full name.
+/// A target is a package name (`http`, `dev.verdigris.http`), the name of the equivalent Corrosion
+/// module (`corro_agent::api::public`), or the full name of any other logger.
 final class Targets {
   private static final String OURS = "dev.verdigris";
 
-  /// Who is in the cluster, and who syncs with whom.
+  /// The logger for membership and sync events.
   private static final String CLUSTER = "verdigris.cluster";
 
   private static final List<String> ALL = List.of(OURS, CLUSTER);
@@ -19,7 +19,7 @@ final class Targets {
   /// The server and the node library that it runs.
   private static final List<String> AGENT = List.of(OURS + ".agent", OURS + ".node");
 
-  /// What they are called here.
+  /// The targets that Verdigris defines.
   private static final Map<String, List<String>> PARTS =
       Map.ofEntries(
           Map.entry("verdigris", ALL),
@@ -35,7 +35,7 @@ final class Targets {
           Map.entry("sqlite", List.of(OURS + ".sqlite")),
           Map.entry("store", List.of(OURS + ".store")));
 
-  /// Modules of Corrosion and of what it is made of, by the start of their names.
+  /// The modules of Corrosion and of its dependencies, matched by prefix.
   private static final Map<String, List<String>> MODULES =
       Map.ofEntries(
           Map.entry("corro", ALL),
@@ -54,7 +54,8 @@ final class Targets {
 
   private Targets() {}
 
-  /// Whether it is more than a word that may be a misspelled level.
+  /// Returns whether `target` is known or qualified, as opposed to a bare word that may be a
+  /// misspelled level.
   static boolean isKnown(String target) {
     return target.contains(".")
         || target.contains("::")
@@ -62,7 +63,7 @@ final class Targets {
         || !loggers(target).equals(List.of(target));
   }
 
-  /// The loggers that `target` stands for, each with all below.
+  /// Returns the loggers that `target` selects. Each includes its descendants.
   static List<String> loggers(String target) {
     List<String> part = PARTS.get(target);
     return part != null

@@ -1,10 +1,8 @@
-/// What the node writes into its log, and in which form.
+/// Configures which events the node logs, and in which format. The code that emits events uses
+/// `System.Logger` and does not depend on this package.
 ///
-/// - Not here: the events themselves; everybody logs through `System.Logger`.
-/// - Imports: nothing of ours. Imported by: config, agent.
-/// - Thread: filters are immutable values; `Logging` may be called from any thread.
-/// - Start at: `LogFilter.parse`, then `Logging`.
-/// - Sources: the filters of Rust's `tracing-subscriber` 0.3, as Corrosion takes them.
+/// Start with [LogFilter#parse], then read [Logging]. Filters are immutable, and `Logging` is
+/// thread-safe. The filter syntax follows Rust's `tracing-subscriber` 0.3, which Corrosion uses.
 @NullMarked
 package dev.verdigris.logs;
 

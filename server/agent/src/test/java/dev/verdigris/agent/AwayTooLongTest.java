@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Peers have forgotten deletions while a node was away.
+/// Tests a node that was offline while its peers garbage-collected tombstones.
 @Timeout(120)
 class AwayTooLongTest {
   private static final Duration SOON = Duration.ofSeconds(30);
@@ -52,7 +52,7 @@ class AwayTooLongTest {
                     .isEqualTo(rows));
   }
 
-  /// While the node is stopped.
+  /// Modifies the database of a stopped node.
   private void change(int node, Consumer<Replica> change) {
     try (Replica replica =
         Replica.open(
@@ -62,9 +62,9 @@ class AwayTooLongTest {
     }
   }
 
-  /// As a node does that knows that all members have heard of its deletions.
+  /// Garbage-collects tombstones, as a node does once every member has received its deletions.
   private static void forget(Replica replica) {
-    for (int look = 0; look < 2; look++) { // lives begin later after the first
+    for (int look = 0; look < 2; look++) { // the first pass raises the initial causal length
       replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
     }
     long now = System.currentTimeMillis() / 1_000;

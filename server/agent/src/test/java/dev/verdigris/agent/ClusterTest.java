@@ -113,7 +113,7 @@ class ClusterTest {
       awaitRead(cluster.agent(1), "SELECT a FROM t WHERE id = 2", "right");
 
       cluster.heal();
-      // Both columns were written once each: the greater value survives.
+      // Each column was written once on each side, so the greater value wins.
       String all = "SELECT group_concat(id || a || b, ' ')" + " FROM (SELECT * FROM t ORDER BY id)";
       for (int node = 0; node < 3; node++) {
         awaitRead(cluster.agent(node), all, "1leftright 2rightright");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node as companies run it: its keys need a password, and certificates are revoked.
+/// Tests a node with password-protected private keys and a certificate revocation list.
 @Timeout(120)
 class CompanyTlsTest {
   private static final String CONFIG =

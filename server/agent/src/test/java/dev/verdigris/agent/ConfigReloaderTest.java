@@ -99,13 +99,13 @@ class ConfigReloaderTest {
   void whatCanChangeIsTakenUpAndTheRestNamedUntilTheNextStart() throws IOException {
     try (Store store = store()) {
       ConfigReloader reloading = reloading(store);
-      assertThat(reloading.read().lines()).containsExactly("the configuration is in force already");
+      assertThat(reloading.read().lines()).containsExactly("the configuration is unchanged");
 
       write("log.level = 'debug'\ngossip.client_addr = '127.0.0.1:9'\nlog.levle = 'x'");
       ConfigReloader.Outcome outcome = reloading.read();
       assertThat(outcome.changed()).containsExactly("log.level");
       assertThat(outcome.left()).containsExactly("gossip.client_addr");
-      assertThat(outcome.oddities()).singleElement().asString().contains("log.level meant");
+      assertThat(outcome.oddities()).singleElement().asString().contains("did you mean log.level");
       assertThat(levels).containsExactly("debug");
       assertThat(reloading.inForce().stream().map(EffectiveSetting::toml))
           .anyMatch(line -> line.startsWith("log.level = \"debug\" "))
@@ -181,7 +181,9 @@ class ConfigReloaderTest {
       write("log.level = 'info'");
       reloading.look();
       reloading.look();
-      assertThat(levels).as("after a mistake, too").containsExactly("debug", "info");
+      assertThat(levels)
+          .as("polling continues after an invalid configuration")
+          .containsExactly("debug", "info");
     }
   }
 
@@ -297,7 +299,7 @@ class ConfigReloaderTest {
           .untilAsserted(
               () ->
                   assertThat(backups)
-                      .as("of the database that is open")
+                      .as("backups of the database that is currently open")
                       .isDirectoryContaining("glob:**/state-*.db"));
 
       write("");

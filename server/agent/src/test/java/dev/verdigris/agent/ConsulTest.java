@@ -129,7 +129,7 @@ class ConsulTest {
     return folder.resolve(name);
   }
 
-  /// Talks only to who has a certificate.
+  /// Starts a mock Consul agent that requires a client certificate.
   private HttpsServer consul() throws Exception {
     certificates();
     SSLContext tls =
@@ -162,7 +162,7 @@ class ConsulTest {
     return server;
   }
 
-  /// The last version that the node has written.
+  /// Returns the last version that the node has written.
   private static long head(Agent agent) {
     return agent.store().books().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
   }

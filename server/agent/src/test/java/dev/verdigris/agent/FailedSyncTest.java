@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A disk that refuses a sync may have lost transactions that peers have heard of.
+/// Tests a failed `fsync`, after which the disk may have lost transactions that peers have already
+/// received.
 @Timeout(60)
 class FailedSyncTest {
   @TempDir private Path folder;

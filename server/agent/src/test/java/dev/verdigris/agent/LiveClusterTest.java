@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Live queries of real agents, followed by the Java client.
+/// Tests live queries on a real cluster, with the Java client as the subscriber.
 @Timeout(120)
 class LiveClusterTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);";

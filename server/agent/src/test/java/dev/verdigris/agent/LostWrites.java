@@ -13,8 +13,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Has a file that this process holds open lose what is written to it from now on, and fail each
-/// sync, as a disk does that is about to die. On Linux; needs no rights.
+/// Simulates a failing disk: a file that this process has open discards all further writes, and
+/// every `fsync` on it fails. Works on Linux, without special privileges.
 final class LostWrites {
   private static final Path OPEN_FILES = Path.of("/proc/self/fd");
   private static final MethodHandle DUP2 = dup2();
@@ -24,7 +24,7 @@ final class LostWrites {
   static void begin(Path file) throws IOException {
     try (var nowhere = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE)) {
       if (!nowhere.isOpen()) {
-        throw new AssertionError("there is no /dev/null");
+        throw new AssertionError("cannot open /dev/null");
       }
       int from = opened(Path.of("/dev/null")).getFirst();
       for (int descriptor : opened(file)) {
@@ -45,7 +45,7 @@ final class LostWrites {
   private static boolean leadsTo(Path descriptor, Path file) {
     try {
       return Files.readSymbolicLink(descriptor).equals(file);
-    } catch (IOException _) { // closed meanwhile
+    } catch (IOException _) { // the descriptor was closed in the meantime
       return false;
     }
   }
@@ -53,7 +53,7 @@ final class LostWrites {
   private static void replace(int from, int to) {
     try {
       if ((int) DUP2.invokeExact(from, to) != to) {
-        throw new AssertionError("the file cannot be replaced");
+        throw new AssertionError("dup2 failed to replace the file descriptor");
       }
     } catch (Throwable e) {
       throw new AssertionError(e);

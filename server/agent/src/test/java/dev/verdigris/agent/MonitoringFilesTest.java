@@ -16,14 +16,15 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// The dashboard and the alerts ask for metrics that there are. `TelemetryServiceTest` holds the page that
-/// names them against a node.
+/// Checks that the dashboard and the alerts use only documented metrics. `TelemetryServiceTest`
+/// compares the documented metrics with those of a running node.
 class MonitoringFilesTest {
   private static final Path DOCS = Path.of("../..", "docs");
   private static final Pattern DESCRIBED =
       Pattern.compile("^\\| `(\\w+)` \\| (\\w+) \\|", Pattern.MULTILINE);
 
-  /// What is in an expression beside names of metrics and functions: texts, labels, times.
+  /// Matches the parts of an expression that are not metric or function names: strings, labels,
+  /// ranges and keywords.
   private static final Pattern NO_NAMES =
       Pattern.compile(
           "\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]"

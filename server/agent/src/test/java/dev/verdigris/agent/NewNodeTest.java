@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that begins with nothing among others that hold much.
+/// Tests an empty node that joins a cluster with a large database.
 @Timeout(120)
 class NewNodeTest {
   private static final Duration SOON = Duration.ofSeconds(60);
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);";
 
-  /// More than [SnapshotSender#BYTES_MIN].
+  /// Inserts more than [SnapshotSender#BYTES_MIN].
   private static final String MUCH =
       "INSERT INTO t SELECT value, hex(randomblob(500)) FROM generate_series(1, 33000)";
 
@@ -46,7 +46,7 @@ class NewNodeTest {
             });
   }
 
-  /// @param peer null if there is none yet
+  /// @param peer the node to bootstrap from; null for the first node
   private Agent start(String name, @Nullable Agent peer) throws Exception {
     return Agent.start(
         Config.parse(
@@ -101,7 +101,7 @@ class NewNodeTest {
       write(before, MUCH);
       write(before, "CREATE TABLE of_one_node (secret)");
     }
-    try (Agent old = start("old", null)) { // which does not tell of it any more by itself
+    try (Agent old = start("old", null)) { // after a restart, it no longer broadcasts these rows
       try (Agent fresh = start("fresh", old)) {
         ActorId first = fresh.actor();
         write(fresh, "INSERT INTO t VALUES (-1, 'of the new node')");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Somebody has put a database back to an earlier state and told nobody.
+/// Tests a node whose database file was replaced by an older copy, without a proper restore.
 @Timeout(120)
 class OldCopyTest {
   private static final Duration SOON = Duration.ofSeconds(30);
@@ -60,7 +60,7 @@ class OldCopyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 7}) // fewer transactions than were lost, and more
+  @ValueSource(ints = {4, 7}) // writes fewer, or more, transactions than were lost
   void whatIsWrittenOnAnOldCopyBeforeItIsNoticedIsNotLost(int last) throws Exception {
     try (var cluster =
         new TestCluster(2, folder, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);")) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What operators ask a node on its admin socket, of a single node.
+/// Tests the admin commands against a single node.
 class OperationsTest {
   private static final ActorId OTHER = new ActorId(7, 9);
   private static final String VERSION = "{\"actor_id\":\"%s\",\"version\":%d}";
@@ -76,7 +76,7 @@ class OperationsTest {
     agent.close();
   }
 
-  /// What the node says, lines as texts and values as they are.
+  /// Sends a command and returns its replies: log lines as strings, and JSON values unchanged.
   private List<@Nullable Object> ask(String command) {
     var answers = new ArrayList<@Nullable Object>();
     admin.ask(
@@ -112,7 +112,7 @@ class OperationsTest {
             });
   }
 
-  /// A row, at the first position of a transaction of somebody else's.
+  /// Applies a row change with sequence number 0 in a version of another actor.
   private void receive(long version, String value, int lastSeq) throws Exception {
     receive("t", version, value, lastSeq);
   }
@@ -195,10 +195,10 @@ class OperationsTest {
       assertThat(askOne("\"Status\"").get("database_free_bytes"))
           .asInstanceOf(InstanceOfAssertFactories.LONG)
           .isGreaterThan(4 << 20);
-      var shrunk = "the database's file had \\d+ MiB and now has 1 MiB; writes .* s";
+      var shrunk = "the database file was \\d+ MiB and is now 1 MiB; writes .* s";
       await()
           .untilAsserted(
-              () -> // the live query may still read the old rows
+              () -> // the live query may still have a read transaction open
               assertThat(ask("{\"Vacuum\":{\"max_wait_seconds\":60}}").getLast())
                       .asString()
                       .matches(shrunk));
@@ -214,7 +214,7 @@ class OperationsTest {
   void theBookIsComparedWithTheDatabase() throws Exception {
     write("INSERT INTO t VALUES (1, 'a')");
     assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
-    // Behind the back of the node, so that its protocols do not hear of it.
+    // Write to the store directly, so that the state machine does not learn of the version.
     receive(3, "b", 0);
     assertThatThrownBy(() -> ask("{\"Sync\":\"CheckBookieConsistency\"}"))
         .isInstanceOf(ClientException.class)
@@ -252,7 +252,7 @@ class OperationsTest {
     ask("{\"Sync\":\"ReconcileGaps\"}");
     assertThat(process(1)).contains("is merged");
     assertThatThrownBy(() -> process(2)).hasMessageContaining("missing");
-    assertThatThrownBy(() -> process(3)).hasMessageContaining("nothing has come");
+    assertThatThrownBy(() -> process(3)).hasMessageContaining("has not been received");
     assertThatThrownBy(() -> process(4)).hasMessageContaining("CHECK");
   }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Clients of PostgreSQL at two nodes of a cluster.
+/// Tests PostgreSQL clients on the two nodes of a cluster.
 @Timeout(120)
 class PostgresClusterTest {
   private static final Duration SOON = Duration.ofSeconds(60);

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Schemas of well-known applications, as they are, at two nodes that work with them in turn.
+/// Runs the unmodified schemas of well-known applications on two nodes, which take turns writing.
 ///
-/// Each is a file in `schemas`: definitions, what each node does (`-- one`, `-- other`), and a
-/// query and the row that it gives on both.
+/// Each file in `schemas` contains the definitions, the statements for each node (`-- one`, `--
+/// other`), and a query with the row that it must return on both nodes (`-- then`).
 @Order(1)
 @Timeout(300)
 class PublishedSchemasTest {
@@ -79,7 +79,7 @@ class PublishedSchemasTest {
     one.close();
   }
 
-  /// How a client sends its statements.
+  /// The protocol over which a client sends its statements.
   private interface Way {
     void send(Agent agent, List<String> statements) throws Exception;
   }
@@ -135,7 +135,7 @@ class PublishedSchemasTest {
     dropAll(way);
   }
 
-  /// Without the first line, which says what it is.
+  /// Splits a section of a file into statements, skipping the comment on its first line.
   private static List<String> statements(String part) {
     return Arrays.stream(part.substring(part.indexOf('\n')).split(";\\s*\n|;$"))
         .map(String::strip)
@@ -147,7 +147,7 @@ class PublishedSchemasTest {
     await()
         .atMost(SOON)
         .pollInterval(Duration.ofMillis(20))
-        .ignoreException(ClientException.class) // a table has gone meanwhile
+        .ignoreException(ClientException.class) // a table was dropped during the read
         .untilAsserted(() -> assertThat(content(other)).isEqualTo(content(one)));
   }
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Folders that nodes of released versions have written, one for each format of the database: in 4
-/// the column `port` has been altered from INTEGER to TEXT.
+/// Opens data directories that released versions wrote, one for each database format. In format 4,
+/// the column `port` was altered from INTEGER to TEXT.
 class ReleasedDataTest {
   @TempDir private Path folder;
 
@@ -99,7 +99,9 @@ class ReleasedDataTest {
                     + (changes + 1)
                     + "]");
       }
-      assertThat(rows(agent, "SELECT x FROM plain")).as("by a trigger").isEqualTo("1 db");
+      assertThat(rows(agent, "SELECT x FROM plain"))
+          .as("the row that a trigger inserted")
+          .isEqualTo("1 db");
     }
     assertThat(DatabaseCheck.run(database, CheckProgress.NONE).findings()).isEmpty();
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What Prometheus and an OpenTelemetry collector get from two nodes, one of which has written.
+/// Tests the metrics and traces that two nodes export after one of them has handled writes.
 class TelemetryServiceTest {
   private static final Path PAGE = Path.of("../..", "docs/reference/metrics.md");
   private static final Pattern DESCRIBED =
@@ -41,10 +41,11 @@ class TelemetryServiceTest {
   private static final Pattern EXPORTED =
       Pattern.compile("^# HELP (\\w+) (.+)\n# TYPE \\1 (\\w+)$", Pattern.MULTILINE);
 
-  /// Only there once the collector has done something.
+  /// Metrics that appear only after the first JVM garbage collection.
   private static final Pattern LATE = Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
 
-  /// The trace, the span, its parent if it has one, and its name, as OTLP's protobuf has them.
+  /// Matches the trace ID, span ID, optional parent ID and name of a span in OTLP's protobuf
+  /// encoding.
   private static final Pattern SPAN =
       Pattern.compile(
           "\\n\\x10(.{16})\\x12\\x08(.{8})"
@@ -64,7 +65,7 @@ class TelemetryServiceTest {
   private static Agent writer;
   private static Agent reader;
 
-  /// All but the name in hexadecimal digits; the parent may be empty.
+  /// The IDs are hexadecimal; `parent` is empty for a root span.
   private record Span(String trace, String id, String parent, String name) {}
 
   @BeforeAll
@@ -210,7 +211,7 @@ class TelemetryServiceTest {
         .orElseThrow();
   }
 
-  /// Its words are those that the page has, so that neither can be forgotten.
+  /// Also compares the help texts with the manual, so that neither can change without the other.
   @Test
   void everyMetricIsDescribedAndEveryDescribedMetricIsThere() throws Exception {
     Map<String, String> described =
@@ -229,7 +230,7 @@ class TelemetryServiceTest {
         .keySet()
         .removeIf(
             name ->
-                name.endsWith("_max") // of a histogram
+                name.endsWith("_max") // the maximum of a histogram
                     && exported.containsKey(name.substring(0, name.length() - "_max".length())));
     described
         .keySet()

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Templates of a node's configuration, whose API asks for a token.
+/// Tests the templates in the configuration of a node whose API requires a token.
 class TemplateFilesTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

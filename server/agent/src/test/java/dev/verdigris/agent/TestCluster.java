@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Agents in this process with real sockets, mTLS and files. Node i lives on 127.0.0.(i + 2), and
-/// its peers reach it through a wire that can be cut. Every other node packs what it sends.
+/// A cluster of agents in this process, with real sockets, mTLS and files. Node i binds to
+/// 127.0.0.(i + 2), and its peers reach it through a proxy that can simulate a network partition.
+/// Even-numbered nodes compress their messages.
 final class TestCluster implements AutoCloseable {
   private final Path folder;
   private final boolean hasSchema;
@@ -31,7 +32,8 @@ final class TestCluster implements AutoCloseable {
   private final List<UdpProxy> wires = new ArrayList<>();
   private final List<InetSocketAddress> gossip = new ArrayList<>();
 
-  /// @param schema of a file that all have; if it is empty, they have none
+  /// @param schema the contents of the schema file of every node; if empty, the nodes have no
+  ///     schema file
   TestCluster(int nodes, Path folder, String schema)
       throws IOException, TlsException, AgentException, InterruptedException {
     this.folder = folder;
@@ -76,15 +78,15 @@ final class TestCluster implements AutoCloseable {
     return InetAddress.ofLiteral("127.0.1." + (node + 2));
   }
 
-  /// Not one of those that systems give to whoever asks for any: it must stay free until its node
-  /// starts, and while it is stopped.
+  /// Returns a free port below the ephemeral range, because the port must stay free until its node
+  /// starts and while the node is stopped.
   private static int freePort(InetAddress host) throws SocketException {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
       try (var socket = new DatagramSocket(port, host)) {
         return socket.getLocalPort();
       } catch (BindException _) {
-        // Another one, then.
+        // The port is in use; try another.
       }
     }
   }
@@ -145,7 +147,7 @@ final class TestCluster implements AutoCloseable {
     agents.set(node, null);
   }
 
-  /// Cuts every wire between the two groups.
+  /// Drops all traffic between the two groups of nodes.
   void cut(List<Integer> some, List<Integer> others) {
     for (int one : some) {
       for (int other : others) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A wire that can be cut: stands before one node's UDP port, and drops what comes from the hosts
-/// it is told to cut off. Each host has a loopback address of its own, by which it is known here.
+/// A proxy in front of one node's UDP port that simulates network partitions by dropping the
+/// packets of blocked hosts. Each host is identified by its own loopback address.
 final class UdpProxy implements AutoCloseable {
   private static final int PACKET_BYTES_MAX = 65_536;
 
@@ -20,8 +20,8 @@ final class UdpProxy implements AutoCloseable {
   private final Map<InetSocketAddress, DatagramChannel> backs = new ConcurrentHashMap<>();
   private final Set<InetAddress> cut = ConcurrentHashMap.newKeySet();
 
-  /// @param listen where peers dial
-  /// @param node where their packets go
+  /// @param listen the address that peers send to
+  /// @param node the address to which their packets are forwarded
   UdpProxy(InetSocketAddress listen, InetSocketAddress node) throws IOException {
     this.node = node;
     front = DatagramChannel.open().bind(listen);
@@ -36,7 +36,7 @@ final class UdpProxy implements AutoCloseable {
     }
   }
 
-  /// Drops everything from that host, and everything to it, until [#heal].
+  /// Drops all packets from and to `host` until [#heal] is called.
   void cut(InetAddress host) {
     cut.add(host);
   }
@@ -55,13 +55,13 @@ final class UdpProxy implements AutoCloseable {
         }
       }
     } catch (ClosedChannelException _) {
-      // Closed: the wire is gone.
+      // The proxy was closed.
     } catch (IOException failure) {
       throw new IllegalStateException(failure);
     }
   }
 
-  /// The socket that speaks to the node in the name of one client, and returns its answers.
+  /// Returns the socket that forwards one client's packets to the node and relays the responses.
   private DatagramChannel back(InetSocketAddress client) throws IOException {
     DatagramChannel known = backs.get(client);
     if (known != null) {
@@ -83,7 +83,7 @@ final class UdpProxy implements AutoCloseable {
                   }
                 }
               } catch (ClosedChannelException _) {
-                // Closed with the proxy.
+                // The proxy was closed.
               } catch (IOException failure) {
                 throw new IllegalStateException(failure);
               }

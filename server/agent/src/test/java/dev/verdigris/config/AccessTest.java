@@ -120,17 +120,17 @@ class AccessTest {
   void usersUnderAWrongKeyDoNotLeaveTheApiOpen() {
     for (String wrong : List.of("[[access.user]]", "[[acces.users]]")) {
       assertThatThrownBy(() -> parse(wrong + "\ntokens = 'sha256:00'"))
-          .hasMessageContaining("may leave the API open to all");
+          .hasMessageContaining("could leave the API unauthenticated");
     }
     assertThatThrownBy(() -> parse(APP + "token = 'sha256:00'"))
-        .hasMessageContaining("may leave the API open to all");
+        .hasMessageContaining("could leave the API unauthenticated");
   }
 
   @Test
   void whatIsMissingIsSaidOfTheUserByNumber() {
     assertThatThrownBy(() -> parse(APP + "[[access.users]]\nname = 'app'"))
         .hasMessageContaining("add role = … to the section [[access.users]] number 2")
-        .hasMessageContaining("are called app");
+        .hasMessageContaining("two users named app");
   }
 
   @Test
@@ -204,6 +204,6 @@ class AccessTest {
     assertThat(parse(APP).warnings())
         .singleElement()
         .asString()
-        .contains("the user app has no way to prove who they are");
+        .contains("the user app has no credentials");
   }
 }

@@ -37,21 +37,21 @@ class ConfigTest {
     assertThat(parse(LEAST + tls).warnings())
         .singleElement()
         .asString()
-        .startsWith("gossip.tls has no effect, as gossip.plaintext (verdigris.toml");
+        .startsWith("gossip.tls has no effect because gossip.plaintext (verdigris.toml");
     String checked = LEAST.replace("plaintext = true", "") + tls;
     assertThat(parse(checked).warnings()).isEmpty();
     assertThat(parse(checked + "insecure = true").warnings())
         .singleElement()
         .asString()
-        .startsWith("gossip.tls.insecure (verdigris.toml line 12) has no effect beside");
+        .startsWith("gossip.tls.insecure (verdigris.toml line 12) has no effect because");
   }
 
   @Test
   void aPeerThatMakesNoSenseIsNamedAndLeftOut() {
     assertThat(parse(LEAST + "bootstrap = ['a:1', '_a._udp.b@[::1]', 'b:port']").warnings())
         .containsExactly(
-            "gossip.bootstrap (verdigris.toml line 8) names \"b:port\", which"
-                + " is left out: not HOST[:PORT]: b:port");
+            "gossip.bootstrap (verdigris.toml line 8) contains \"b:port\", which is ignored: not"
+                + " HOST[:PORT]: b:port");
   }
 
   @Test
@@ -166,8 +166,8 @@ class ConfigTest {
                         """)
                 .warnings())
         .containsExactly(
-            "reaper.tables.jobs.retention is less than a day:"
-                + " deletions are remembered for a day all the same");
+            "reaper.tables.jobs.retention is less than the minimum of one day: tombstones are"
+                + " retained for one day");
     assertThat(Config.Reaper.RETENTION_MIN).isEqualTo(StabilityConfig.DEFAULT.slack());
   }
 
@@ -201,10 +201,10 @@ class ConfigTest {
       value = {
         "gossip.max_mtu|900|max_mtu (verdigris.toml line 8) must be a number from 1200",
         "gossip.max_mtu|70000|must be a number from 1200 to 65527, not 70000",
-        "gossip.external_addr|'a b:1'|must be an IP address, or the name of an interface or host",
-        "gossip.external_addr|'localhost'|and a port, as in",
-        "gossip.idle_timeout_secs|'soon'|must be a whole number, not \"soon\"",
-        "gossip.idle_timeout_secs|7.5|must be a whole number, not 7.5",
+        "gossip.external_addr|'a b:1'|must be an IP address, interface name or host name",
+        "gossip.external_addr|'localhost'|followed by a port, such as",
+        "gossip.idle_timeout_secs|'soon'|must be an integer, not \"soon\"",
+        "gossip.idle_timeout_secs|7.5|must be an integer, not 7.5",
       })
   void aWrongValueIsShownWithItsPlace(String key, String value, String message) {
     String line =
@@ -230,16 +230,17 @@ class ConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "[perf]!schema_paths = 's'|perf.schema_paths (verdigris.toml line 9); is db.schema_paths"
-            + " meant?",
-        "[admin]!uds_paht = 's'|admin.uds_paht (verdigris.toml line 9); is admin.uds_path meant?",
+        "[perf]!schema_paths = 's'|perf.schema_paths (verdigris.toml line 9); did you mean"
+            + " db.schema_paths?",
+        "[admin]!uds_paht = 's'|admin.uds_paht (verdigris.toml line 9); did you mean"
+            + " admin.uds_path?",
         "[database]!file = 's'|database.file (verdigris.toml line 9)",
       })
   void aKeyThatIsNotReadIsShownWithTheOneThatMayBeMeant(String lines, String message) {
     assertThat(parse(LEAST + lines.replace('!', '\n')).warnings())
         .singleElement()
         .asString()
-        .isEqualTo(message.replace(")", ") is no key of this version and has no effect"));
+        .isEqualTo(message.replace(")", ") is an unknown key and has no effect"));
   }
 
   @ParameterizedTest
@@ -264,7 +265,7 @@ class ConfigTest {
       value = {
         "path = 7|db.path (verdigris.toml line 2) must be a path in quotes",
         "path = ''|db.path (verdigris.toml line 2) must be a path in quotes",
-        "Paht = 'x'|db.path is missing: is db.Paht (verdigris.toml line 2) meant?",
+        "Paht = 'x'|db.path is missing: is db.Paht (verdigris.toml line 2) a misspelling of it?",
         "log = 'x'|db.path is missing: add path = … to the section [db] of verdigris.toml",
       })
   void aWrongPathIsShownWithWhatToWrite(String line, String message) {
@@ -276,7 +277,7 @@ class ConfigTest {
   @Test
   void aSecretThatIsWrongIsNotShown() {
     assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\nauthz.bearer = [7531]")))
-        .hasMessageContaining("bearer-token (verdigris.toml line 4) must be text")
+        .hasMessageContaining("bearer-token (verdigris.toml line 4) must be a quoted string")
         .hasMessageNotContaining("7531");
   }
 
@@ -304,7 +305,7 @@ class ConfigTest {
         .hasMessageContaining("verdigris.toml line 2 column 8")
         .hasMessageContaining("in straight quotes");
     assertThatThrownBy(() -> parse("[db]\npath =\u00a0'/var/lib/state.db'\n"))
-        .hasMessageContaining("type it anew");
+        .hasMessageContaining("non-breaking space");
   }
 
   @Test
@@ -329,19 +330,19 @@ class ConfigTest {
                     """))
         .hasMessage(
             """
-            log (verdigris.toml line 1) is a section: write [log] in a line of its own, and \
-            its keys below
+            log (verdigris.toml line 1) is a section: write [log] on its own line, followed \
+            by its keys
             db.schema_paths (verdigris.toml line 4) must be a path in quotes, such as \
             "/var/lib/verdigris/state.db", not 7
-            api.bind_addr (verdigris.toml line 6) must be a list of at least 1, not []
-            gossip.bind_addr (verdigris.toml line 8) must be an IP address, or the name of \
-            an interface or host, and a port, as in "127.0.0.1:8787", "[::1]:8787" or \
+            api.bind_addr (verdigris.toml line 6) must be a list with at least 1 element, not []
+            gossip.bind_addr (verdigris.toml line 8) must be an IP address, interface name \
+            or host name followed by a port, such as "127.0.0.1:8787", "[::1]:8787" or \
             "eth0:8787", not "localhost:http"
             gossip.bind_addr is set twice, at verdigris.toml line 8 and at verdigris.toml \
             line 9 as gossip.addr: remove one
             gossip.idle_timeout_secs (verdigris.toml line 10) must be a number from 1 to \
             86400, not 0
-            perf.wal_threshold_mb (verdigris.toml line 13) must be a whole number, not "much"
+            perf.wal_threshold_mb (verdigris.toml line 13) must be an integer, not "much"
             db.path is missing: add path = … to the section [db] of verdigris.toml, or set \
             VERDIGRIS__DB__PATH
             gossip.tls.cert_file is missing: add cert_file = … to the section [gossip.tls] of \
@@ -351,8 +352,8 @@ class ConfigTest {
             gossip.tls.client.key_file is missing: add key_file = … to the section \
             [gossip.tls.client] of verdigris.toml, or set \
             VERDIGRIS__GOSSIP__TLS__CLIENT__KEY_FILE
-            gossip.tls.client needs gossip.tls.ca_file, against which peers' client \
-            certificates are checked\
+            gossip.tls.client requires gossip.tls.ca_file to verify the client \
+            certificates of peers\
             """);
   }
 
@@ -370,6 +371,6 @@ class ConfigTest {
                         insecure = true
                         client = { cert_file = "cc", key_file = "ck" }\
                         """)))
-        .hasMessageContaining("gossip.tls.client needs gossip.tls.ca_file");
+        .hasMessageContaining("gossip.tls.client requires gossip.tls.ca_file");
   }
 }

@@ -66,7 +66,7 @@ class EnvironmentTest {
     assertThat(config.warnings())
         .singleElement()
         .asString()
-        .contains("environment DB__PATH", "call it VERDIGRIS__DB__PATH");
+        .contains("environment DB__PATH", "rename it to VERDIGRIS__DB__PATH");
   }
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ class EnvironmentTest {
       value = {
         "VERDIGRIS__GOSSIP__MAX_MTU|9|gossip.max_mtu (environment VERDIGRIS__GOSSIP__MAX_MTU) must",
         "VERDIGRIS__GOSSIP|x|gossip (environment VERDIGRIS__GOSSIP) is a section",
-        "VERDIGRIS__GOSSIP__BOOTSTRAP[5]|x|the list has 1 elements, so the number in [5] must be",
+        "VERDIGRIS__GOSSIP__BOOTSTRAP[5]|x|the list has 1 elements, so the index [5] must be",
       })
   void whatIsWrongIsShownWithTheNameOfTheVariable(String name, String value, String message) {
     assertThatThrownBy(() -> with(Map.of(name, value)))
@@ -103,7 +103,8 @@ class EnvironmentTest {
     assertThat(with(Map.of("VERDIGRIS__DB__PAHT", "x")).warnings())
         .singleElement()
         .asString()
-        .contains("db.paht (environment VERDIGRIS__DB__PAHT) is no", "is db.path meant");
+        .contains(
+            "db.paht (environment VERDIGRIS__DB__PAHT) is an unknown key", "did you mean db.path");
   }
 
   @ParameterizedTest

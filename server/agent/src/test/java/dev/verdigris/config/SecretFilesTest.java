@@ -66,12 +66,13 @@ class SecretFilesTest {
       value = {
         "''|is empty",
         "' \n'|is empty",
-        "'user\ns3cret'|must hold the secret alone",
+        "'user\ns3cret'|must contain only the secret",
       })
   void aFileWithoutASecretKeepsTheNodeFromStarting(String contents, String why) throws IOException {
     Path file = file(contents);
     assertThatThrownBy(() -> with("authz.bearer-file = '" + file + "'", Map.of()))
-        .hasMessageContaining("bearer-file (verdigris.toml line 5) names a file that gives")
+        .hasMessageContaining(
+            "bearer-file (verdigris.toml line 5) specifies an unusable secret file")
         .hasMessageContaining(file + " " + why)
         .hasMessageNotContaining("s3cret");
   }

@@ -50,10 +50,10 @@ class LogFilterTest {
       value = {
         "inof|neither a level",
         "info.|neither a level",
-        "http=loud|has no level: it must be off",
+        "http=loud|has an invalid level: it must be off",
         "=debug|neither a level",
         "a b=debug|neither a level nor TARGET=LEVEL",
-        "corro_agent[sync{peer=1,id=2}]=debug|names a span",
+        "corro_agent[sync{peer=1,id=2}]=debug|specifies a span",
       })
   void whatMakesNoSenseIsNamedAndTheRestApplies(String directive, String why) {
     LogFilter filter = LogFilter.parse("warn," + directive + ",live=debug");

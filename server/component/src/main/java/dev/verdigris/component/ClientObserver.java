@@ -11,8 +11,8 @@ public interface ClientObserver {
   /// The description of the metric `corro_api_active_streams`, which has series from several
   /// components.
   String ACTIVE_STREAMS_HELP =
-      "Answers under way, by `source`: `queries` for results, `subscriptions` for followers of live"
-          + " queries; `postgres` for sessions of PostgreSQL's clients.";
+      "Responses in progress, by `source`: `queries` for query results, `subscriptions` for live"
+          + " query subscribers, `postgres` for PostgreSQL sessions.";
 
   /// A query has returned its last row or has failed.
   default void onQuery(long nanos, boolean succeeded) {}

@@ -10,11 +10,11 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/// The authorities of a file, for servers that we talk to over HTTPS.
+/// Builds trust managers from a file of CA certificates, for outgoing HTTPS connections.
 public final class TrustedAuthorities {
   private TrustedAuthorities() {}
 
-  /// Trusts them, and none that Java knows besides.
+  /// Returns trust managers that trust only the CAs in `file`, and not the JDK's default CAs.
   public static TrustManager[] of(Path file)
       throws TlsException, GeneralSecurityException, IOException {
     KeyStore store = emptyStore();

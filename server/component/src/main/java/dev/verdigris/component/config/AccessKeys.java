@@ -40,7 +40,9 @@ public final class AccessKeys {
       } catch (IllegalArgumentException _) {
         throw new InvalidValueException(
             setting,
-            "what " + command + " prints: the configuration holds only the hashes of secrets");
+            "a hash printed by "
+                + command
+                + " (the configuration must not contain the secret itself)");
       }
     };
   }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What stands before the port of an address: an IP address, or the name of a network interface or
-/// of a host that has one.
+/// Resolves the host part of an address: an IP address, a network interface name or a host name.
 final class HostName {
   private static final Pattern NAME = Pattern.compile("[\\w][\\w.-]*");
 
   private HostName() {}
 
-  /// A name without an address, or with several. The message is to follow the name.
+  /// Thrown when a name resolves to no address or to several. The message continues a sentence
+  /// whose subject is the name.
   static final class Unclear extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -25,9 +25,10 @@ final class HostName {
     }
   }
 
-  /// The address to listen at or to tell.
+  /// Returns the address to bind to or to advertise.
   ///
-  /// @throws IllegalArgumentException if it is neither an address nor a name
+  /// @throws IllegalArgumentException if `name` is neither an IP address nor a syntactically valid
+  ///     name
   static InetAddress address(String name) throws Unclear {
     try {
       return InetAddress.ofLiteral(name);
@@ -39,7 +40,8 @@ final class HostName {
     }
   }
 
-  /// An interface wins over a host of the same name, which nobody else can change.
+  /// Returns the addresses of an interface or host. An interface takes precedence over a host of
+  /// the same name, because a third party cannot change its addresses.
   private static List<InetAddress> addresses(String name) {
     try {
       NetworkInterface own = NetworkInterface.getByName(name);
@@ -51,16 +53,17 @@ final class HostName {
     }
   }
 
-  /// Of one that has both, the IPv4 address is meant: `localhost` often has `::1` as well.
+  /// Returns the only address in `found`. IPv4 is preferred if there are both families, because
+  /// `localhost` often also resolves to `::1`.
   static InetAddress theOne(List<InetAddress> found) throws Unclear {
     List<InetAddress> old = found.stream().filter(Inet4Address.class::isInstance).toList();
     List<InetAddress> meant = old.isEmpty() ? found : old;
     if (meant.isEmpty()) {
-      throw new Unclear("is neither an interface with an address nor a host that can be looked up");
+      throw new Unclear("is neither an interface with an address nor a resolvable host name");
     }
     if (meant.size() > 1) {
       throw new Unclear(
-          "has several, of which one must be named: "
+          "has several addresses; specify one of "
               + meant.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", ")));
     }
     return meant.getFirst();

@@ -7,30 +7,33 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A key of the configuration: where it stands, what it may be, and what it is if nobody sets it.
+/// A configuration key: its path, its type and its default value.
 ///
-/// `docs/configuration.md` has a row for each, with the same path. A `*` in the path stands for a
-/// name that users choose, as in `tables.*.retention`, or for the place in a list of tables, as in
-/// `pg.*.bind_addr` of `[[pg]]`. Capitals do not matter in what is written, and `-` is as good as
-/// `_`; a name that users choose keeps its letters.
+/// `docs/reference/configuration.md` has a row for each key. A `*` in the path is a wildcard for a
+/// user-defined name, as in `tables.*.retention`, or for an index in an array of tables, as in
+/// `pg.*.bind_addr` for `[[pg]]`. Paths are case-insensitive and treat `-` and `_` as equal;
+/// user-defined names keep their spelling.
 ///
-/// @param aliases other paths at which it may be written. One without the `*` stands for the first
-///     of a list
-/// @param fallback what it is if it is not set; null if there is nothing to say before the start
+///
+/// @param aliases alternative paths. An alias without the `*` refers to the first table of the
+///     array
+/// @param defaultValue the value if the key is not set; null if there is no default, or if it is
+///     only known at startup
 public record Key<T>(
     String path, Type<T> type, List<String> aliases, @Nullable T fallback, Set<Trait> traits) {
   public enum Trait {
-    /// The node does not start without it.
+    /// The node does not start unless the key is set.
     REQUIRED,
-    /// Never shown. May stand in a file of its own, which the same key with `-file` names.
+    /// The value is never shown. It may be stored in a separate file, which the same key with the
+    /// suffix `-file` specifies.
     SECRET,
-    /// A change is taken up while the node runs.
+    /// A change takes effect without a restart.
     LIVE
   }
 
   private static final String IN_FILE = "-file";
 
-  /// A key that need not be set, and that a running node does not take up.
+  /// Returns an optional key that is not reloadable.
   public static <T> Key<T> of(String path, Type<T> type) {
     return new Key<>(path, type, List.of(), null, Set.of());
   }
@@ -45,7 +48,8 @@ public record Key<T>(
     return new Key<>(path, type, List.copyOf(all), fallback, traits);
   }
 
-  /// The key that names a file with the value of this one, which is a secret.
+  /// Returns the `-file` variant of this secret key, which specifies a file that contains the
+  /// value.
   public Key<Path> inFile() {
     return new Key<>(
         path + IN_FILE,
@@ -79,7 +83,7 @@ public record Key<T>(
     return traits.contains(trait);
   }
 
-  /// The path with the name that users chose, if it has one.
+  /// Returns the path with `name` in place of its `*`, if it has one.
   public String named(String name) {
     return path.replace("*", name);
   }

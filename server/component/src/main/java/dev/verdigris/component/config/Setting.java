@@ -2,15 +2,17 @@ package dev.verdigris.component.config;
 
 import java.util.List;
 
-/// One value as it was written.
+/// A raw configuration value and its origin, before conversion to the type of its key.
+///
 ///
 /// @param value a `String`, `Long`, `Double`, `Boolean` or another TOML scalar, or a list of
-///     settings, each with a place of its own
-/// @param name the key as it was written, for messages
-/// @param origin where it stands, for messages: `verdigris.toml line 3`, `environment DB__PATH`
-/// @param line in the file, from 1; 0 if it is not from there
+///     settings that each have their own origin
+/// @param name the key as the user wrote it, for messages
+/// @param origin where the value was set, for messages: `verdigris.toml line 3`, `environment
+///     DB__PATH`
+/// @param line the line in the file, starting at 1; 0 if the value does not come from the file
 public record Setting(Object value, String name, String origin, int line) {
-  /// The elements of a list, or the one value that stands for a list of one.
+  /// Returns the elements of a list. A scalar counts as a list with one element.
   public List<Setting> elements() {
     if (!(value instanceof List<?> list)) {
       return List.of(this);
@@ -22,7 +24,7 @@ public record Setting(Object value, String name, String origin, int line) {
     return line > 0;
   }
 
-  /// As it is shown to people.
+  /// Returns the value formatted for messages.
   public String shown() {
     return switch (value) {
       case String text -> '"' + text + '"';

@@ -1,16 +1,16 @@
 package dev.verdigris.component.config;
 
-/// How the value of a key is read; [Types] has those there are.
+/// Converts a raw setting to the value of a key. [Types] has the standard implementations.
 public interface Type<T> {
-  /// @throws InvalidValueException if `setting` is no such value
+  /// @throws InvalidValueException if `setting` is not a valid value of this type
   T read(Setting setting) throws InvalidValueException;
 
-  /// Whether it is a path, or a list of them.
+  /// Returns whether the value is a path or a list of paths.
   default boolean isOfPaths() {
     return false;
   }
 
-  /// Whether several values can be given.
+  /// Returns whether the key accepts several values.
   default boolean isList() {
     return false;
   }

@@ -12,15 +12,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// The kinds of values. They convert as leniently as upstream does, numbers and booleans may be
-/// written as strings, but nothing is rounded, cut or wrapped.
+/// The standard value types. Conversion is as lenient as in Corrosion, so numbers and booleans may
+/// be written as strings, but a value is never rounded, truncated or allowed to overflow.
 public final class Types {
-  /// Text that is not blank.
+  /// A string that is not blank.
   public static final Type<String> TEXT = Types::text;
 
   public static final Type<Boolean> FLAG = Types::flag;
 
-  /// `~/` is the home folder, as shells have it, unless there is a folder of that name.
+  /// A file path. As in a shell, `~/` expands to the home directory, unless a directory named `~`
+  /// exists.
   public static final Type<Path> PATH =
       new Type<>() {
         @Override
@@ -34,12 +35,12 @@ public final class Types {
         }
       };
 
-  /// `IP:PORT`, or a name instead of the IP address: see [HostName].
+  /// `IP:PORT`, or an interface or host name instead of the IP address; see [HostName].
   public static final Type<InetSocketAddress> ADDRESS = Types::address;
 
   private Types() {}
 
-  /// A whole number from `least` to `most`.
+  /// Returns the type of an integer from `min` to `max`, inclusive.
   public static Type<Long> number(long least, long most) {
     return setting -> {
       long number = whole(setting);
@@ -50,13 +51,13 @@ public final class Types {
     };
   }
 
-  /// A whole number of seconds.
+  /// Returns the type of a duration that is written as an integer number of seconds.
   public static Type<Duration> seconds(long least, long most) {
     Type<Long> number = number(least, most);
     return setting -> Duration.ofSeconds(number.read(setting));
   }
 
-  /// One of `choices`, written as its name in small letters.
+  /// Returns the type of an enum constant that is written as its lowercase name.
   public static <E extends Enum<E>> Type<E> choice(Class<E> choices) {
     List<E> all = Arrays.asList(choices.getEnumConstants());
     return setting -> {
@@ -80,12 +81,12 @@ public final class Types {
     return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// One value or a list of them, which may be empty.
+  /// Returns a type that accepts a single value or a list, which may be empty.
   public static <T> Type<List<T>> listOf(Type<T> element) {
     return new ListType<>(element, 0);
   }
 
-  /// One value or a list of them, at least one.
+  /// Returns a type that accepts a single value or a non-empty list.
   public static <T> Type<List<T>> someOf(Type<T> element) {
     return new ListType<>(element, 1);
   }
@@ -98,7 +99,8 @@ public final class Types {
         list.add(element.read(written));
       }
       if (list.size() < least) {
-        throw new InvalidValueException(setting, "a list of at least " + least);
+        throw new InvalidValueException(
+            setting, "a list with at least " + least + (least == 1 ? " element" : " elements"));
       }
       return List.copyOf(list);
     }
@@ -119,11 +121,11 @@ public final class Types {
         switch (setting.value()) {
           case String given -> given;
           case Long _, Double _, Boolean _ -> setting.value().toString();
-          default -> throw new InvalidValueException(setting, "text in quotes");
+          default -> throw new InvalidValueException(setting, "a quoted string");
         };
     if (text.isBlank()) {
       throw new InvalidValueException(
-          setting, "text that is not empty; to leave it out, remove the line");
+          setting, "a non-empty string (remove the line to leave the key unset)");
     }
     return text;
   }
@@ -164,10 +166,10 @@ public final class Types {
         try {
           yield new BigDecimal(setting.value().toString().strip()).longValueExact();
         } catch (ArithmeticException | NumberFormatException _) {
-          throw new InvalidValueException(setting, "a whole number");
+          throw new InvalidValueException(setting, "an integer");
         }
       }
-      default -> throw new InvalidValueException(setting, "a whole number");
+      default -> throw new InvalidValueException(setting, "an integer");
     };
   }
 
@@ -185,12 +187,12 @@ public final class Types {
       return new InetSocketAddress(HostName.address(host), port);
     } catch (HostName.Unclear unclear) {
       throw new InvalidValueException(
-          setting, "a place with one address: " + host + " " + unclear.getMessage());
+          setting, "a host with exactly one address (" + host + " " + unclear.getMessage() + ")");
     } catch (IllegalArgumentException _) {
       throw new InvalidValueException(
           setting,
-          "an IP address, or the name of an interface or host, and a"
-              + " port, as in \"127.0.0.1:8787\", \"[::1]:8787\" or \"eth0:8787\"");
+          "an IP address, interface name or host name followed by a port, such as"
+              + " \"127.0.0.1:8787\", \"[::1]:8787\" or \"eth0:8787\"");
     }
   }
 }

@@ -30,8 +30,8 @@ class HostNameTest {
   @Test
   void severalAddressesAreListedAndNoneIsSaid() {
     assertThatThrownBy(() -> HostName.theOne(List.of(OLD, InetAddress.ofLiteral("192.0.2.2"))))
-        .hasMessage("has several, of which one must be named: 192.0.2.1, 192.0.2.2");
+        .hasMessage("has several addresses; specify one of 192.0.2.1, 192.0.2.2");
     assertThatThrownBy(() -> HostName.theOne(List.of()))
-        .hasMessageStartingWith("is neither an interface with an address nor a host");
+        .hasMessageStartingWith("is neither an interface with an address nor a resolvable host");
   }
 }
