@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
 /// It renders every help text, starts two nodes on ephemeral ports in a temporary directory, writes
 /// rows to them alternately so that the JVM profiles the hot methods, and runs some commands. A
 /// failure only makes later startups slower. See
-/// `docs/adr/0005-distribution-folder-and-aot-cache.md` and `0031-how-java-warms-up.md`.
+/// `docs/adr/0005-distribution-directory-and-aot-cache.md` and `0031-tune-jit-warm-up-and-gc.md`.
 @Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
 final class AotTrainingCommand implements Runnable {
   /// How long to wait for the rows to replicate.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A single wildcard socket cannot report which address a packet arrived at. Its response would
 /// leave from the address that the kernel prefers, and a peer that dialed another address would drop
-/// it. See `docs/adr/0035-a-socket-for-each-address.md`.
+/// it. See `docs/adr/0035-one-socket-per-address.md`.
 ///
 /// A background thread detects added and removed addresses. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure to close a socket needs no action

@@ -2,7 +2,7 @@
 ///
 /// Start with `CorrosionImport.run`, then read `TableImport`. An import runs entirely on one
 /// platform thread. See the cr-sqlite and Corrosion documentation and
-/// `docs/adr/0017-import-of-corrosion.md`.
+/// `docs/adr/0017-import-corrosion-databases.md`.
 @NullMarked
 package dev.verdigris.importer;
 

@@ -5,7 +5,7 @@
 /// the offline tools, such as [SnapshotFile] and [DatabaseCheck].
 ///
 /// The subpackages implement this API and are not exported. `dev.verdigris.crr` keeps the CRDT
-/// metadata, whose layout is described in `docs/adr/0006-row-packed-clocks.md`, and
+/// metadata, whose layout is described in `docs/adr/0006-one-clock-row-per-row.md`, and
 /// `dev.verdigris.schema` validates and migrates schemas.
 @NullMarked
 package dev.verdigris.store;

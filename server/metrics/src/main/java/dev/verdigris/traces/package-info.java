@@ -4,7 +4,7 @@
 /// - Imports: core model, OpenTelemetry. Imported by: agent.
 /// - Thread: safe for any; spans leave on a thread of the library.
 /// - Start at: `Traces`, then `VersionContext`, which says how nodes agree on a trace.
-/// - Sources: `docs/traces.md`; `docs/adr/0043-traces-without-the-wire.md`; W3C Trace Context.
+/// - Sources: `docs/traces.md`; `docs/adr/0043-derive-trace-ids-from-versions.md`; W3C Trace Context.
 @NullMarked
 package dev.verdigris.traces;
 

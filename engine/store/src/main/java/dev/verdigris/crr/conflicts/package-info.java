@@ -3,7 +3,8 @@
 /// `dev.verdigris.crdt`.
 ///
 /// Start with `Conflict`, then read `Conflicts` and `CrossRowConstraint`. Every object is confined
-/// to the thread that owns its connection. See `docs/adr/0048-who-has-a-unique-value.md`.
+/// to the thread that owns its connection. See
+/// `docs/adr/0048-resolve-unique-conflicts-by-first-write.md`.
 @NullMarked
 package dev.verdigris.crr.conflicts;
 

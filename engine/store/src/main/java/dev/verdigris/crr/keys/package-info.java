@@ -2,8 +2,8 @@
 /// `dev.verdigris.sql.KeylessInserts` finds the inserts that need a key.
 ///
 /// Start with `KeyGenerator`, then read `KeySlots`. Every object is confined to the thread that owns
-/// its connection. See `docs/adr/0034-keys-that-never-meet.md` and
-/// `docs/adr/0054-keys-that-come-later.md`.
+/// its connection. See `docs/adr/0034-generate-keys-from-per-node-slots.md` and
+/// `docs/adr/0054-late-primary-keys-and-32-bit-keys.md`.
 @NullMarked
 package dev.verdigris.crr.keys;
 

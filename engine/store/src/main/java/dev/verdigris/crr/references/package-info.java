@@ -2,7 +2,8 @@
 /// actions. SQLite itself checks the writes of clients.
 ///
 /// Start with `Reference`, then read `Orphans`. Every object is confined to the thread that owns its
-/// connection. See `docs/adr/0049-children-of-deleted-rows.md` and sqlite.org/foreignkeys.html.
+/// connection. See `docs/adr/0049-resolve-orphans-after-merging.md` and
+/// sqlite.org/foreignkeys.html.
 @NullMarked
 package dev.verdigris.crr.references;
 

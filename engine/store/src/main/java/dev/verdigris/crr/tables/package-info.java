@@ -3,8 +3,8 @@
 /// clocks.
 ///
 /// Start with `TableSql`, then read `Tables`, `Layout` and `PackedCells`. Every object is confined
-/// to the thread that owns its connection. See `docs/adr/0006-row-packed-clocks.md` and
-/// `docs/adr/0023-keys-with-a-collation.md`.
+/// to the thread that owns its connection. See `docs/adr/0006-one-clock-row-per-row.md` and
+/// `docs/adr/0023-normalize-collated-keys.md`.
 @NullMarked
 package dev.verdigris.crr.tables;
 

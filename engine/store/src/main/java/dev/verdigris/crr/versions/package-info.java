@@ -3,8 +3,8 @@
 /// and `dev.verdigris.sync` decides what to request.
 ///
 /// Start with `VersionLog`, then read `ChangesReader` and `VersionVectorTables`. Every object is
-/// confined to the thread that owns its connection. See `docs/adr/0006-row-packed-clocks.md` and ADR
-/// 0030.
+/// confined to the thread that owns its connection. See `docs/adr/0006-one-clock-row-per-row.md`
+/// and ADR 0030.
 @NullMarked
 package dev.verdigris.crr.versions;
 
