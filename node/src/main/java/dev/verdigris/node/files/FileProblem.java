@@ -7,11 +7,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/// Says what is wrong with a file as people would, to follow its name.
+/// Describes a file system error as a phrase that follows the file's name in a message.
 public final class FileProblem {
   private FileProblem() {}
 
-  /// As [#inWords], with the name of the file that it is about.
+  /// Like [#inWords], but starts with the name of the affected file if the exception has one.
   public static String named(IOException failure) {
     return failure instanceof FileSystemException known && known.getFile() != null
         ? known.getFile() + " " + inWords(failure)
@@ -21,9 +21,9 @@ public final class FileProblem {
   public static String inWords(IOException failure) {
     return switch (failure) {
       case NoSuchFileException _ -> "does not exist";
-      case AccessDeniedException _ -> "may not be used by this user (permission denied)";
-      case FileAlreadyExistsException _ -> "is there already, as something else";
-      case NotDirectoryException _ -> "is not a folder";
+      case AccessDeniedException _ -> "is not accessible to this user (permission denied)";
+      case FileAlreadyExistsException _ -> "already exists as a different type of file";
+      case NotDirectoryException _ -> "is not a directory";
       case FileSystemException other when other.getReason() != null ->
           "cannot be used: " + other.getReason();
       default -> "cannot be used: " + failure.getMessage();

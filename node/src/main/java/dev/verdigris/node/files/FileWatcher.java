@@ -8,14 +8,14 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells that files have changed on disk once they were the same for a whole look: several files
-/// that belong together are not written in one go. One thread.
+/// Polls files for changes. A change is reported only after the files have been stable for one
+/// polling interval, because related files are not written atomically. Not thread-safe.
 ///
-/// Files are looked at by their names, so that one which is replaced is seen, also if it is reached
-/// through links, as in Kubernetes. The system would tell of changes, but only of all in a folder,
-/// and a database in it changes thousands of times a second.
+/// Files are polled by path, so a replaced file is detected even behind symbolic links, as in
+/// Kubernetes. File system notifications are not used because they cover a whole directory, and a
+/// database in that directory changes thousands of times per second.
 public final class FileWatcher {
-  /// @param identity tells a file from another that took its place
+  /// @param identity the file key, which distinguishes a file from its replacement
   private record Stamp(FileTime modified, long bytes, @Nullable Object identity) {
     static final Stamp NONE = new Stamp(FileTime.fromMillis(0), 0, null);
   }
@@ -24,22 +24,24 @@ public final class FileWatcher {
   private List<Stamp> seen;
   private List<Stamp> told;
 
-  /// @param files that are known as they are now
+  /// @param files the files to watch; their current state is the baseline
   public FileWatcher(List<Path> files) {
     this.files = List.copyOf(files);
     this.told = stamps();
     this.seen = told;
   }
 
-  /// Has the next look tell of the files in any case, as they may have changed before this began.
+  /// Forces a change to be reported, for files that may have changed before this watcher was
+  /// created.
   public FileWatcher asIfNew() {
     told = List.of();
     return this;
   }
 
-  /// Looks at the files. To be called at even intervals.
+  /// Polls the files. Call this at regular intervals.
   ///
-  /// @return whether they are others than when this was last true, and were so at the last look
+  /// @return whether the files differ from the last reported state and are unchanged since the
+  ///     previous poll
   public boolean haveCome() {
     List<Stamp> now = stamps();
     boolean come = !now.equals(told) && now.equals(seen);
@@ -54,7 +56,7 @@ public final class FileWatcher {
     return files.stream().map(FileWatcher::stamp).toList();
   }
 
-  /// What cannot be seen is as if it were not there.
+  /// Treats a file whose attributes cannot be read as missing.
   private static Stamp stamp(Path file) {
     try {
       var attributes = Files.readAttributes(file, BasicFileAttributes.class);

@@ -11,13 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Files that people write, as their editors save them: UTF-8 with or without a byte-order mark, or
-/// UTF-16 with one. Any other encoding is refused, never guessed: a wrong guess changes names.
+/// Reads text files as editors save them: UTF-8 with or without a byte-order mark, or UTF-16 with
+/// one. Other encodings are rejected rather than guessed, because a wrong guess would alter
+/// identifiers.
 ///
-/// What is no part of the text is left out: the mark, and the Ctrl-Z that old programs end a file
-/// with. Lines that end with CR alone end with LF afterwards; CR LF stays as it is.
+/// The byte-order mark and a trailing Ctrl-Z (a legacy end-of-file marker) are removed. CR line
+/// endings are converted to LF; CR LF is preserved.
 public final class TextFile {
-  /// A larger file is refused: it is no text that somebody wrote.
+  /// The size limit. A larger file is unlikely to be handwritten text and is rejected.
   public static final int BYTES_MAX = 64 * 1024 * 1024;
 
   private static final int PART_CHARS = 8 * 1024;
@@ -25,17 +26,17 @@ public final class TextFile {
 
   private TextFile() {}
 
-  /// @throws TextFileException if the file cannot be read or is not such text; the message names
-  ///     the file and, if it is about one, the line, and says what to do
+  /// @throws TextFileException if the file is unreadable or has an unsupported encoding; the
+  ///     message gives the file, the line if applicable, and the remedy
   public static String read(Path file) throws TextFileException {
     return decode(bytes(file), file.toString());
   }
 
-  /// As [#read], for formats that allow nothing but UTF-8.
+  /// Like [#read], for formats that allow only UTF-8.
   public static String readUtf8(Path file) throws TextFileException {
     byte[] bytes = bytes(file);
     if (startsWith(bytes, 0xfe, 0xff) || startsWith(bytes, 0xff, 0xfe)) {
-      throw new TextFileException(file.toString(), 0, "is in UTF-16: save it as UTF-8");
+      throw new TextFileException(file.toString(), 0, "is encoded as UTF-16; save it as UTF-8");
     }
     return decode(bytes, file.toString());
   }
@@ -48,19 +49,19 @@ public final class TextFile {
       throw new TextFileException(
           file.toString(),
           0,
-          Files.isDirectory(file) ? "is a folder, not a file" : FileProblem.inWords(failure));
+          Files.isDirectory(file) ? "is a directory, not a file" : FileProblem.inWords(failure));
     }
     if (bytes.length > BYTES_MAX) {
       throw new TextFileException(
-          file.toString(), 0, "has more than " + BYTES_MAX / (1024 * 1024) + " MiB");
+          file.toString(), 0, "is larger than " + BYTES_MAX / (1024 * 1024) + " MiB");
     }
     return bytes;
   }
 
-  /// The text that a file holds.
+  /// Decodes the content of a file.
   ///
-  /// @param name what people call the file, for messages
-  /// @throws TextFileException as [#read] does
+  /// @param name the file name to use in error messages @throws TextFileException if the encoding
+  ///     is not supported
   public static String decode(byte[] bytes, String name) throws TextFileException {
     Charset charset = StandardCharsets.UTF_8;
     int mark = 0;
@@ -80,16 +81,15 @@ public final class TextFile {
           name,
           lineAt(text, text.length()),
           mark == 2
-              ? "is not in UTF-16, as the file begins: save it as UTF-8"
-              : "holds a character that is not in UTF-8: save the file as UTF-8");
+              ? "is not valid UTF-16, although the file has a UTF-16 byte-order mark; save it as UTF-8"
+              : "contains invalid UTF-8; save the file as UTF-8");
     }
     int nul = text.indexOf("\0");
     if (nul >= 0) {
       throw new TextFileException(
           name,
           lineAt(text, nul),
-          "holds a NUL character, as files"
-              + " in UTF-16 without a byte-order mark do: save the file as UTF-8");
+          "contains a NUL character, which suggests UTF-16 without a byte-order mark; save the file as UTF-8");
     }
     return clean(text);
   }
@@ -103,9 +103,9 @@ public final class TextFile {
     return true;
   }
 
-  /// In parts, so that a large file is not held in memory many times.
+  /// Decodes in chunks, to avoid several copies of a large file in memory.
   ///
-  /// @return false if there are bytes that mean nothing; `text` ends before them
+  /// @return false if the input is malformed; `text` then ends before the invalid bytes
   private static boolean decode(ByteBuffer in, CharsetDecoder decoder, StringBuilder text) {
     CharBuffer part = CharBuffer.allocate(PART_CHARS);
     CoderResult result;

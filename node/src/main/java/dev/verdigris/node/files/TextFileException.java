@@ -2,11 +2,12 @@ package dev.verdigris.node.files;
 
 import java.io.IOException;
 
-/// A text file that cannot be used. The message names the file and the line, and says what to do.
+/// Thrown when a text file cannot be read or decoded. The message gives the file, the line and the
+/// remedy.
 public final class TextFileException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /// @param line from 1; 0 if it is not about one
+  /// @param line the 1-based line number, or 0 if the problem affects the whole file
   public TextFileException(String file, int line, String problem) {
     super(file + (line == 0 ? "" : " line " + line) + " " + problem);
   }

@@ -1,7 +1,7 @@
 package dev.verdigris.node.lifecycle;
 
-/// A part of the node cannot go by what the configuration says now, and goes on as before. The
-/// message says which one, and why.
+/// Thrown when a component cannot apply reloaded settings and keeps its previous ones. The message
+/// identifies the component and the cause.
 public final class ReloadFailedException extends Exception {
   private static final long serialVersionUID = 1;
 

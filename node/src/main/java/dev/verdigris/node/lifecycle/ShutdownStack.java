@@ -4,8 +4,8 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// What has been started, to be closed in reverse. A part that fails to close does not keep the
-/// others open.
+/// Closes resources in the reverse order of their registration. A failure to close one resource is
+/// logged and does not prevent the others from being closed.
 public final class ShutdownStack implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ShutdownStack.class.getName());
 
@@ -28,7 +28,7 @@ public final class ShutdownStack implements AutoCloseable {
       } catch (InterruptedException _) {
         interrupted = true;
       } catch (Exception failure) {
-        LOG.log(Level.WARNING, "could not close " + part.name(), failure);
+        LOG.log(Level.WARNING, "failed to close a resource name=" + part.name(), failure);
       }
     }
     if (interrupted) {

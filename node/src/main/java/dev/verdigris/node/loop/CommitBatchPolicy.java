@@ -4,46 +4,49 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when commits wait for each other before peers are told. To be woken for each, and to
-/// tell of each alone, costs all nodes more than the write; but while processors have time for it,
-/// nobody shall wait. Owned by the loop.
+/// Decides when to batch commits before broadcasting them. A wake-up and a broadcast per commit
+/// cost every node more than the write itself, but commits are not delayed while CPU is available.
+/// Confined to the event loop.
 ///
-/// Commits gather while they come fast and the loop's thread mostly comes late, or while they come
-/// as a flood and it does now and then: the longer, the more of them come.
+/// Commits are batched if they arrive in quick succession and most wake-ups of the event loop are
+/// late, or if they arrive at a high rate (a flood) and any recent wake-up was late. The delay
+/// grows with the commit rate.
 final class CommitBatchPolicy {
-  /// From one look for commits to the next while they come fast.
+  /// The batching delay while commits arrive in quick succession.
   static final Duration SHORT = Duration.ofMillis(5);
 
-  /// The same in a flood, at most.
+  /// The maximum batching delay, used during a flood.
   static final Duration LONG = Duration.ofMillis(10);
 
-  /// A thread that comes so late when it is woken has much to do, or its processor has.
+  /// A wake-up that takes at least this long indicates that the thread or its CPU is busy.
   static final Duration LATE = Duration.ofNanos(500_000);
 
-  /// For how long that is believed, and commits are counted.
+  /// The window in which commits are counted and a late wake-up remains relevant.
   static final Duration PERIOD = Duration.ofMillis(100);
 
-  /// So many within a period are a flood.
+  /// The number of commits per window that counts as a flood.
   static final int FLOOD_COMMITS = 100;
 
-  /// From so many on they gather for [#LONG], and below it for their share of that.
+  /// At this many commits per window the delay is [#LONG]. Below it, the delay is proportionally
+  /// shorter.
   static final int FULL_FLOOD_COMMITS = 400;
 
-  /// For how long a late thread is believed in a full flood. It is not called while commits
-  /// gather, and to find out anew costs all nodes twice the processor time while it lasts.
+  /// How long a late wake-up remains relevant during a full flood. There are no wake-ups to measure
+  /// while commits are batched, and measuring again doubles the CPU time on all nodes for as long
+  /// as it takes.
   static final Duration FULL_FLOOD_PERIOD = Duration.ofSeconds(2);
 
-  /// A bit for each of the last times that the thread was woken: whether it came late.
+  /// One bit for each recent wake-up, set if it was late.
   private int lates;
 
-  /// When it last did; null if never.
+  /// The time of the last late wake-up, or null if there was none.
   private @Nullable Moment lateAt;
 
   private Moment fastUntil;
   private Moment countsUntil;
   private int counted;
 
-  /// In the period that has ended where this one began.
+  /// The number of commits in the immediately preceding window.
   private int countedBefore;
 
   private Moment gathersUntil;
@@ -54,7 +57,7 @@ final class CommitBatchPolicy {
     gathersUntil = now;
   }
 
-  /// The thread is there that was called.
+  /// Records the latency of one wake-up of the event loop.
   void woken(Moment called, Moment now) {
     lates <<= 1;
     if (now.since(called).compareTo(LATE) >= 0) {
@@ -63,7 +66,7 @@ final class CommitBatchPolicy {
     }
   }
 
-  /// So many commits were taken together.
+  /// Records that the event loop dequeued a batch of commits.
   void taken(int commits, Moment now) {
     if (!countsUntil.isAfter(now)) {
       countedBefore = countsUntil.plus(PERIOD).isAfter(now) ? counted : 0;
@@ -94,7 +97,7 @@ final class CommitBatchPolicy {
     return lateAt != null && lateAt.plus(period).isAfter(now);
   }
 
-  /// When to look for commits; null if each is to wake the loop.
+  /// Returns when to poll for commits next, or null if every commit should wake the event loop.
   @Nullable Moment nextLook(Moment now) {
     return gathersUntil.isAfter(now) ? gathersUntil : null;
   }

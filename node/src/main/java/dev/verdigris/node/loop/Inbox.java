@@ -11,31 +11,35 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// What waits for the loop: inputs from the store, the streams and operators, and messages from
-/// peers, in two bounded queues.
+/// The two bounded queues of the event loop: one for inputs from the store, sync streams and
+/// operators, and one for messages from peers.
 ///
-/// Inputs wait at the limit, because dropping one would leave a decider waiting for ever. Messages
-/// from peers are dropped at the limit, the oldest first: the protocols repair what is lost. Inputs
-/// go first, so a flood of messages cannot starve the database's answers; but only some in a row,
-/// so that a flood of syncs that peers open cannot starve the membership's.
+/// When the input queue is full, producers block, because a dropped input would leave a state
+/// machine waiting forever. When the message queue is full, the oldest message is dropped; the
+/// protocols recover from message loss. Inputs have priority, so a flood of messages cannot starve
+/// results from the database. That priority is bounded, so a flood of incoming sync sessions cannot
+/// starve membership messages.
 ///
-/// Commits that wait are one input: what goes to a peer together costs little more than one alone.
+/// Consecutive commits are combined into one input, because sending them to a peer together costs
+/// little more than sending one.
 ///
-/// Any thread may put; only the loop takes.
+/// Any thread may add items. Only the event loop takes them.
 public final class Inbox {
   static final int INPUTS_MAX = 4_096;
   static final int MESSAGES_MAX = 16_384;
 
-  /// Inputs taken one after the other while a message waits.
+  /// The maximum number of consecutive inputs taken while a message is waiting.
   static final int INPUTS_IN_A_ROW_MAX = 16;
 
-  /// Commits in one input. So many wake the loop also if it would rather look by itself.
+  /// The maximum number of commits in one input. A full batch wakes the event loop even while it is
+  /// polling.
   static final int COMMITS_TOGETHER_MAX = 256;
 
-  /// Of own chunks that were read back. At the limit their reader waits.
+  /// The maximum size of queued local chunks that were read back from the database. Their reader
+  /// blocks at this limit.
   static final long PRODUCED_BYTES_MAX = 4 << 20;
 
-  /// Something for the loop to do: an input for the node, or a question to it.
+  /// Work for the event loop: an input for the state machine, or a query against it.
   public sealed interface Item {
     record ForNode(Input input) implements Item {}
 
@@ -48,39 +52,40 @@ public final class Inbox {
   private final ArrayDeque<Item> inputs = new ArrayDeque<>();
   private final ArrayDeque<Item> messages = new ArrayDeque<>();
 
-  /// Commits that others may still join; they stand behind all inputs.
+  /// The open batch of commits, which later commits may join. It is ordered after all queued
+  /// inputs.
   private final List<Changeset.Full> together = new ArrayList<>();
 
-  /// What we hold of ourselves after them; null if there are none.
+  /// The local actor's versions after the open batch, or null if no batch is open.
   private @Nullable ActorVersions afterThem;
 
-  /// In all inputs together.
+  /// The number of committed changesets in the open batch and in all queued inputs.
   private int changesWaiting;
 
   private long producedBytes;
 
-  /// Whether the loop looks for commits by itself.
+  /// Whether the event loop is polling for commits, so that a commit need not wake it.
   private boolean gathers;
 
-  /// Whether the loop has something to do as soon as a batch is applied.
+  /// Whether the event loop has work to do as soon as a batch of remote changes is applied.
   private boolean awaitsApplied;
 
   private int inputsInARow;
 
-  /// Wakes the loop; null while it looks by itself.
+  /// The callback that wakes the event loop, or null if the loop is already awake.
   private @Nullable Runnable wake;
 
   private boolean closed;
   private long dropped;
 
-  /// Adds items that belong together, waiting while the queue is full.
+  /// Adds items atomically, blocking while the queue is full.
   ///
-  /// @return false if the inbox is closed; nothing of it is in it
+  /// @return false if the inbox is closed, in which case no item was added
   public boolean put(Item... items) throws InterruptedException {
     return add(true, items);
   }
 
-  /// Adds a chunk of our own that was read back, as [#put].
+  /// Adds a local chunk that was read back from the database. Blocks like [#put].
   void produced(Changeset.Full chunk) throws InterruptedException {
     long bytes = chunk.estimatedBytes();
     lock.lockInterruptibly();
@@ -95,8 +100,8 @@ public final class Inbox {
     put(new Item.ForNode(new Input.Produced(chunk)));
   }
 
-  /// Tells that a batch is applied, as [#put]. Unless something is missing or waits for that, the
-  /// loop finds it when it is next woken.
+  /// Reports that a batch of remote changes was applied. Blocks like [#put]. Wakes the event loop
+  /// only if versions are missing or parked, or if the loop is waiting for this result.
   public void applied(Input.Applied applied) throws InterruptedException {
     boolean isUrgent = applied.parked();
     for (ActorVersions book : applied.books().values()) {
@@ -125,11 +130,11 @@ public final class Inbox {
     return true;
   }
 
-  /// Adds a transaction of our own to those that wait, in the order of commits; waits while there
-  /// are too many.
+  /// Adds a local transaction to the open batch. Must be called in commit order. Blocks while too
+  /// many are queued.
   ///
-  /// @param own what we hold of ourselves after it
-  /// @param changes null if they come later
+  /// @param localVersions the local actor's versions after this transaction @param changes null if
+  ///     the changes will be read back from the database later
   void committed(ActorVersions own, Changeset.@Nullable Full changes) throws InterruptedException {
     Runnable sleeper = () -> {};
     lock.lockInterruptibly();
@@ -165,8 +170,8 @@ public final class Inbox {
     }
   }
 
-  /// Adds a message from a peer, or what else may get lost, without waiting; at the limit the
-  /// oldest makes room.
+  /// Adds a message from a peer, or another input that may be lost, without blocking. If the queue
+  /// is full, the oldest message is dropped.
   public void offer(Input message) {
     Runnable sleeper;
     lock.lock();
@@ -186,14 +191,13 @@ public final class Inbox {
     sleeper.run();
   }
 
-  /// The next item. Does not wait.
+  /// Returns the next item without blocking.
   ///
-  /// @param whenMore if there is none: called once, on any thread, as soon as there is one or the
-  ///     inbox is closed. Must be quick
-  /// @param gathers whether a few commits are left, and no reason to call it: the caller looks
-  ///     again soon
-  /// @param awaitsApplied whether each batch that is [#applied] is a reason
-  /// @return null if there is none
+  /// @param onAvailable if there is no item, called once, on any thread, when one arrives or the
+  ///     inbox is closed; must be fast @param batching whether to leave a partial batch of commits
+  ///     queued without calling `onAvailable`, because the caller will poll again soon @param
+  ///     awaitsApplied whether every result passed to [#applied] triggers `onAvailable` @return
+  ///     null if there is no item
   @Nullable Item take(Runnable whenMore, boolean gathers, boolean awaitsApplied) {
     lock.lock();
     try {
@@ -226,7 +230,7 @@ public final class Inbox {
     }
   }
 
-  /// Commits that others may still join do not count.
+  /// Returns whether both queues are empty, ignoring the open batch of commits.
   boolean isEmpty() {
     lock.lock();
     try {
@@ -236,7 +240,7 @@ public final class Inbox {
     }
   }
 
-  /// Refuses what comes from now on; what is in can still be taken.
+  /// Rejects further items. Queued items can still be taken.
   void close() {
     Runnable sleeper;
     lock.lock();
@@ -257,7 +261,7 @@ public final class Inbox {
     return sleeper;
   }
 
-  /// Whether it is closed and everything in it was taken.
+  /// Returns whether the inbox is closed and all of its items have been taken.
   boolean isOver() {
     lock.lock();
     try {
@@ -267,7 +271,7 @@ public final class Inbox {
     }
   }
 
-  /// How many messages from peers were dropped at the limit.
+  /// Returns how many messages from peers were dropped because the queue was full.
   public long dropped() {
     lock.lock();
     try {

@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Hands our own transactions to the loop after their commit, in chunks to be broadcast. Small ones
-/// come with the commit; the others are read back, in their order, and may be overtaken. None is
-/// read back before the first peer is up, as when the first node of a cluster is filled: who comes
-/// later syncs.
+/// Passes committed local transactions to the event loop in chunks, to be broadcast. A small
+/// transaction arrives with its commit. Larger ones are read back from the database in commit
+/// order, so small ones may overtake them. Nothing is read back before the first peer is up, for
+/// example while the first node of a cluster is being loaded; peers that join later use sync.
 public final class LocalChangePublisher {
-  /// Commits that may wait to be read back. Beyond it the oldest is not broadcast; sync brings
-  /// it.
+  /// The maximum number of commits waiting to be read back. Beyond it, the oldest is not broadcast
+  /// and reaches peers through sync.
   static final int COMMITS_WAITING_MAX = 8_192;
 
   private static final System.Logger LOG = System.getLogger(LocalChangePublisher.class.getName());
@@ -29,40 +29,40 @@ public final class LocalChangePublisher {
   private final Thread thread;
   private volatile boolean hasHadPeer;
 
-  /// @param onlyEnd whether all but the last chunk is left out
+  /// @param lastChunkOnly whether to publish only the last chunk of the version
   private record Job(DbVersion version, boolean onlyEnd) {}
 
-  /// @param store set before the first commit
+  /// @param store must be set before the first commit
   public LocalChangePublisher(AtomicReference<? extends @Nullable Replication> store, Inbox inbox) {
     this.store = store;
     this.inbox = inbox;
-    this.thread = Thread.ofVirtual().name("producer").unstarted(this::run);
+    this.thread = Thread.ofVirtual().name("change-publisher").unstarted(this::run);
   }
 
   public void start() {
     thread.start();
   }
 
-  /// There is somebody to tell.
+  /// Records that there is a peer to broadcast to.
   public void peerIsUp() {
     hasHadPeer = true;
   }
 
-  /// Takes a commit on the writer's thread, in the order of commits. Waits if the loop is far
-  /// behind: then writers wait too.
+  /// Receives a commit on the writer thread, in commit order. Blocks if the event loop is far
+  /// behind, which applies backpressure to writers.
   public void committed(Commit commit) {
     Changeset.Full all = commit.changes();
     try {
       inbox.committed(commit.book(), all);
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt(); // The store is closing: nobody is to be told.
+      Thread.currentThread().interrupt(); // The store is closing, so no broadcast is needed.
     }
     if (all == null && hasHadPeer) {
       enqueue(new Job(commit.version(), false));
     }
   }
 
-  /// Hands the last chunk of a version to the loop once more.
+  /// Passes the last chunk of a version to the event loop again.
   public void again(DbVersion version) {
     enqueue(new Job(version, true));
   }
@@ -83,7 +83,7 @@ public final class LocalChangePublisher {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (Stopped _) {
-      // The node is stopping; peers get the rest by sync.
+      // The node is stopping. Peers receive the remaining versions through sync.
     }
   }
 
@@ -92,11 +92,11 @@ public final class LocalChangePublisher {
       produce(job);
     } catch (Stopped stopping) {
       throw stopping;
-    } catch (RuntimeException failure) { // it shall not keep the next ones from being broadcast
+    } catch (RuntimeException failure) { // one failure must not block later broadcasts
       skipped.increment();
       LOG.log(
           Level.WARNING,
-          "own version not broadcast, sync will bring it version={0}" + " reason={1}",
+          "cannot read a local version for broadcast; peers will receive it through sync version={0} reason={1}",
           job.version(),
           failure);
     }
@@ -119,7 +119,8 @@ public final class LocalChangePublisher {
             });
   }
 
-  /// How many commits were not broadcast because too many waited or they could not be read.
+  /// Returns how many commits were not broadcast because the queue was full or they could not be
+  /// read.
   public long skipped() {
     return skipped.sum();
   }

@@ -18,16 +18,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The production driver of a [NodeStateMachine]: feeds it what comes in and the timers that are due, and hands
-/// its effects on. The simulator is its twin.
+/// Drives a [NodeStateMachine] in production: passes it queued inputs and expired timers, and
+/// dispatches its effects. The simulator does the same in tests.
 ///
-/// It has no thread of its own. It is a guest on an event loop of the transport, so that most of
-/// what peers send, and what is sent to them, is not handed from thread to thread.
+/// The loop has no thread of its own. It runs on an event loop thread of the transport, so that
+/// most messages to and from peers need no handoff between threads.
 public final class Loop {
-  /// Steps in a row before others on the thread have their turn.
+  /// The maximum number of consecutive steps before yielding to other tasks on the thread.
   static final int STEPS_MAX = 64;
 
-  /// What is taken from the inbox before timers that are due have their turn.
+  /// The maximum number of inbox items processed before an expired timer fires.
   static final int BEFORE_TIMER_MAX = 64;
 
   private final NodeStateMachine node;
@@ -38,7 +38,7 @@ public final class Loop {
   private final ScheduledExecutorService thread;
   private final CommitBatchPolicy gathering;
 
-  /// These two are made once, not for each step.
+  /// This callback and the next are allocated once instead of on every step.
   private final Runnable waking = this::wake;
 
   private final Consumer<Effect> performing = this::perform;
@@ -46,14 +46,14 @@ public final class Loop {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private @Nullable Alarm alarm;
 
-  /// What was taken from the inbox since a timer is due.
+  /// The number of inbox items processed since a timer expired.
   private int beforeTimer;
 
   private record Alarm(Moment due, Future<?> ringing) {}
 
-  /// @param thread the only one that touches the node; it outlives the loop
-  /// @param driver carries out everything but timers; must not block
-  /// @param failed told once, on the loop's thread, if it ends by anything but [#close]
+  /// @param thread the only thread that accesses the state machine; must outlive the loop @param
+  ///     driver executes all effects except timers; must not block @param onFailure called once, on
+  ///     the loop's thread, if the loop ends for any reason other than [#close]
   public Loop(
       NodeStateMachine node,
       Inbox inbox,
@@ -91,11 +91,11 @@ public final class Loop {
             run(this::step);
           });
     } catch (RejectedExecutionException _) {
-      end(); // the thread is gone, and we with it
+      end(); // the executor has shut down, so the loop ends too
     }
   }
 
-  /// @param step returns whether there may be more to do
+  /// @param step returns whether there may be more work
   private void run(BooleanSupplier step) {
     try {
       for (int i = 0; i < STEPS_MAX; i++) {
@@ -104,7 +104,7 @@ public final class Loop {
         }
       }
       wake();
-    } catch (Throwable bug) { // the root of the loop
+    } catch (Throwable bug) { // top-level handler of the loop
       end();
       failed.accept(bug);
     }
@@ -138,8 +138,8 @@ public final class Loop {
     return true;
   }
 
-  /// What has come goes first: if we were kept from running, it may be what a timer is there to
-  /// wait for.
+  /// Returns whether an expired timer should fire now. Queued items go first: after a pause, they
+  /// may include the response that the timer is waiting for.
   private boolean isTurnOfTimers(Moment now) {
     Moment next = timers.next();
     if (next == null || next.isAfter(now)) {
@@ -153,10 +153,11 @@ public final class Loop {
     return false;
   }
 
-  /// Wakes us for the next timer, or for a look at the inbox. An alarm that is set too early is
-  /// left to ring in vain: timers are put off more often than they fire.
+  /// Schedules a wake-up for the next timer or the next poll of the inbox. An earlier alarm is not
+  /// cancelled, even if it is no longer needed, because timers are postponed more often than they
+  /// fire.
   ///
-  /// @param look null if the inbox wakes us
+  /// @param pollAt null if the inbox wakes the loop
   private void setAlarm(Moment now, @Nullable Moment look) {
     Moment next = timers.next();
     if (next == null || look != null && next.isAfter(look)) {
@@ -180,7 +181,7 @@ public final class Loop {
                 TimeUnit.NANOSECONDS));
   }
 
-  /// Nobody takes from the inbox any more: who waits for room or for an answer goes on.
+  /// Ends the loop, and releases threads that are waiting for queue space or for a query result.
   private void end() {
     ended.complete(null);
     inbox.close();
@@ -194,14 +195,14 @@ public final class Loop {
     }
   }
 
-  /// Asks the node something on its own thread and waits for the answer.
+  /// Runs a query against the state machine on the loop's thread and waits for the result.
   ///
-  /// @return null if the loop has ended, or ends before it comes to the question
+  /// @return null if the loop ends before it runs the query
   public <T> @Nullable T ask(Function<NodeStateMachine, T> question) throws InterruptedException {
     return askNow((asked, _) -> question.apply(asked));
   }
 
-  /// [#ask] for what depends on the time at which it is answered.
+  /// Like [#ask], for a query that needs the current time.
   public <T> @Nullable T askNow(BiFunction<NodeStateMachine, Moment, T> question)
       throws InterruptedException {
     var answer = new CompletableFuture<T>();
@@ -226,7 +227,7 @@ public final class Loop {
     }
   }
 
-  /// Lets the loop finish what is in its inbox, and ends it.
+  /// Lets the loop process the items in its inbox, and waits until it has ended.
   public void close() throws InterruptedException {
     inbox.close();
     try {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Timers by key; starting one that runs replaces it. Owned by the loop.
+/// Timers identified by key. Starting a running timer replaces it. Confined to the event loop.
 final class Timers {
   private record Entry(Moment due, long order, TimerKey key) implements Comparable<Entry> {
     @Override
@@ -36,12 +36,12 @@ final class Timers {
     }
   }
 
-  /// When the next timer is due; null if none runs.
+  /// Returns when the next timer expires, or null if none is running.
   @Nullable Moment next() {
     return byDue.isEmpty() ? null : byDue.first().due();
   }
 
-  /// Takes the next timer that is due at `now`, the earliest first; null if none is.
+  /// Removes and returns the earliest timer that has expired at `now`, or returns null if none has.
   @Nullable TimerKey takeDue(Moment now) {
     if (byDue.isEmpty() || byDue.first().due().isAfter(now)) {
       return null;

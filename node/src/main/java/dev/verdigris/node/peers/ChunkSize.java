@@ -1,8 +1,8 @@
 package dev.verdigris.node.peers;
 
-/// How large the chunks of large transactions are that we serve in one sync: about what the peer
-/// takes in a tenth of a second. A fast one gets few messages; on a slow link little is lost when
-/// the sync breaks off. For one thread.
+/// Adapts the chunk size for large transactions within one sync session to about what the peer
+/// receives in 100 ms. A fast peer gets few messages, and on a slow link little is lost if the
+/// session is aborted. Not thread-safe.
 final class ChunkSize {
   static final int BYTES_MIN = 1024;
   static final int BYTES_AT_START = 8 * 1024;
@@ -15,7 +15,7 @@ final class ChunkSize {
     return bytes;
   }
 
-  /// @param nanos for how long the peer's end of the stream made us wait with a chunk
+  /// @param nanos how long writing one chunk to the stream blocked
   void took(long nanos) {
     if (nanos > 2 * NANOS) {
       bytes = Math.max(BYTES_MIN, bytes / 2);

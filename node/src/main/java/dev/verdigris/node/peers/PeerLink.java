@@ -19,7 +19,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Turns what peers send into inputs for the loop.
+/// Converts frames from peers into inputs for the event loop.
 public final class PeerLink implements TransportHandler {
   private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
 
@@ -32,7 +32,8 @@ public final class PeerLink implements TransportHandler {
     this.inbox = inbox;
   }
 
-  /// Conversations are refused until this is called.
+  /// Connects this handler to the transport. Bidirectional streams are rejected until this is
+  /// called.
   public void attach(QuicTransport to, SyncSessions with) {
     transport = to;
     sessions = with;
@@ -55,9 +56,9 @@ public final class PeerLink implements TransportHandler {
     }
   }
 
-  /// A message on the wrong lane is as malformed as one that cannot be read.
+  /// Decodes a frame. A message on the wrong transport channel is treated as malformed.
   ///
-  /// @return null if it is of a later version
+  /// @return null if the message type belongs to a newer protocol version
   private static @Nullable Message receive(byte[] frame, Class<? extends Message> expected)
       throws MalformedFrame {
     try {
@@ -65,12 +66,12 @@ public final class PeerLink implements TransportHandler {
           FrameCompressor.unpack(frame, WireFormat.PUSH_BYTES_MAX))) {
         case Decoded.Known<Message>(var message, _) -> {
           if (!expected.isInstance(message)) {
-            throw new MalformedFrame("a message on the wrong lane");
+            throw new MalformedFrame("message received on the wrong transport channel");
           }
           yield message;
         }
         case Decoded.Unknown<Message>(var kind) -> {
-          LOG.log(Level.DEBUG, "message of a kind this version does not know kind={0}", kind);
+          LOG.log(Level.DEBUG, "ignored a message of an unknown type kind={0}", kind);
           yield null;
         }
       };
@@ -79,8 +80,9 @@ public final class PeerLink implements TransportHandler {
     }
   }
 
-  /// A peer that speaks is there: our next message to it need not wait for a dial's backoff to
-  /// end. One that has restarted is not where our old connection leads.
+  /// A packet proves that its sender is up, so the next message to it need not wait for the
+  /// reconnect backoff. If the sender has restarted, the existing connection is dead and is
+  /// replaced.
   private void heardFrom(Message.SwimPacket packet, long connection) {
     QuicTransport to = transport;
     if (to == null) {
@@ -112,7 +114,7 @@ public final class PeerLink implements TransportHandler {
   public void unreachable(InetSocketAddress address, Unreachable why) {
     LOG.log(
         Level.DEBUG,
-        "peer cannot be reached address={0} reason={1} detail={2}",
+        "connection to peer failed address={0} reason={1} detail={2}",
         address,
         why.reason(),
         why.detail());
@@ -121,12 +123,12 @@ public final class PeerLink implements TransportHandler {
 
   private static String words(Unreachable why) {
     return switch (why.reason()) {
-      case NO_ANSWER -> "nothing answers there. Is the node up, and does UDP get through?";
+      case NO_ANSWER -> "no response; check that the node is running and that UDP traffic is allowed";
       case BAD_CERTIFICATE ->
-          "we do not accept its certificate, see certificate-refused in this log";
+          "this node rejected the peer's certificate; see certificate-refused in this node's log";
       case REFUSED -> why.detail();
-      case SILENT -> "it has stopped answering";
-      case LOCAL -> "we cannot send there, " + why.detail();
+      case SILENT -> "the peer stopped responding";
+      case LOCAL -> "this node cannot send to that address: " + why.detail();
     };
   }
 }

@@ -6,16 +6,16 @@ import dev.verdigris.protocol.Identity;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Notices when the node at an address has restarted. Any thread may ask.
+/// Detects that the node at an address has restarted. Thread-safe.
 ///
-/// A node that was held for dead begins a new life as well, and goes on in the same process: then
-/// our connection still leads to it, and what is under way there must not be lost.
+/// A node that was declared down also starts a new generation, but in the same process. Its
+/// connection is then still valid and must be kept, so that data in flight is not lost.
 final class PeerRestartDetector {
-  /// Addresses that are remembered. Beyond it the one heard from least recently is forgotten; its
-  /// next life is then noticed by the silence of the connection to its former one.
+  /// The maximum number of tracked addresses. Beyond it, the least recently seen address is
+  /// evicted, and its next restart is detected only when the old connection times out.
   static final int PEERS_MAX = 8_192;
 
-  /// @param connection on which it was heard of
+  /// @param connection the connection on which this generation was last seen
   private record Life(Timestamp birth, long connection) {}
 
   private final Map<NodeAddress, Life> lives =
@@ -28,10 +28,11 @@ final class PeerRestartDetector {
         }
       };
 
-  /// Whether `speaker` is a later life than the one last heard at its address, and in another
-  /// process. The first ever heard there is not.
+  /// Returns whether `sender` is a later generation than the last one seen at its address and runs
+  /// in a different process. Returns false for the first generation seen at an address.
   ///
-  /// @param connection on which it speaks; see [dev.verdigris.net.TransportHandler#datagram]
+  /// @param connection the connection that delivered the packet; see
+  ///     [dev.verdigris.net.TransportHandler#datagram]
   synchronized boolean hasRestarted(Identity speaker, long connection) {
     Life before = lives.get(speaker.address());
     if (before != null

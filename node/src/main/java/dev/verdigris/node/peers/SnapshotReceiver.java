@@ -26,15 +26,15 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a snapshot of a peer's database for a node that lacks nearly all of it. Once it is here
-/// and fit for this node, the node begins anew [with it][#putInPlace]. Until then it serves what
-/// it has.
+/// Downloads a snapshot of a peer's database for a node that is missing nearly all data. Once the
+/// snapshot is complete and compatible with this node, the node restarts as a new actor and
+/// [installs it][#putInPlace]. Until then, the node serves the data that it has.
 public final class SnapshotReceiver implements AutoCloseable {
-  /// Who holds more than one in so many bytes of a snapshot does not begin anew: what it holds
-  /// would have to be brought over while it stands still.
+  /// A snapshot is requested only if it is at least this many times as large as the local database,
+  /// because the local data must be copied into it while the node is stopped.
   private static final int HELD_PART_MAX = 4;
 
-  /// How much larger a snapshot may get than was said: the peer has gone on writing.
+  /// How far a snapshot may exceed its announced size, because the peer continues to write.
   private static final long GROWTH_BYTES_MAX = 64L << 20;
 
   private static final System.Logger LOG = System.getLogger(SnapshotReceiver.class.getName());
@@ -47,8 +47,8 @@ public final class SnapshotReceiver implements AutoCloseable {
   private volatile boolean isInVain;
   private volatile @Nullable SnapshotStagingArea ready;
 
-  /// @param takes whether any is taken
-  /// @param beginAnew called once a snapshot is ready
+  /// @param enabled whether snapshots are requested at all @param requestRestart called once a
+  ///     snapshot is ready to be installed
   public SnapshotReceiver(
       StorageSettings settings,
       SchemaReconciler schema,
@@ -63,7 +63,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     this.isInVain = !takes;
   }
 
-  /// Whether a snapshot that a peer offers is to be asked for. On a virtual thread.
+  /// Returns whether to request a snapshot that a peer offers. Runs on a virtual thread.
   boolean wants(long bytes) throws InterruptedException {
     if (isInVain
         || ready != null
@@ -76,27 +76,27 @@ public final class SnapshotReceiver implements AutoCloseable {
       obstacle.ifPresent(
           reason ->
               LOG.log(
-                  Level.INFO, "this node gets changes one by one and no snapshot, as {0}", reason));
+                  Level.INFO, "declined a snapshot; syncing incrementally instead reason={0}", reason));
       return obstacle.isEmpty();
     } catch (IOException | SqliteException | IllegalStateException _) {
-      return false; // whoever writes will say what is wrong with the database
+      return false; // the next write will report the database error
     }
   }
 
   private Optional<String> obstacle(long bytes) {
     Path database = settings.database();
     if (!SnapshotSender.isRoomFor(2 * bytes, database)) {
-      return Optional.of("there is little room on its disk");
+      return Optional.of("there is not enough free disk space");
     }
     if (new RetiredDatabases(database).arePending()) {
-      return Optional.of("it still has to write again what it wrote while it was away");
+      return Optional.of("writes made while this node was offline have not been replayed yet");
     }
     return PeerSnapshot.hasLocal(database)
-        ? Optional.of("it has tables, views or triggers that are on this node only")
+        ? Optional.of("the database has local-only tables, views or triggers")
         : Optional.empty();
   }
 
-  /// A snapshot that was asked for, as it comes. For one thread.
+  /// A snapshot that is being downloaded. Not thread-safe.
   final class Arrival implements AutoCloseable {
     private final long bytesMax;
     private long bytes;
@@ -107,7 +107,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       bytesMax = offered + GROWTH_BYTES_MAX;
     }
 
-    /// @param packed as it came; may be empty
+    /// @param compressed the next part as received; may be empty
     void add(byte[] packed) throws IOException, MalformedMessage {
       byte[] part =
           packed.length == 0
@@ -115,11 +115,11 @@ public final class SnapshotReceiver implements AutoCloseable {
               : FrameCompressor.unpackPart(packed, WireFormat.SNAPSHOT_PART_BYTES_MAX);
       bytes += part.length;
       if (bytes > bytesMax) {
-        throw new IOException("a snapshot that is much larger than was said");
+        throw new IOException("the snapshot is much larger than announced; the limit is " + bytesMax + " bytes");
       }
       if (passage == null) {
         if (!turn.tryAcquire()) {
-          throw new IOException("the node ends");
+          throw new IOException("the node is stopping");
         }
         try {
           passage =
@@ -139,10 +139,10 @@ public final class SnapshotReceiver implements AutoCloseable {
       }
     }
 
-    /// All has come that will.
+    /// Completes the download.
     ///
-    /// @param all how many bytes the peer has sent; 0 if it gives none after all
-    /// @return whether the node begins anew
+    /// @param totalBytes how many bytes the peer has sent; 0 if it withdrew its offer @return
+    ///     whether the node will restart from the snapshot
     boolean end(long all) throws IOException, InterruptedException {
       SnapshotStagingArea taken = passage;
       if (all == 0 || all != bytes || taken == null || file == null) {
@@ -154,8 +154,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         isInVain = true;
         LOG.log(
             Level.WARNING,
-            "the snapshot does not fit this node, which gets changes one"
-                + " by one instead reason={0}",
+            "cannot use the downloaded snapshot; syncing incrementally instead reason={0}",
             refusal.get());
         return false;
       }
@@ -164,13 +163,13 @@ public final class SnapshotReceiver implements AutoCloseable {
       turn.release();
       LOG.log(
           Level.INFO,
-          "the node begins anew with the snapshot of a peer bytes={0}",
+          "snapshot downloaded; restarting from it as a new actor bytes={0}",
           Long.toString(bytes));
       beginAnew.run();
       return true;
     }
 
-    /// Removes what has come in vain.
+    /// Deletes the downloaded data unless the snapshot was accepted.
     @Override
     public void close() throws IOException {
       SnapshotStagingArea vain = passage;
@@ -186,7 +185,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  /// @return why the snapshot is of no use here; empty if it is ready
+  /// @return why this node cannot use the snapshot; empty if it is ready
   private Optional<String> prepare(Path snapshot, BooleanSupplier stop) {
     try (Replica replica = PeerSnapshot.receive(snapshot, Stores.newActor(), clock, stop)) {
       schema.fit(replica);
@@ -196,10 +195,10 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  /// Makes the snapshot that is ready, if there is one, the node's database, with all that the
-  /// node has got or written meanwhile. The node must be closed.
+  /// Replaces the database with the downloaded snapshot, if there is one, and carries over
+  /// everything that the node has received or written in the meantime. The node must be closed.
   ///
-  /// @return whether that is done, or there was nothing to do
+  /// @return false if there was a snapshot and it could not be installed
   public boolean putInPlace() {
     SnapshotStagingArea taken = ready;
     if (taken == null) {
@@ -211,7 +210,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         DatabaseLock lock = DatabaseLock.takeToReplace(database)) {
       if (PeerSnapshot.hasLocal(database)) {
         throw new IOException(
-            "somebody has made a table, view or trigger meanwhile that is" + " on this node only");
+            "a local-only table, view or trigger was created during the download");
       }
       try (Replica replica = Replica.open(ReplicaConfig.file(taken.file(), null), clock)) {
         PeerSnapshot.takeOver(replica, database);
@@ -222,25 +221,25 @@ public final class SnapshotReceiver implements AutoCloseable {
     } catch (IOException | SqliteException | IllegalStateException | BackupRefused problem) {
       LOG.log(
           Level.WARNING,
-          "the node goes on without the snapshot reason={0}",
+          "cannot install the snapshot; continuing with the existing database reason={0}",
           String.valueOf(problem.getMessage()));
       return false;
     }
   }
 
-  /// Gives up a snapshot that was not put in place.
+  /// Deletes a snapshot that was not installed.
   public void discard() {
     try (SnapshotStagingArea _ = ready) {
       ready = null;
     } catch (IOException problem) {
       LOG.log(
           Level.WARNING,
-          "left over beside the database: a snapshot of a peer reason={0}",
+          "cannot delete an unused snapshot from the database directory reason={0}",
           String.valueOf(problem.getMessage()));
     }
   }
 
-  /// Waits for the one that is under way, which ends with its stream, and takes no more.
+  /// Waits for a download in progress, which ends with its stream, and rejects further ones.
   @Override
   public void close() {
     isInVain = true;

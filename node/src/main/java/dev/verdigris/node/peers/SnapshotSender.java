@@ -20,13 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/// Gives snapshots of the database to peers that lack nearly all of it, one after the other, and
-/// no faster than clients can bear. Any thread.
+/// Sends database snapshots to peers that are missing nearly all data. Sends one at a time, and
+/// throttles the transfer while clients are writing. Thread-safe.
 public final class SnapshotSender implements AutoCloseable {
-  /// What is smaller is there as soon change by change, and the peer need not begin anew.
+  /// The minimum snapshot size. A smaller database syncs as quickly incrementally, and the peer
+  /// then needs no restart.
   public static final long BYTES_MIN = 32L << 20;
 
-  /// Also packed, however badly, within what a message may have.
+  /// Small enough to fit in a message even if compression enlarges it.
   private static final int PART_BYTES = WireFormat.SNAPSHOT_PART_BYTES_MAX / 2;
 
   private static final System.Logger LOG = System.getLogger(SnapshotSender.class.getName());
@@ -40,7 +41,7 @@ public final class SnapshotSender implements AutoCloseable {
     this.store = store;
   }
 
-  /// About how many bytes a snapshot has that would be given now; 0 if none would be.
+  /// Returns the approximate size in bytes of a snapshot taken now, or 0 if none can be offered.
   long offer() {
     long files =
         database.toFile().length()
@@ -51,7 +52,7 @@ public final class SnapshotSender implements AutoCloseable {
     try {
       long bytes = store.usedBytes();
       return bytes >= BYTES_MIN && isRoomFor(bytes, database) ? bytes : 0;
-    } catch (StoreException | SqliteException _) { // it closes, or is busy enough
+    } catch (StoreException | SqliteException _) { // the store is closing or overloaded
       return 0;
     }
   }
@@ -61,9 +62,9 @@ public final class SnapshotSender implements AutoCloseable {
     return !new DiskSpace(room.freeBytes() - bytes, room.allBytes()).isNearlyFull();
   }
 
-  /// Gives one, or says that there is none. On a virtual thread.
+  /// Sends a snapshot, or a message that none is available. Runs on a virtual thread.
   ///
-  /// @throws IOException if the stream is gone
+  /// @throws IOException if the stream is closed
   void give(BiStream to) throws IOException, InterruptedException {
     long sent = 0;
     if (turn.tryAcquire()) {
@@ -71,11 +72,11 @@ public final class SnapshotSender implements AutoCloseable {
           SnapshotStagingArea.beside(database, SnapshotStagingArea.Direction.TO_PEER)) {
         sent = give(passage.file(), to);
         LOG.log(
-            Level.INFO, "gave a peer a snapshot of the database bytes={0}", Long.toString(sent));
+            Level.INFO, "sent a database snapshot to a peer bytes={0}", Long.toString(sent));
       } catch (BackupRefused | SqliteException | IllegalStateException problem) {
         LOG.log(
             Level.WARNING,
-            "no snapshot for a peer, which asks for changes instead" + " reason={0}",
+            "cannot create a snapshot; the peer will sync incrementally instead reason={0}",
             String.valueOf(problem.getMessage()));
       } finally {
         turn.release();
@@ -101,7 +102,7 @@ public final class SnapshotSender implements AutoCloseable {
     return send(snapshot, to);
   }
 
-  /// @return the bytes that were sent
+  /// @return the number of uncompressed bytes sent
   private long send(Path snapshot, BiStream to) throws IOException, InterruptedException {
     long sent = 0;
     try (InputStream file = Files.newInputStream(snapshot);
@@ -126,12 +127,12 @@ public final class SnapshotSender implements AutoCloseable {
     to.write(SyncCodec.encode(message), SyncSessions.WRITE_TIMEOUT);
   }
 
-  /// While clients write here, most of the processors are theirs.
+  /// Inserts pauses that leave most of the CPU to clients while they are writing.
   private final class Pauses {
     private final SyncThrottle pace = new SyncThrottle(Runtime.getRuntime().availableProcessors());
     private long workingSince = System.nanoTime();
 
-    /// After some work.
+    /// Pauses in proportion to the work done since the last call.
     void take() {
       long now = System.nanoTime();
       long pause = pace.pauseAfter(now - workingSince, store.clientWrites(), now);
@@ -139,19 +140,19 @@ public final class SnapshotSender implements AutoCloseable {
         try {
           Thread.sleep(Duration.ofNanos(pause));
         } catch (InterruptedException _) {
-          Thread.currentThread().interrupt(); // whatever waits next ends
+          Thread.currentThread().interrupt(); // the next blocking call will throw
         }
       }
       begin();
     }
 
-    /// After something that was no work.
+    /// Restarts the measurement after a wait that does not count as work.
     void begin() {
       workingSince = System.nanoTime();
     }
   }
 
-  /// Waits for the one that is under way, which ends with its stream, and gives no more.
+  /// Waits for a transfer in progress, which ends with its stream, and rejects further ones.
   @Override
   public void close() {
     turn.acquireUninterruptibly();

@@ -9,22 +9,24 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// Work on a snapshot's file for a virtual thread, which SQLite must not run on. However it ends,
-/// the file is nobody's afterwards.
+/// Runs work on a snapshot file on a platform thread, because SQLite must not run on the calling
+/// virtual thread. The worker has always exited, and so released the file, when the call returns or
+/// throws.
 final class SnapshotWork {
-  /// A peer that hears nothing for much longer gives up.
+  /// The interval between keep-alive calls. A peer that receives nothing for much longer aborts the
+  /// transfer.
   static final Duration SIGN_OF_LIFE = Duration.ofSeconds(5);
 
   private SnapshotWork() {}
 
-  /// What is done on a platform thread.
+  /// The work to run on the platform thread.
   @FunctionalInterface
   interface Task<T> {
-    /// @param stop has to be asked often; true once nobody waits for the work any more
+    /// @param stop must be checked often; returns true once the caller is no longer waiting
     T run(BooleanSupplier stop) throws IOException;
   }
 
-  /// What is done now and then meanwhile, on the thread of the caller.
+  /// An action that runs periodically on the calling thread while the task is running.
   @FunctionalInterface
   interface Meanwhile {
     void tell() throws IOException, InterruptedException;

@@ -33,25 +33,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Carries sync sessions over streams. Each has two virtual threads: one reads frames and gives
-/// them to the loop as far as they are granted, one writes what the loop asks for and serves needs
-/// from the database, holding no transaction while the stream makes it wait.
+/// Runs sync sessions over bidirectional streams. Each session has two virtual threads. The reader
+/// passes frames to the event loop as flow control credit allows. The writer sends messages for the
+/// event loop and serves requests from the database; it holds no transaction while it is blocked on
+/// the stream.
 ///
-/// The methods are called on the loop's thread and do not block; only [#accept] is called on a
-/// thread of the transport and returns when its session is over.
+/// All methods are called on the event loop and do not block, except [#accept], which is called on
+/// a transport thread and returns when its session has ended.
 public final class SyncSessions implements AutoCloseable {
   static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
   static final Duration FIRST_FRAME_TIMEOUT = Duration.ofSeconds(5);
   static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The node's own timer ends a silent session long before.
+  /// A last resort: the state machine's own timer ends an idle session much earlier.
   static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
 
-  /// A peer that gives a snapshot says something much more often.
+  /// The read timeout during a snapshot transfer. The sender's keep-alives are much more frequent.
   static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(1);
 
-  /// What the loop may ask of a session before it is done; more means that the node asks without
-  /// waiting for answers, and the session is broken off.
+  /// The maximum number of queued jobs per session. Exceeding it means that the state machine is
+  /// not waiting for results, and aborts the session.
   static final int JOBS_MAX = 256;
 
   private static final System.Logger LOG = System.getLogger(SyncSessions.class.getName());
@@ -98,14 +99,14 @@ public final class SyncSessions implements AutoCloseable {
             });
   }
 
-  /// Holds the server's end of a conversation that a peer opened.
+  /// Runs the server side of a session that a peer has opened.
   void accept(BiStream stream) throws MalformedFrame, IOException, InterruptedException {
     byte[] frame = stream.read(FIRST_FRAME_TIMEOUT);
     if (frame == null) {
       return;
     }
     if (!(decode(frame) instanceof SyncMessage.Start start)) {
-      throw new MalformedFrame("a sync that does not begin with Start");
+      throw new MalformedFrame("the first message of a sync session is not Start");
     }
     var session = new Session(new SyncId(SyncId.Role.SERVER, accepted.incrementAndGet()), null);
     sessions.put(session.id, session);
@@ -142,8 +143,8 @@ public final class SyncSessions implements AutoCloseable {
     }
   }
 
-  /// Ends the session in good order if it is done or refused, once what was asked before is
-  /// written; breaks it off otherwise.
+  /// Closes a completed or rejected session gracefully, after its queued messages are written.
+  /// Aborts a session that ended for any other reason.
   public void close(SyncId id, SyncEnd end) {
     Session session = sessions.get(id);
     if (session == null) {
@@ -151,7 +152,8 @@ public final class SyncSessions implements AutoCloseable {
     }
     session.forgotten.set(true);
     if (end == SyncEnd.TIMED_OUT && session.dialled != null) {
-      // A path may carry questions and no answers, such as when it loses all large packets.
+      // A network path may deliver requests but not responses, for example if it drops all large
+      // packets.
       transport.renew(session.dialled);
     }
     switch (end) {
@@ -190,23 +192,23 @@ public final class SyncSessions implements AutoCloseable {
     record Finish() implements Job {}
   }
 
-  /// One end of one conversation.
+  /// The local side of one sync session.
   private final class Session {
     private final SyncId id;
 
-    /// Null if the peer dialled us.
+    /// The peer's address, or null if the peer opened the session.
     private final @Nullable InetSocketAddress dialled;
 
     private final ArrayBlockingQueue<Job> jobs = new ArrayBlockingQueue<>(JOBS_MAX);
     private final Semaphore granted = new Semaphore(Effect.GrantSync.BYTES_AT_START);
 
-    /// Set once the node wants to hear no more of the session, or was told of its end.
+    /// Set once the state machine has closed the session or has been notified of its end.
     private final AtomicBoolean forgotten = new AtomicBoolean();
 
     private final AtomicBoolean finished = new AtomicBoolean();
     private final ChunkSize chunkSize = new ChunkSize();
 
-    /// How large the snapshot is that we have asked for; 0 if we have not.
+    /// The announced size of the requested snapshot, or 0 if none was requested.
     private volatile long snapshotBytes;
 
     private volatile boolean brokenOff;
@@ -219,11 +221,11 @@ public final class SyncSessions implements AutoCloseable {
       this.dialled = dialled;
     }
 
-    /// Runs both directions until the session is over.
+    /// Runs the reader and the writer until the session ends.
     void converse(BiStream open) throws InterruptedException {
       stream = open;
       reader = Thread.currentThread();
-      if (brokenOff) { // while the stream was being opened: there was nothing to break yet
+      if (brokenOff) { // aborted while the stream was still being opened
         open.reset();
         return;
       }
@@ -234,14 +236,14 @@ public final class SyncSessions implements AutoCloseable {
       try {
         SyncEnd end = read(open);
         over(end);
-        // A peer that ended in good order still gets our last frames and our end. Otherwise
-        // there is nothing left to write to.
+        // If the peer closed its side gracefully, send the remaining frames and finish the stream.
+        // Otherwise the stream can no longer be written.
         if (end != SyncEnd.DONE || !jobs.offer(new Job.Finish())) {
           writing.interrupt();
         }
         writing.join(WRITE_TIMEOUT);
       } catch (InterruptedException interrupted) {
-        // The writer has finished our half: what the peer may still say is of no interest.
+        // If the writer has finished the local side, further frames from the peer are irrelevant.
         if (!finished.get()) {
           throw interrupted;
         }
@@ -275,9 +277,10 @@ public final class SyncSessions implements AutoCloseable {
       }
     }
 
-    /// Reads on until the snapshot is here or there is none.
+    /// Reads until the snapshot is complete or the peer reports that there is none.
     ///
-    /// @return what the node hears of it, which is nothing if it begins anew
+    /// @return the message for the state machine, or null if the node will restart from the
+    ///     snapshot
     private @Nullable SyncMessage readSnapshot(BiStream open, @Nullable SyncMessage first)
         throws MalformedFrame, IOException, InterruptedException {
       SyncMessage message = first;
@@ -289,17 +292,17 @@ public final class SyncSessions implements AutoCloseable {
         }
         snapshotBytes = 0;
         if (!(message instanceof SyncMessage.SnapshotDone(var all))) {
-          throw new MalformedFrame("a snapshot without its end");
+          throw new MalformedFrame("the snapshot ended without a SnapshotDone message");
         }
         return arrival.end(all) ? null : new SyncMessage.SnapshotDone(0);
       } catch (MalformedMessage malformed) {
         throw new MalformedFrame(String.valueOf(malformed.getMessage()));
-      } catch (IOException brokenOff) {
+      } catch (IOException failure) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "the snapshot of a peer broke off reason={0}",
-            String.valueOf(brokenOff.getMessage()));
-        throw brokenOff;
+            "snapshot download failed reason={0}",
+            String.valueOf(failure.getMessage()));
+        throw failure;
       }
     }
 
@@ -335,8 +338,8 @@ public final class SyncSessions implements AutoCloseable {
       } catch (IOException | UncheckedIOException _) {
         over(SyncEnd.BROKEN);
         open.reset();
-      } catch (RuntimeException failure) { // what is held cannot be read, or not be written
-        LOG.log(System.Logger.Level.WARNING, "sync read failed", failure);
+      } catch (RuntimeException failure) { // the local data cannot be read or encoded
+        LOG.log(System.Logger.Level.WARNING, "cannot read or encode data for a sync session", failure);
         over(SyncEnd.STORE_FAILED);
         open.reset();
       } catch (InterruptedException _) {
@@ -356,7 +359,7 @@ public final class SyncSessions implements AutoCloseable {
       return !forgotten.get() && inbox.put(new Inbox.Item.ForNode(input));
     }
 
-    /// Tells the node that the session is over, unless it knows.
+    /// Notifies the state machine that the session has ended, unless it already knows.
     private void over(SyncEnd end) {
       if (forgotten.getAndSet(true)) {
         return;
@@ -390,7 +393,7 @@ public final class SyncSessions implements AutoCloseable {
     }
   }
 
-  /// Writes what is read for a peer to its stream, no faster than clients can bear.
+  /// Writes changesets to a peer's stream, throttled while clients are writing.
   private final class Delivery implements ChunkSink {
     private final BiStream to;
     private final @Nullable FrameCompressor packer;
@@ -434,7 +437,7 @@ public final class SyncSessions implements AutoCloseable {
     }
   }
 
-  /// Breaks every session off, and waits until no snapshot is being made or taken.
+  /// Aborts all sessions, and waits until no snapshot is being sent or received.
   @Override
   public void close() {
     sessions.values().forEach(Session::breakOff);

@@ -1,18 +1,19 @@
 package dev.verdigris.node.peers;
 
-/// Holds a sync that we serve back while clients write here, so that a peer that takes over
-/// gigabytes does not cost them the processor. While nobody writes it goes as fast as it can.
+/// Throttles the serving side of a sync session while clients are writing, so that a peer that
+/// downloads gigabytes does not take their CPU time. Without client writes, the session runs at
+/// full speed.
 ///
-/// Each session may take [#SHARE] of the processors, reading from the disk included; the number of
-/// sessions is bounded elsewhere. For one thread.
+/// Each session may use 1/[#SHARE] of the CPUs, including the time spent reading from disk. The
+/// number of sessions is limited elsewhere. Not thread-safe.
 final class SyncThrottle {
-  /// One part of so many.
+  /// The denominator of a session's share of the CPUs.
   static final int SHARE = 8;
 
-  /// Shorter pauses than follow from this would only cost wake-ups.
+  /// The minimum work between pauses. Shorter pauses would only add wake-ups.
   static final long WORK_NANOS_MIN = 5_000_000;
 
-  /// How long after a write clients count as writing.
+  /// How long clients count as active after a write.
   static final long WRITES_LAST_NANOS = 1_000_000_000;
 
   private final int processors;
@@ -24,10 +25,9 @@ final class SyncThrottle {
     this.processors = processors;
   }
 
-  /// @param nanos for which the session has worked since the last call
-  /// @param clientWrites how many transactions clients have made so far
-  /// @param now monotonic, in nanoseconds
-  /// @return for how long it has to do nothing, in nanoseconds
+  /// @param nanos how long the session has worked since the last call @param clientWrites the total
+  ///     number of client transactions so far @param now monotonic time in nanoseconds @return how
+  ///     long the session must pause, in nanoseconds
   long pauseAfter(long nanos, long clientWrites, long now) {
     if (clientWrites != writes) {
       wroteAt = writes < 0 ? now - WRITES_LAST_NANOS : now;

@@ -8,12 +8,12 @@ import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 
-/// Ends the node's actor, or the node, when going on would do harm, and sees to it that the next
-/// start knows.
+/// Ends the current actor, or fails the node, when continuing would be unsafe, and records this in
+/// the lock file for the next start.
 record ActorResetHandler(DatabaseLock lock, Termination termination) {
   private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
 
-  /// Has an effect carried out, and ends the actor if that is what it announces.
+  /// Executes an effect, and ends the actor if the effect announces an event that requires it.
   void after(Driver driver, Effect effect, long headFound) {
     driver.accept(effect);
     if (effect instanceof Effect.Announce(var event)) {
@@ -21,9 +21,9 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
     }
   }
 
-  /// Of what the node has announced, some ends the actor.
+  /// Ends the actor if `event` requires it.
   ///
-  /// @param headFound the last version that the actor had written when the node started
+  /// @param initialHead the last version that the actor had written when the node started
   void told(Event event, long headFound) {
     if (event instanceof Event.HistoryLost) {
       endActor(headFound);
@@ -32,49 +32,44 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
       try {
         lock.leaveBehind(fence);
         termination.requestActorEnd();
-      } catch (IOException unwritten) { // told again with the next sync
+      } catch (IOException unwritten) { // the next sync raises the event again
         LOG.log(
             Level.ERROR,
-            "the node must begin anew and could not note that reason={0}",
+            "the node must restart as a new actor but could not record this in its lock file reason={0}",
             String.valueOf(unwritten.getMessage()));
       }
     }
   }
 
-  /// Each further transaction might get a version that peers hold another one for, and reach none
-  /// of them.
+  /// Records that the actor must not write again. A further transaction could reuse a version
+  /// number that peers already have, and would then never be replicated.
   ///
-  /// @param last the last version that it wrote before it can have given out any twice
+  /// @param lastSafeVersion the last version written before any version number can have been reused
   private void endActor(long last) {
     try {
       lock.endActor(last);
     } catch (IOException unwritten) {
       LOG.log(
           Level.ERROR,
-          "the node must begin as a new actor and could not note that:"
-              + " write a word into DATABASE-lock before you start it (docs/operations.md)"
-              + " reason={0}",
+          "the node must restart as a new actor but could not record this in its lock file; write any text to DATABASE-lock before starting it again (see docs/operations.md) reason={0}",
           String.valueOf(unwritten.getMessage()));
     }
   }
 
-  /// The store has stopped writing.
+  /// Fails the node because the store has stopped writing.
   void storeStopped(Throwable cause) {
     if (cause instanceof SqliteException failed && failed.isFailedSync()) {
       endActor(Long.MAX_VALUE);
       termination.fail(
           new NodeException(
-              "the disk has refused a sync and may have lost"
-                  + " transactions: look after it. Started again, the node begins as a"
-                  + " new actor",
+              "fsync failed, so committed transactions may have been lost; check the disk. The node will use a new actor ID when it is started again",
               failed));
     } else if (cause instanceof SqliteException failed && failed.isFatal()) {
       termination.fail(
           new NodeException(
               "the database can no longer be written: "
                   + failed.message()
-                  + ". `verdigris db check` looks for damage; if there"
-                  + " is any, give the node a backup or an empty file",
+                  + ". Run `verdigris db check`; if it finds corruption, restore a backup or start the node with an empty database",
               failed));
     } else {
       termination.fail(cause);

@@ -74,7 +74,7 @@ record ActorStorage(
     return new ActorStorage(store, publisher, schema, liveQueries, retired, initialHead);
   }
 
-  /// Carries out what the previous actor recorded in the lock file.
+  /// Performs the recovery that the previous actor recorded in the lock file.
   private static RetiredDatabases prepareFiles(StorageSettings settings, DatabaseLock lock)
       throws IOException {
     SnapshotStagingArea.clear(settings.database());

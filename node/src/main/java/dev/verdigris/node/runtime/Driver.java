@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Carries the node's effects out, timers excepted. Called on the loop's thread and never blocks
-/// it: what may take time goes to the writer's queue, to the transport, or to a virtual thread.
+/// Executes the effects of the state machine, except timers. Runs on the event loop and never
+/// blocks it: slow work goes to the writer's queue, the transport or another thread.
 final class Driver implements Consumer<Effect>, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Driver.class.getName());
 
@@ -40,7 +40,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final DropLogAggregator announcer =
       new DropLogAggregator(System::nanoTime, EventLogger::tell);
 
-  /// Made when the first peer that reads packed frames is there.
+  /// Created on the first send to a peer that accepts compressed frames.
   private @Nullable FrameCompressor packer;
 
   /// The targets of effects that involve peers.
@@ -78,14 +78,14 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.ResolveBootstrap _ ->
           Thread.ofVirtual().name("bootstrap").start(() -> tell(bootstrap.resolve()));
       case Effect.Remember(var members) ->
-          Thread.ofVirtual().name("remember").start(() -> remember(members));
+          Thread.ofVirtual().name("save-members").start(() -> remember(members));
       case Effect.KeepStanding(var standing) ->
-          Thread.ofVirtual().name("standing").start(() -> keep(standing));
+          Thread.ofVirtual().name("save-gc-state").start(() -> keep(standing));
       case Effect.Forget(var before) -> store.forget(before);
       case Effect.BeginLives(var from) ->
-          Thread.ofVirtual().name("lives").start(() -> beginLives(from));
+          Thread.ofVirtual().name("raise-causal-length").start(() -> beginLives(from));
       case Effect.Joined _ ->
-          Thread.ofPlatform().name("write-again").start(() -> former.writeAgain(store));
+          Thread.ofPlatform().name("replay-writes").start(() -> former.writeAgain(store));
       case Effect.Announce(var event) -> {
         announcer.tell(event);
         if (event instanceof Event.ClockBehind(var peer, var by)) {
@@ -95,12 +95,13 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
         }
       }
       case Effect.StartTimer _, Effect.StopTimer _ ->
-          throw new IllegalArgumentException("timers are the loop's");
+          throw new IllegalArgumentException("timer effects must be handled by the event loop");
     }
   }
 
-  /// What we relay was within the limits as its sender wrote it; with another sender and its
-  /// names in another order it may be beyond them. Then it is for sync, which cuts it anew.
+  /// Sends a broadcast message. A relayed message was within the size limit as its origin encoded
+  /// it, but may exceed the limit with a different sender and a different order of names. Its
+  /// changes are then left to sync, which splits them into new chunks.
   private void push(NodeAddress to, Message.Push push) {
     byte[] frame;
     try {
@@ -108,7 +109,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     } catch (IllegalArgumentException tooLarge) {
       LOG.log(
           Level.WARNING,
-          "push not sent, sync will bring it to={0} reason={1}",
+          "broadcast message is too large to send; the peer will receive its changes through sync to={0} reason={1}",
           to,
           tooLarge.getMessage());
       return;
@@ -124,7 +125,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     return packer.pack(frame);
   }
 
-  /// Once the loop has ended.
+  /// Must be called after the event loop has ended.
   @Override
   public void close() {
     if (packer != null) {
@@ -136,7 +137,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     try {
       store.remember(members);
     } catch (StoreException failure) {
-      LOG.log(Level.WARNING, "members not written down reason={0}", failure.getMessage());
+      LOG.log(Level.WARNING, "cannot save the member list reason={0}", failure.getMessage());
     }
   }
 
@@ -146,7 +147,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     } catch (StoreException failure) {
       LOG.log(
           Level.WARNING,
-          "who has heard of deletions is not written down reason={0}",
+          "cannot save the tombstone GC state reason={0}",
           failure.getMessage());
     }
   }
@@ -154,8 +155,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private void beginLives(long from) {
     try {
       tell(new Input.LivesBegin(store.beginLives(from)));
-    } catch (StoreException failure) { // the next sync asks for it again
-      LOG.log(Level.WARNING, "the node has not joined yet reason={0}", failure.getMessage());
+    } catch (StoreException failure) { // the next sync triggers a retry
+      LOG.log(Level.WARNING, "cannot raise the initial causal length, so the node has not joined yet; the next sync will retry reason={0}", failure.getMessage());
     }
   }
 

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Hands events on, but drops of changesets only as sums: a full queue drops some at each step,
-/// hundreds of times a second. The first is told at once. What follows it within the [#PAUSE] is
-/// told with the first event after that, which a sync brings if nothing else does. For one thread.
+/// Forwards events, but aggregates those for dropped changesets, which a full queue produces
+/// hundreds of times per second. The first drop is forwarded immediately. Further drops within
+/// [#PAUSE] are summed and forwarded with the first event after that interval; the periodic sync
+/// guarantees such an event. Not thread-safe.
 final class DropLogAggregator {
   static final Duration PAUSE = Duration.ofSeconds(10);
 
@@ -18,7 +19,7 @@ final class DropLogAggregator {
   private final Map<Event.Queue, Integer> untold = new EnumMap<>(Event.Queue.class);
   private long nextNanos;
 
-  /// @param nanoClock monotonic
+  /// @param nanoClock a monotonic clock, in nanoseconds
   DropLogAggregator(LongSupplier nanoClock, Consumer<Event> out) {
     this.nanoClock = nanoClock;
     this.out = out;

@@ -12,11 +12,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.stream.Collectors;
 
-/// Turns the events of the protocols into log lines.
+/// Logs the events of the protocol state machine.
 final class EventLogger {
   private static final System.Logger LOG = System.getLogger("verdigris.cluster");
 
-  /// Peers that are further apart do not hear each other.
+  /// Nodes whose clocks differ by more than this ignore each other.
   private static final Duration YEAR = Duration.ofDays(365);
 
   private EventLogger() {}
@@ -30,24 +30,23 @@ final class EventLogger {
           LOG.log(Level.INFO, "member down {0} reason={1}", of(member), reason);
       case Event.SuspicionRefuted(var incarnation) ->
           LOG.log(
-              Level.INFO, "we were suspected and said that we live incarnation={0}", incarnation);
+              Level.INFO, "refuted a suspicion that this node is down incarnation={0}", incarnation);
       case Event.Rejoined(var self) ->
           LOG.log(
               Level.WARNING,
-              "joined again, as peers held us for down or it was asked for {0} cluster={1}",
+              "rejoined the cluster because peers declared this node down or a rejoin was requested {0} cluster={1}",
               of(self),
               self.cluster().toString());
       case Event.ActorShared(var other) ->
           LOG.log(
               Level.ERROR,
-              "another node runs on a copy of this database, and peers take the writes of"
-                  + " only one: stop the copy (docs/operations.md) {0}",
+              "another node is using the same actor ID on a copy of this database, and peers accept writes from only one of the two; stop the copy (see docs/operations.md) {0}",
               of(other));
       case Event.Left _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
           LOG.log(
               Level.WARNING,
-              "changesets dropped, sync will bring them again queue={0} count={1,number,#}",
+              "dropped changesets because a queue is full; sync will recover them queue={0} count={1,number,#}",
               queue,
               count);
       case Event.SyncStarted(var session, var peer) ->
@@ -60,73 +59,61 @@ final class EventLogger {
               peer,
               end,
               changesets);
-      case Event.ClockDrift(var peer, var theirs) ->
-          ahead(peer, Duration.ofMillis(theirs.unixMillis() - System.currentTimeMillis()));
+      case Event.ClockDrift(var peer, var peerTime) ->
+          ahead(peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
       case Event.ClockBehind(var peer, var by) -> behind(peer, by);
       case Event.OwnClockWrong(var ahead) ->
           LOG.log(
               Level.ERROR,
-              "our clock is {0} that of most peers, set it right and look at what keeps it so"
-                  + " (NTP) seconds={1}",
+              "the local clock is {0} the clocks of most peers; correct it and check time synchronization (NTP) seconds={1}",
               ahead.isNegative() ? "behind" : "ahead of",
               seconds(ahead.abs().toMillis()));
       case Event.ClockSetBack(var from, var to) ->
           LOG.log(
               Level.WARNING,
-              "the clock of this host has gone back by more than a year, and the time of this"
-                  + " node with it: peers hear it if the clock is right now"
-                  + " from={0} to={1}",
+              "the system clock moved back by more than a year, and the node reset its own clock to match; peers will accept the node if the new time is correct from={0} to={1}",
               date(from),
               date(to));
       case Event.ClockUnset(var shown) ->
           LOG.log(
               Level.ERROR,
-              "the clock of this host has lost its time: set it right, until then the node"
-                  + " does not hear its peers clock={0}",
+              "the system clock is not set; the node ignores its peers until the clock is corrected clock={0}",
               date(shown));
       case Event.HistoryLost(var peer, var theirs, var ours) ->
           LOG.log(
               Level.ERROR,
-              "this database is an old copy or has lost transactions that peers hold: the"
-                  + " node begins anew, as a new actor (docs/operations.md)"
-                  + " peer={0} theirs={1} ours={2}",
+              "a peer has versions of this actor that the local database lacks, so the database is an old copy or has lost transactions; restarting as a new actor (see docs/operations.md) peer={0} peer_version={1} local_version={2}",
               peer,
               Long.toString(theirs.value()),
               Long.toString(ours.value()));
       case Event.LeftBehind(var peer, var unsent, _) ->
           LOG.log(
               Level.WARNING,
-              "this node was away for so long that peers have forgotten deletions of which it"
-                  + " does not know: it begins anew, and writes again what they do not"
-                  + " have (docs/operations.md) peer={0} unsent={1}",
+              "this node is stale: it was offline for longer than the tombstone retention and has missed deletions; restarting as a new actor with an empty database, then replaying the writes that peers lack (see docs/operations.md) peer={0} unsent={1}",
               peer,
               Long.toString(unsent));
       case Event.SaidLeftBehind(var peer) ->
           LOG.log(
               Level.WARNING,
-              "a peer says that this node was away for so long that deletions have been"
-                  + " forgotten of which it does not know. Nothing is taken from it"
-                  + " until a second member says so too; then this node begins anew by"
-                  + " itself. Start another member; if there is none, stop this node,"
-                  + " move its database away and start it again peer={0}",
+              "a peer reports that this node is stale (offline for longer than the tombstone retention); changes from that peer are ignored until a second member confirms it, and this node then resets itself automatically. Start another member or, if there is none, stop this node, move its database away and start it again peer={0}",
               peer);
       case Event.Unreachable(var whom, var since, var why) ->
           LOG.log(
               Level.WARNING,
-              "a peer cannot be reached: {1} address={0} seconds={2}",
+              "peer unreachable address={0} seconds={2} reason={1}",
               whom,
               why,
               seconds(since.toMillis()));
       case Event.ReachedAgain(var whom, var after) ->
           LOG.log(
               Level.INFO,
-              "a peer is reached again address={0} seconds={1}",
+              "peer reachable again address={0} seconds={1}",
               whom,
               seconds(after.toMillis()));
       case Event.Alone(var since, var tried) ->
           LOG.log(
               Level.WARNING,
-              "we are alone, as nobody we looked for is a peer of ours: {0} seconds={1}",
+              "this node is isolated: it has not found any peer seconds={1} attempts={0}",
               tried.stream().map(EventLogger::outcome).collect(Collectors.joining("; ")),
               seconds(since.toMillis()));
     }
@@ -139,33 +126,29 @@ final class EventLogger {
     }
     return attempt.whom()
         + (attempt.answers()
-            ? ": answers, but does not take us in. It is of another cluster (cluster id,"
-                + " gossip.member_id), has a clock that is more than a year from ours, or"
-                + " cannot reach us where we say we are"
-            : ": no answer yet");
+            ? ": responds but does not accept this node as a member (it has a different cluster ID or gossip.member_id, its clock differs by more than a year, or it cannot reach this node's advertised address)"
+            : ": no response yet");
   }
 
   private static void ahead(ActorId peer, Duration by) {
     LOG.log(
         Level.WARNING,
         by.compareTo(YEAR) < 0
-            ? "a peer''s clock is ahead of ours peer={0} seconds={1}"
-            : "a peer''s clock is more than a year ahead of ours, so it is no member: set right"
-                + " the one that is wrong peer={0} seconds={1}",
+            ? "peer clock is ahead of the local clock peer={0} seconds={1}"
+            : "peer clock is more than a year ahead of the local clock, so the peer is not accepted as a member; correct whichever clock is wrong peer={0} seconds={1}",
         peer,
         seconds(by.toMillis()));
   }
 
   private static void behind(ActorId peer, Duration by) {
     if (by.isZero()) {
-      LOG.log(Level.INFO, "a peer''s clock is right again peer={0}", peer);
+      LOG.log(Level.INFO, "peer clock is back in sync peer={0}", peer);
     } else {
       LOG.log(
           Level.WARNING,
           by.compareTo(YEAR) < 0
-              ? "a peer''s clock is behind ours peer={0} seconds={1}"
-              : "a peer''s clock is more than a year behind ours, so it does not hear us: set"
-                  + " right the one that is wrong peer={0} seconds={1}",
+              ? "peer clock is behind the local clock peer={0} seconds={1}"
+              : "peer clock is more than a year behind the local clock, so the peer ignores this node; correct whichever clock is wrong peer={0} seconds={1}",
           peer,
           seconds(by.toMillis()));
     }
@@ -175,7 +158,7 @@ final class EventLogger {
     return Instant.ofEpochMilli(time.unixMillis()).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /// As text, so that the log puts no commas into it.
+  /// Formats the value as a string, so that the logger adds no grouping separators.
   private static String seconds(long millis) {
     return BigDecimal.valueOf(millis, 3).toPlainString();
   }

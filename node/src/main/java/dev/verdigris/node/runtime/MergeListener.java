@@ -3,18 +3,19 @@ package dev.verdigris.node.runtime;
 import dev.verdigris.model.Changeset;
 import java.time.Duration;
 
-/// Told of changes of other nodes as they are written, on the writer's thread. Must be quick.
+/// Notified on the writer thread when remote changes have been merged. Implementations must be
+/// fast.
 public interface MergeListener {
   MergeListener NONE = new MergeListener() {};
 
-  /// A batch is written.
+  /// Called after a batch has been merged.
   ///
-  /// @param nanos since it was handed to the writer
+  /// @param nanos the time since the batch was queued for the writer
   default void merged(long nanos) {}
 
-  /// Called for each changeset of it.
+  /// Called for each changeset of the batch.
   ///
-  /// @param lag since its commit on the node it comes from
-  /// @param nanos since it was handed to the writer
+  /// @param lag the time since its commit on the originating node @param nanos the time since the
+  ///     batch was queued for the writer
   default void merged(Changeset.Full changeset, Duration lag, long nanos) {}
 }

@@ -5,7 +5,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.sync.PeerLag;
 import org.jspecify.annotations.Nullable;
 
-/// A member that is up, and how far it is behind us.
+/// The replication lag of an active member relative to this node.
 ///
-/// @param behind null if it has not told yet what it holds
+/// @param behind null if the member has not reported its versions yet
 public record PeerBehind(ActorId actor, NodeAddress address, PeerLag.@Nullable Behind behind) {}

@@ -8,34 +8,37 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// How long changes took from their commit elsewhere to ours, during the last two minutes.
+/// Tracks replication lag, the time from a remote commit to its local merge, over the last two
+/// minutes.
 ///
-/// Counts by classes, eight to each doubling, in five slices of time, of which the oldest is
-/// forgotten. Safe for any thread.
+/// Samples are counted in a logarithmic histogram with eight buckets per doubling. There is one
+/// histogram for each of five time slices, and the oldest is discarded. Thread-safe.
 final class RecentLag {
   static final Duration SLICE = Duration.ofSeconds(24);
   static final int SLICES = 5;
 
-  /// Classes per doubling.
+  /// Buckets per doubling.
   private static final int STEPS = 8;
 
-  private static final int DOUBLINGS = 42; // from a microsecond to fifty days
+  private static final int DOUBLINGS = 42; // from 1 microsecond to 50 days
 
   private final LongSupplier nanoClock;
   private final long startNanos;
   private final int[][] counts = new int[SLICES][STEPS * DOUBLINGS];
   private final long[] slices = new long[SLICES];
 
-  /// As many as are announced at most.
+  /// How far each actor's clock is behind the local clock. Bounded by the number of actors for
+  /// which the state machine reports an offset.
   private final Map<ActorId, Duration> behind = new HashMap<>();
 
-  /// @param nanoClock monotonic
+  /// @param nanoClock a monotonic clock, in nanoseconds
   RecentLag(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
     this.startNanos = nanoClock.getAsLong();
   }
 
-  /// Notes that the clock of an actor is behind ours by so much: its changes look older.
+  /// Records how far an actor's clock is behind the local clock, which makes its changes appear
+  /// older than they are.
   synchronized void behind(ActorId actor, Duration by) {
     if (by.isZero()) {
       behind.remove(actor);
@@ -44,16 +47,16 @@ final class RecentLag {
     }
   }
 
-  /// @param byClocks from the time that the actor's clock gave the change to now by ours; what is
-  ///     negative, since its clock is ahead, counts as nothing
-  /// @return what it took, as far as we can tell
+  /// @param apparentLag the local time minus the change's timestamp; a negative value, caused by a
+  ///     clock that is ahead, counts as zero @return the lag, corrected for the actor's known clock
+  ///     offset
   synchronized Duration add(ActorId actor, Duration byClocks) {
     Duration lag = byClocks.minus(behind.getOrDefault(actor, Duration.ZERO));
     slice(now())[step(lag)]++;
     return lag.isNegative() ? Duration.ZERO : lag;
   }
 
-  /// Which slice of time it is, from 0.
+  /// Returns the number of the current time slice, starting at 0.
   private long now() {
     return (nanoClock.getAsLong() - startNanos) / SLICE.toNanos();
   }
@@ -72,7 +75,7 @@ final class RecentLag {
     return Math.min((int) (Math.log(micros) / Math.log(2) * STEPS), STEPS * DOUBLINGS - 1);
   }
 
-  /// The lag that 99 of 100 changes did not exceed, up to a tenth too long; null if none came.
+  /// Returns the 99th percentile, overestimated by at most 10 %, or null if there are no samples.
   synchronized @Nullable Duration p99() {
     long newest = now();
     var sums = new long[STEPS * DOUBLINGS];

@@ -6,7 +6,7 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.StoreListener;
 
-/// Hands on what the store tells.
+/// Forwards the store's notifications to the publisher, the event loop and the reset handler.
 record StoreEvents(LocalChangePublisher producer, Inbox inbox, ActorResetHandler end)
     implements StoreListener {
   @Override

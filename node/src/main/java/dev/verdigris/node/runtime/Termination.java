@@ -17,9 +17,9 @@ final class Termination {
   void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
       if (cause instanceof NodeException) {
-        LOG.log(Level.ERROR, "the node stops: {0}", cause.getMessage());
+        LOG.log(Level.ERROR, "stopping the node after a fatal error reason={0}", cause.getMessage());
       } else {
-        LOG.log(Level.ERROR, "the node stops because of a failure", cause);
+        LOG.log(Level.ERROR, "stopping the node after an unexpected error", cause);
       }
       signalled.countDown();
     }

@@ -4,16 +4,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A peer as `gossip.bootstrap` names it: `HOST[:PORT][@RESOLVER]`, with the resolver as
-/// `IP[:PORT]`.
+/// An entry of `gossip.bootstrap`: `HOST[:PORT][@RESOLVER]`, where the resolver is `IP[:PORT]`.
 ///
-/// @param host an IP address, a name, or a service (SRV record), which has its own ports
-/// @param resolver whom to ask for the host's addresses; null for the system's resolver
+/// @param host an IP address, a host name, or a service name whose SRV records supply the ports
+///     @param resolver the DNS server to query; null for the system resolver
 public record BootstrapPeer(String host, int port, @Nullable InetSocketAddress resolver) {
   private static final int DEFAULT_PORT = 4001;
   private static final int DNS_PORT = 53;
 
-  /// @throws IllegalArgumentException if it is none
+  /// @throws IllegalArgumentException if `text` is malformed
   public static BootstrapPeer parse(String text) {
     int at = text.lastIndexOf('@');
     HostAndPort peer = HostAndPort.parse(at < 0 ? text : text.substring(0, at), DEFAULT_PORT);
@@ -27,13 +26,13 @@ public record BootstrapPeer(String host, int port, @Nullable InetSocketAddress r
         new InetSocketAddress(InetAddress.ofLiteral(resolver.host()), resolver.port()));
   }
 
-  /// Whether it is a service, `_NAME._PROTOCOL.DOMAIN` (RFC 2782).
+  /// Returns whether the host is a service name, `_NAME._PROTOCOL.DOMAIN` (RFC 2782).
   public boolean isService() {
     return host.startsWith("_");
   }
 
   private record HostAndPort(String host, int port) {
-    /// IPv6 in brackets, which may be left out where there is no port.
+    /// An IPv6 address needs brackets only if a port follows it.
     static HostAndPort parse(String text, int defaultPort) {
       int colon = text.lastIndexOf(':');
       boolean bareIpv6 = colon != text.indexOf(':') && !text.startsWith("[");
@@ -44,12 +43,12 @@ public record BootstrapPeer(String host, int port, @Nullable InetSocketAddress r
       }
       int port = hasPort ? port(text.substring(colon + 1)) : defaultPort;
       if (host.isEmpty() || port < 1 || port > 0xffff) {
-        throw new IllegalArgumentException("not HOST[:PORT]: " + text);
+        throw new IllegalArgumentException("expected HOST[:PORT], got " + text);
       }
       return new HostAndPort(host, port);
     }
 
-    /// 0 if it is none.
+    /// Returns 0 if `text` is not an integer.
     private static int port(String text) {
       try {
         return Integer.parseInt(text);

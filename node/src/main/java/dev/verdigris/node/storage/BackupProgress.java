@@ -1,11 +1,11 @@
 package dev.verdigris.node.storage;
 
-/// Is told how far a backup or its way back has come, often.
+/// Receives frequent progress updates during a backup or restore.
 @FunctionalInterface
 public interface BackupProgress {
   BackupProgress NONE = (stage, done) -> {};
 
-  /// @param stage what is done, in words
-  /// @param done how much of it has been, in what `stage` says; 0 if it says nothing
+  /// @param stage a description of the current stage @param done a count in the unit that `stage`
+  ///     specifies, or 0 if it specifies none
   void at(String stage, long done);
 }

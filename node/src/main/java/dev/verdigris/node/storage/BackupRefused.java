@@ -1,6 +1,7 @@
 package dev.verdigris.node.storage;
 
-/// What was asked for cannot be done. Nothing was changed, and the message says what to do.
+/// Thrown when a backup, restore or snapshot cannot be performed. Nothing has been changed, and the
+/// message says what to do.
 public final class BackupRefused extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Writes transactions as peers get them into files, to measure and train compression with.
+/// Writes transactions to files in their wire format, as samples for measuring and training
+/// compression.
 public final class ChangeSamples {
   private ChangeSamples() {}
 
@@ -20,9 +21,8 @@ public final class ChangeSamples {
 
   /// Writes `ACTOR_VERSION_CHUNK.bin` for each chunk.
   ///
-  /// @param folder is made if it is missing
-  /// @param limit how many transactions at most; the latest are taken
-  /// @return how many files were written
+  /// @param directory created if it does not exist @param limit the maximum number of transactions;
+  ///     the most recent ones are used @return the number of files written
   public static int write(Path database, Path folder, int limit) throws IOException {
     Files.createDirectories(folder);
     Map<Transaction, Integer> chunks = new HashMap<>();

@@ -16,15 +16,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a second node off a database: both would give their transactions the same versions, and
-/// peers would keep only the first of each.
+/// Prevents two nodes from using one database. Both would assign the same version numbers, and
+/// peers would keep only the first transaction for each number.
 ///
-/// A lock on a file beside the database, which ends with the process, however that ends. Not on the
-/// database: there it would meet SQLite's own, which fall when any other handle is closed.
+/// The lock is held on a separate file next to the database, and is released however the process
+/// ends. A lock on the database file would interfere with SQLite's own locks, which are dropped
+/// when any other handle to that file is closed.
 ///
-/// While a node runs, the file names the boot of the host it runs on. If the next node finds it and
-/// the host has booted since, the power may have gone, and commits with it. Any other word there
-/// says the same: ours when we have learnt that the actor must end, or an operator's.
+/// While a node runs, the lock file contains the host's boot ID. If the next node finds a different
+/// boot ID there, a power failure may have lost commits, so it starts as a new actor. Any other
+/// text has the same effect, whether it was written by a node whose actor must end or by an
+/// operator.
 public final class DatabaseLock implements AutoCloseable {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
   private static final int NOTE_BYTES_MAX = 64;
@@ -36,7 +38,8 @@ public final class DatabaseLock implements AutoCloseable {
 
   private final FileChannel file;
 
-  /// Beside the database itself if its name is a link, so that no other name leads past the lock.
+  /// If the database path is a symbolic link, a second lock next to its target, so that no other
+  /// path bypasses the lock.
   private final @Nullable FileChannel behindLink;
 
   private final boolean actorEnded;
@@ -58,48 +61,48 @@ public final class DatabaseLock implements AutoCloseable {
     this.actorEnded = !before.isEmpty() && !before.equals(boot);
   }
 
-  /// Whether the node must begin as a new actor: the host went down while one ran on the
-  /// database, or the last has [ended][#endActor]. The first is never noticed where the kernel
-  /// does not name its boots, as only Linux does.
+  /// Returns whether the node must start as a new actor, because the host went down while a node
+  /// was running or the previous actor was [ended][#endActor]. A host crash is detected only on
+  /// Linux, which provides a boot ID.
   public boolean actorEnded() {
     return actorEnded;
   }
 
-  /// The fence behind which the last node has [found][#leaveBehind] the database; 0 if it has
-  /// not.
+  /// Returns the tombstone GC watermark recorded by [#leaveBehind], or 0 if the database is not
+  /// stale.
   public long fence() {
     return fence;
   }
 
-  /// The last version of the actor that ended, if what follows in the database is not to be its;
-  /// [Long#MAX_VALUE] if all is.
+  /// Returns the last version that remains attributed to the ended actor, or [Long#MAX_VALUE] if
+  /// all of its versions do.
   public long lastOfEnded() {
     return lastOfEnded;
   }
 
-  /// Notes that a node runs on the database from now on, until this is closed.
+  /// Records that a node is using the database until this lock is closed.
   public void nodeRuns() throws IOException {
     write(boot());
     endsInOrder = true;
   }
 
-  /// Has the next node on the database begin as a new actor. From any thread.
+  /// Makes the next node on this database start as a new actor. Thread-safe.
   ///
-  /// @param last see [#lastOfEnded]
+  /// @param lastVersion see [#lastOfEnded]
   public void endActor(long last) throws IOException {
     endsInOrder = false;
     write(ENDED + last + '.');
   }
 
-  /// Has the next node begin with an empty database. From any thread.
+  /// Marks the database as stale, so that the next node starts with an empty one. Thread-safe.
   ///
-  /// @param peersFence see [dev.verdigris.protocol.GcWatermarks#gcWatermark]
+  /// @param peerGcWatermark see [dev.verdigris.protocol.GcWatermarks#gcWatermark]
   public void leaveBehind(long peersFence) throws IOException {
     endsInOrder = false;
     write(LEFT_BEHIND + peersFence + '.');
   }
 
-  /// Never leaves the file empty on the way: that would say that all is in order.
+  /// Writes before truncating, because an empty file would indicate a clean shutdown.
   private void write(String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     file.write(ByteBuffer.wrap(bytes), 0);
@@ -111,32 +114,33 @@ public final class DatabaseLock implements AutoCloseable {
     return Files.isReadable(BOOT_ID) ? Files.readString(BOOT_ID).strip() : "";
   }
 
-  /// Has the next node on the database begin as what that says, whatever has been: it is another
-  /// database now.
+  /// Discards the recorded state after the database has been replaced, so that the next node uses
+  /// the new database's identity.
   ///
-  /// @param liveResults folder of the results of live queries, which are of the former
+  /// @param liveQueryDirectory the stored live query results, which belong to the previous database
+  ///     and are deleted
   public void databaseReplaced(Path liveResults) throws IOException {
     LiveQueries.forget(liveResults);
     endsInOrder = true;
   }
 
-  /// Keeps nodes off a database that is to be replaced.
+  /// Locks a database that is about to be replaced.
   ///
-  /// @throws IOException if a node has it, or the folder cannot be written
+  /// @throws IOException if a node is using the database, or its directory is not writable
   public static DatabaseLock takeToReplace(Path database) throws IOException {
     return take(database, "stop it first");
   }
 
-  /// @throws IOException if another node has it, or the folder cannot be written
+  /// @throws IOException if another node is using the database, or its directory is not writable
   public static DatabaseLock take(Path database) throws IOException {
-    return take(database, "stop it, or give this one another db.path");
+    return take(database, "stop it, or set a different db.path for this node");
   }
 
   private static DatabaseLock take(Path database, String advice) throws IOException {
     Path path = database.toAbsolutePath();
     if (Files.isDirectory(path)) {
       throw new IOException(
-          "db.path is a folder: name a file in it, such as " + path.resolve("state.db"));
+          "db.path is a directory; set it to a file, such as " + path.resolve("state.db"));
     }
     FileChannel file = lock(path, advice);
     try {
@@ -161,14 +165,14 @@ public final class DatabaseLock implements AutoCloseable {
     boolean locked = false;
     try {
       locked = file.tryLock() != null;
-    } catch (OverlappingFileLockException _) { // by a node in this process
+    } catch (OverlappingFileLockException _) { // locked by another node in this process
     } finally {
       if (!locked) {
         file.close();
       }
     }
     if (!locked) {
-      throw new IOException("another node runs on the database " + path + ": " + advice);
+      throw new IOException("another node is running on the database " + path + "; " + advice);
     }
     return file;
   }
@@ -187,16 +191,15 @@ public final class DatabaseLock implements AutoCloseable {
           StandardOpenOption.WRITE);
     } catch (FileSystemException e) {
       throw new IOException(
-          "the folder of the database "
+          "the directory of the database "
               + database
-              + " cannot be written,"
-              + " and the node keeps its logs there: "
+              + " is not writable, but the node must create its write-ahead log and lock file there: "
               + FileProblem.named(e),
           e);
     }
   }
 
-  /// The database must be closed before.
+  /// Releases the lock. The database must be closed first.
   @Override
   public void close() throws IOException {
     try (file;

@@ -8,21 +8,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Has the native libraries of QUIC, SQLite and zstd unpacked where they can be loaded: in the
-/// temporary folder, or else beside the database.
+/// Selects a directory from which the native libraries of QUIC, SQLite and zstd can be loaded: the
+/// temporary directory if possible, otherwise one next to the database.
 public final class NativeLibraries {
   private static final System.Logger LOG = System.getLogger(NativeLibraries.class.getName());
 
-  /// What each library asks for the folder, when it is loaded.
+  /// The system properties from which the libraries read their extraction directory.
   private static final List<String> PROPERTIES =
       List.of("io.netty.native.workdir", UnpackFolder.PROPERTY, "ZstdTempFolder");
 
   private NativeLibraries() {}
 
-  /// Call before any of them is used, and with the database locked: what a killed process has
-  /// left beside it is removed.
+  /// Must be called before any of the libraries is used, and with the database locked, because it
+  /// deletes files that a killed process left next to the database.
   ///
-  /// @throws IOException if there is no such folder; says what is wrong with those there are
+  /// @throws IOException if no directory is usable; the message gives the problem with each
+  ///     candidate
   public static void prepare(Path database) throws IOException {
     Path beside = database.toAbsolutePath().resolveSibling(database.getFileName() + "-native");
     if (Files.isDirectory(beside)) {
@@ -35,7 +36,7 @@ public final class NativeLibraries {
     }
     LOG.log(
         Level.INFO,
-        "native libraries are loaded from {0}, since they cannot be from {1}",
+        "cannot load native libraries from the temporary directory; using a fallback directory={0} temporary={1}",
         folder,
         temporary);
     for (String property : PROPERTIES) {

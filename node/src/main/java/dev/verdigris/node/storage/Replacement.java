@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Puts one database in the place of another.
+/// Replaces one database with another.
 ///
-/// Where there is one that SQLite can read, SQLite replaces its content in one transaction: so
-/// programs that have it open see the new one, and a crash leaves the former or the new. A file
-/// that SQLite cannot read is moved aside, since nobody can be using it.
+/// If SQLite can read the existing database, it replaces the content in one transaction. Programs
+/// that have the database open then see the new content, and a crash leaves either the old or the
+/// new content. A file that SQLite cannot read is moved aside, because no program can be using it.
 public final class Replacement {
-  /// How long to wait for another program that writes.
+  /// How long to wait for another program's write lock.
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
   private final StagingDirectory workplace;
@@ -30,8 +30,8 @@ public final class Replacement {
     this.progress = progress;
   }
 
-  /// @param from only read, and by nobody else
-  /// @param notes gets what the operator should know
+  /// @param from the new database, which is not modified and must not be open elsewhere @param
+  ///     notes receives messages for the operator
   public void by(Path from, List<String> notes) throws IOException {
     if (!Files.exists(database) || Files.size(database) == 0) {
       place(from);
@@ -43,15 +43,14 @@ public final class Replacement {
       switch (e.code()) {
         case ResultCode.NOTADB, ResultCode.CORRUPT, ResultCode.IOERR -> {
           notes.add(
-              "the former database could not be read ("
+              "the previous database could not be read ("
                   + e.message()
-                  + ") and is"
-                  + " now at "
+                  + ") and was moved to "
                   + setAside());
           place(from);
         }
         case ResultCode.BUSY, ResultCode.LOCKED ->
-            throw new BackupRefused("another" + " program has locked " + database + ": end it");
+            throw new BackupRefused("another program has locked " + database + "; stop that program and try again");
         default -> throw e;
       }
     }
@@ -62,11 +61,12 @@ public final class Replacement {
         Connection target = Connection.open(database, OpenMode.READ_WRITE)) {
       target.busyTimeout(LOCK_TIMEOUT);
       target.exec("PRAGMA synchronous = FULL");
-      if (pageSize(source) != pageSize(target)) { // not possible beside a write-ahead log
+      if (pageSize(source) != pageSize(target)) { // the page size cannot change in WAL mode
         target.exec("PRAGMA journal_mode = DELETE");
       }
       target.replaceBy(source, left -> progress.at("pages to write", left));
-      target.checkpoint(Checkpoint.Mode.TRUNCATE); // if others read, the node does it later
+      // if readers block it, the node checkpoints later
+      target.checkpoint(Checkpoint.Mode.TRUNCATE);
     }
   }
 
@@ -77,7 +77,8 @@ public final class Replacement {
     }
   }
 
-  /// Only for a database that nobody can use. It keeps its name until the new one takes it.
+  /// Preserves an unreadable database under another name. The original path remains until the new
+  /// database replaces it.
   private Path setAside() throws IOException {
     Path aside = free(database.resolveSibling(database.getFileName() + "-damaged"));
     Path log = sibling("-wal");
@@ -112,9 +113,9 @@ public final class Replacement {
     DatabaseFiles.copy(from, made);
     DatabaseFiles.copyPermissions(from, made);
     for (String suffix : List.of("-wal", "-shm", "-journal")) {
-      Files.deleteIfExists(sibling(suffix)); // of a database that is gone
+      Files.deleteIfExists(sibling(suffix)); // left over from a deleted database
     }
-    progress.at("putting it in place", 0);
+    progress.at("installing the database", 0);
     workplace.publish(made);
   }
 }

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Databases that were set aside because the node had been away for too long.
+/// Manages databases that were retired because the node was stale, that is, offline for longer than
+/// the tombstone retention.
 ///
-/// One lies beside the node's as `DATABASE-behind-1`, or with the next number that is free, until
-/// what only it has is written again. Then it is `DATABASE-behind-1-done`, and nothing needs it.
+/// A retired database is kept next to the current one as `DATABASE-behind-1`, or with the next free
+/// number, until the writes that only it contains have been replayed. It is then renamed to
+/// `DATABASE-behind-1-done` and is no longer needed.
 public final class RetiredDatabases {
   private static final System.Logger LOG = System.getLogger(RetiredDatabases.class.getName());
   private static final String DONE = "-done";
@@ -35,12 +37,12 @@ public final class RetiredDatabases {
     return database.resolveSibling(database.getFileName() + BEHIND + number + end);
   }
 
-  /// Moves the database out of the way, if there is one. Nobody may have it open.
+  /// Retires the current database, if there is one. It must not be open.
   public void setAside() throws IOException {
     if (!Files.exists(database)) {
       return;
     }
-    open(database).close(); // with all that is in its log
+    open(database).close(); // checkpoints the write-ahead log
     Path aside =
         IntStream.rangeClosed(1, MAX)
             .filter(i -> !Files.exists(place(i, "")) && !Files.exists(place(i, DONE)))
@@ -49,19 +51,18 @@ public final class RetiredDatabases {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "too many databases are beside "
+                        "too many retired databases next to "
                             + database
-                            + ": remove those that end in "
+                            + "; delete those whose names end in "
                             + DONE));
     Files.move(database, aside);
     LOG.log(
         Level.WARNING,
-        "the node begins with an empty database, as peers have forgotten"
-            + " deletions of which it does not know; the former is kept as {0}",
+        "starting with an empty database because this node was offline for longer than the tombstone retention; the previous database was kept file={0}",
         aside);
   }
 
-  /// The first that was not looked through yet.
+  /// Returns the first retired database that has not been replayed yet.
   private Optional<Path> next() {
     String any = database.getFileName() + BEHIND;
     String[] all = database.resolveSibling("").toFile().list((_, name) -> name.startsWith(any));
@@ -73,19 +74,20 @@ public final class RetiredDatabases {
             .findFirst();
   }
 
-  /// Whether something is still to be written again.
+  /// Returns whether any retired database still has to be replayed.
   public boolean arePending() {
     return next().isPresent();
   }
 
-  /// Goes on with [#writeAgain] if the node went down before it was done.
+  /// Resumes [#writeAgain] if the node stopped before the replay was complete.
   public void goOn(Store store) {
     if (arePending() && store.standing().hasJoined()) {
-      Thread.ofPlatform().name("write-again").start(() -> writeAgain(store));
+      Thread.ofPlatform().name("replay-writes").start(() -> writeAgain(store));
     }
   }
 
-  /// Writes again what only they have. On a platform thread, once the store holds what peers do.
+  /// Replays the writes that exist only in retired databases. Must run on a platform thread, after
+  /// the store has caught up with its peers.
   public void writeAgain(Store store) {
     try {
       for (Optional<Path> next = next(); next.isPresent(); next = next()) {
@@ -103,8 +105,7 @@ public final class RetiredDatabases {
     } catch (IOException | SqliteException | StoreException failure) {
       LOG.log(
           Level.ERROR,
-          "what the node wrote while it was away is not all written again;"
-              + " that is tried when it starts the next time reason={0}",
+          "cannot replay all writes made while this node was offline; the next start will retry reason={0}",
           String.valueOf(failure.getMessage()));
     }
   }
@@ -112,14 +113,13 @@ public final class RetiredDatabases {
   private static void tell(LocalWriteReplayer.Outcome outcome, Path done) {
     LOG.log(
         Level.INFO,
-        "what the node wrote while it was away is written again rows={0}" + " file={1}",
+        "replayed the writes made while this node was offline rows={0}" + " file={1}",
         Long.toString(outcome.written()),
         done);
     if (outcome.refused() > 0) {
       LOG.log(
           Level.ERROR,
-          "rows that the node wrote while it was away do not fit into its"
-              + " schema any more, and are only in the file rows={0} file={1} reason={2}",
+          "some rows written while this node was offline no longer match the schema and remain only in the retired database rows={0} file={1} reason={2}",
           Long.toString(outcome.refused()),
           done,
           String.valueOf(outcome.reason()));

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The schema as it stands in files: each path is a file, or a folder of `*.sql` files taken in the
-/// order of their names.
+/// The content of the schema files. Each configured path is a file, or a directory whose `*.sql`
+/// files are read in name order.
 ///
-/// @param texts one per file
-/// @param unreadable what could not be read: the path, why, and what to do
+/// @param texts one entry per file @param unreadable one message per unreadable path, with the
+///     cause and the remedy
 record SchemaFiles(List<SchemaText> texts, List<String> unreadable) {
   SchemaFiles {
     texts = List.copyOf(texts);
@@ -50,7 +50,7 @@ record SchemaFiles(List<SchemaText> texts, List<String> unreadable) {
     }
   }
 
-  /// Hidden files are left by editors and file managers, and are no more meant than by a shell.
+  /// Skips hidden files, as a shell glob does, because editors and file managers leave them behind.
   private static boolean isSql(Path file) {
     String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
     return name.endsWith(".sql") && !name.startsWith(".");

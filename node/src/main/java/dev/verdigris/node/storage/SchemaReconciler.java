@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the database's schema as the files say, at the start and whenever it is asked to. Safe for
-/// any thread; the store does one schema after the other.
+/// Applies the schema files to the database at startup and on request. Thread-safe; the store
+/// serializes schema changes.
 public final class SchemaReconciler {
-  /// A schema may adopt tables that are full already, or make them anew.
+  /// Long, because applying a schema may import or rebuild large tables.
   static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private static final System.Logger LOG = System.getLogger(SchemaReconciler.class.getName());
@@ -40,18 +40,18 @@ public final class SchemaReconciler {
     this.strict = settings.strict();
   }
 
-  /// From now on the files are those that `settings` names.
+  /// Switches to the schema paths and the DDL mode in `settings`.
   public void use(SchemaSettings settings) {
     paths = settings.paths();
     ddl = settings.ddl();
   }
 
-  /// What clients' statements do that change tables.
+  /// Returns how DDL statements from clients are handled.
   public Ddl ddl() {
     return ddl;
   }
 
-  /// What became of the files.
+  /// The result of applying the schema files.
   ///
   /// @param result null if there are no files
   public record Applied(@Nullable SchemaResult result, List<String> unreadable) {}
@@ -60,45 +60,47 @@ public final class SchemaReconciler {
     return paths;
   }
 
-  /// Where the files define tables, by their names.
+  /// Returns where each table is defined, by table name.
   public Map<String, SourceLocation> places() {
     return places;
   }
 
-  /// Why the files were last refused, so that an older schema is in force; null if they were not.
+  /// Returns why the last attempt was rejected, leaving an older schema in effect, or null if it
+  /// succeeded.
   public @Nullable SchemaRefused refusal() {
     return refusal.get();
   }
 
-  /// Applies the files as the node starts. One that is refused leaves the schema that is stored.
+  /// Applies the schema files at startup. If they are rejected, the stored schema remains in
+  /// effect.
   ///
-  /// @throws NodeException if it is refused and the node is not to start then
+  /// @throws NodeException in strict mode, if the schema is rejected or a file is unreadable
   public void start() throws NodeException {
     try {
       Applied applied = apply(Permission.ADDITIVE);
       if (strict && !applied.unreadable().isEmpty()) {
         throw new NodeException(
             unreadable(applied.unreadable()).getMessage()
-                + "; db.schema_strict is set, so the node does not start");
+                + "; the node cannot start because db.schema_strict is set");
       }
     } catch (SchemaRefused refused) {
       if (strict) {
         throw new NodeException(
-            "schema refused: "
+            "schema rejected: "
                 + refused.getMessage()
-                + "; db.schema_strict is set, so the node does not start",
+                + "; the node cannot start because db.schema_strict is set",
             refused);
       }
     }
   }
 
-  /// Reads the files again and applies them.
+  /// Rereads the schema files and applies them.
   ///
-  /// @throws SchemaRefused if that is not possible; nothing was changed
+  /// @throws SchemaRefused if the schema is rejected; nothing has been changed
   public Applied apply(Permission permission) {
     SchemaFiles files = SchemaFiles.read(paths);
     try {
-      files.unreadable().forEach(path -> LOG.log(Level.WARNING, "schema file left out: {0}", path));
+      files.unreadable().forEach(path -> LOG.log(Level.WARNING, "skipped a schema file reason={0}", path));
       if (permission == Permission.DESTRUCTIVE) {
         requireAll(files);
       }
@@ -118,16 +120,17 @@ public final class SchemaReconciler {
       }
       LOG.log(
           Level.ERROR,
-          "schema refused, the one before stays in force code={0}" + " problem={1}",
+          "schema rejected; the previous schema remains in effect code={0}" + " problem={1}",
           refused.code(),
           refused.getMessage());
       throw refused;
     }
   }
 
-  /// Makes a replica what the files say that is to take the place of the store's.
+  /// Applies the schema files to a replica that will replace the store's database.
   ///
-  /// @throws SchemaRefused if it cannot be, or if it has tables that this node would not have
+  /// @throws SchemaRefused if they cannot be applied, or if the replica has tables that this node
+  ///     would not have
   public void fit(Replica replica) {
     SchemaFiles files = SchemaFiles.read(paths);
     if (!files.unreadable().isEmpty()) {
@@ -138,16 +141,18 @@ public final class SchemaReconciler {
     if (ddl != Ddl.CLUSTER && !unnamed.isEmpty()) {
       throw new SchemaRefused(
           SchemaRefused.Code.DESTRUCTIVE,
-          "no schema file here names its tables " + String.join(", ", unnamed));
+          "the snapshot has tables that no local schema file defines: " + String.join(", ", unnamed));
     }
   }
 
-  /// While it is not known what the files define, nobody can tell what is left to clients.
+  /// Returns the DDL mode to use while the schema files are unusable. It is then unknown which
+  /// tables the files define, so replicated DDL is rejected.
   private Ddl unknown() {
     return ddl == Ddl.CLUSTER ? Ddl.REFUSE : ddl;
   }
 
-  /// What is not named is dropped, so nothing may be unnamed by mistake.
+  /// A destructive change drops every table that the files do not define, so no file may be
+  /// missing.
   private static void requireAll(SchemaFiles files) {
     if (!files.unreadable().isEmpty()) {
       throw unreadable(files.unreadable());
@@ -155,8 +160,7 @@ public final class SchemaReconciler {
     if (files.texts().isEmpty()) {
       throw new SchemaRefused(
           SchemaRefused.Code.UNREADABLE,
-          "there are no schema files, so "
-              + "all tables would be dropped; name them in db.schema_paths");
+          "there are no schema files, so all tables would be dropped; list the files in db.schema_paths");
     }
   }
 
@@ -165,6 +169,6 @@ public final class SchemaReconciler {
         SchemaRefused.Code.UNREADABLE,
         "schema files cannot be read: "
             + String.join("; ", paths)
-            + ". Mend them, or take them out of db.schema_paths");
+            + ". Fix them, or remove them from db.schema_paths");
   }
 }

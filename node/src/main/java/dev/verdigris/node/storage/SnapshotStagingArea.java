@@ -9,13 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 
-/// A place beside a node's database for a snapshot that goes to a peer, or has come from one. Gone
-/// when this is closed; what a killed node leaves there, the next one [removes][#clear].
+/// A temporary directory next to the database for a snapshot that is being sent to or received from
+/// a peer. It is deleted on close. If the node is killed, the next start [removes it][#clear].
 public final class SnapshotStagingArea implements AutoCloseable {
   private final StagingDirectory workplace;
   private final Path database;
 
-  /// Where the snapshot goes.
+  /// The direction of the transfer.
   public enum Direction {
     TO_PEER(".giving"),
     FROM_PEER(".taking");
@@ -32,16 +32,16 @@ public final class SnapshotStagingArea implements AutoCloseable {
     this.database = database;
   }
 
-  /// @throws BackupRefused if there is one already
+  /// @throws BackupRefused if a transfer in this direction is already in progress
   public static SnapshotStagingArea beside(Path database, Direction direction) throws IOException {
     Path place =
-        Files.exists(database) // a link stays one
+        Files.exists(database) // resolve a symbolic link so that it is not replaced
             ? database.toRealPath()
             : database.toAbsolutePath();
     return new SnapshotStagingArea(StagingDirectory.beside(place, direction.suffix), place);
   }
 
-  /// Removes what a node that was killed has left.
+  /// Removes staging directories left behind by a killed node.
   public static void clear(Path database) throws IOException {
     for (Direction direction : Direction.values()) {
       Path place = Files.exists(database) ? database.toRealPath() : database.toAbsolutePath();
@@ -55,16 +55,17 @@ public final class SnapshotStagingArea implements AutoCloseable {
     }
   }
 
-  /// Where the snapshot is to be.
+  /// Returns the path of the snapshot file.
   public Path file() {
     return workplace.file("snapshot.db");
   }
 
-  /// Puts the snapshot in the place of the database, which no node may use and nobody may write.
-  /// Whatever ends the process, one of the two is there, as a whole.
+  /// Replaces the database with the snapshot. No node may be using the database, and no program may
+  /// write to it. The replacement is atomic: after a crash, either the old or the new database is
+  /// intact.
   public void replaceDatabase() throws IOException {
     if (Files.exists(workplace.file("snapshot.db-wal"))) {
-      throw new IOException("somebody has the snapshot open");
+      throw new IOException("the snapshot is still open in another connection");
     }
     DatabaseFiles.copyPermissions(database, file());
     try (Connection former = Connection.open(database, OpenMode.READ_WRITE)) {
@@ -77,8 +78,8 @@ public final class SnapshotStagingArea implements AutoCloseable {
     new Replacement(workplace, database, (_, _) -> {}).by(file(), new ArrayList<>());
   }
 
-  /// Whether no other program has the database open. Then nothing is left beside it that SQLite
-  /// could take for the log of the file that gets its name.
+  /// Tries to leave WAL mode, which succeeds only if no other program has the database open.
+  /// Afterwards no WAL file remains that SQLite could mistake for that of the replacement.
   private static boolean isAlone(Connection database) {
     try (Statement row = database.prepare("PRAGMA journal_mode = DELETE")) {
       return row.step() && "delete".equals(row.columnText(0));

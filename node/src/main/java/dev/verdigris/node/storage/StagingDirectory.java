@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// A folder beside a file in which the file is made, until it is whole and takes its name. Gone
-/// when this is closed. What a process leaves that was killed, the next one on the same file
-/// removes.
+/// A temporary directory next to a target file, in which the file is built before it is renamed
+/// into place. It is deleted on close. Files left by a killed process are removed by the next user
+/// of the same target.
 public final class StagingDirectory implements AutoCloseable {
   private final Path target;
   private final Path folder;
@@ -27,14 +27,14 @@ public final class StagingDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  /// @param suffix names the folder, after the file
-  /// @throws BackupRefused if somebody is at work there
+  /// @param suffix appended to the target's name to form the directory's name @throws BackupRefused
+  ///     if another process or thread is using the directory
   public static StagingDirectory beside(Path target, String suffix) throws IOException {
     Path absolute = target.toAbsolutePath();
     Path folder = absolute.resolveSibling(absolute.getFileName() + suffix);
     Files.createDirectories(folder);
     var rights = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
-    if (rights != null) { // what is made there is for nobody else to read
+    if (rights != null) { // other users must not read the staged files
       rights.setPermissions(PosixFilePermissions.fromString("rwx------"));
     }
     FileChannel lock =
@@ -43,14 +43,14 @@ public final class StagingDirectory implements AutoCloseable {
     boolean locked = false;
     try {
       locked = lock.tryLock() != null;
-    } catch (OverlappingFileLockException _) { // by another thread of this process
+    } catch (OverlappingFileLockException _) { // locked by another thread of this process
     } finally {
       if (!locked) {
         lock.close();
       }
     }
     if (!locked) {
-      throw new BackupRefused("another process is at work on " + target + ": wait for it");
+      throw new BackupRefused("another process is working on " + target + "; wait for it to finish");
     }
     var workplace = new StagingDirectory(absolute, folder, lock);
     workplace.clear();
@@ -61,8 +61,8 @@ public final class StagingDirectory implements AutoCloseable {
     return folder.resolve(name);
   }
 
-  /// Gives a file that was made here its name, durably. Whoever looks sees what was there before,
-  /// or all of the new.
+  /// Atomically and durably renames a staged file to the target. Readers see either the previous
+  /// file or the complete new one.
   public void publish(Path made) throws IOException {
     sync(made);
     Files.move(made, target, StandardCopyOption.ATOMIC_MOVE);

@@ -18,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
-/// Opens the store as the configuration says.
+/// Opens the store according to the node's settings.
 public final class Stores {
   private static final System.Logger LOG = System.getLogger(Stores.class.getName());
 
@@ -32,7 +32,7 @@ public final class Stores {
     try {
       return Store.open(config(settings, reaper), clock, listener);
     } catch (ForeignDatabase e) {
-      throw new IOException("cannot run on " + path + ": " + e.getMessage(), e);
+      throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
       throw new IOException("cannot open the database " + path + ": " + e.message() + advice(e), e);
     }
@@ -54,10 +54,10 @@ public final class Stores {
         .with(reaper);
   }
 
-  /// Has the node begin as another actor: the last versions that the former gave out may be lost
-  /// here, and must not be given out again.
+  /// Assigns a new actor ID to the database. The previous actor's latest versions may have been
+  /// lost locally, and their numbers must not be reused.
   ///
-  /// @param lastOfFormer see [Replica#takeIdentity]
+  /// @param lastVersionOfPreviousActor see [Replica#takeIdentity]
   public static void takeIdentity(Path database, long lastOfFormer) throws IOException {
     Path path = database.toAbsolutePath();
     if (!Files.exists(path)) {
@@ -67,10 +67,10 @@ public final class Stores {
     try {
       Replica.takeIdentity(path, fresh, lastOfFormer);
     } catch (ForeignDatabase e) {
-      throw new IOException("cannot run on " + path + ": " + e.getMessage(), e);
+      throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
       throw new IOException(
-          "cannot make a new actor of the one in the database "
+          "cannot assign a new actor ID to the database "
               + path
               + ": "
               + e.message()
@@ -79,28 +79,26 @@ public final class Stores {
     }
     LOG.log(
         Level.WARNING,
-        "the host went down while the node ran, its disk failed, or the"
-            + " database is a copy: the node begins as a new actor, and peers bring back what"
-            + " is missing here of the former new={0}",
+        "starting as a new actor because the host went down while the node was running, the disk failed, or the database is a copy; peers will restore any missing writes of the previous actor actor={0}",
         fresh);
   }
 
   private static String advice(SqliteException failure) {
     if (failure.isOfDisk()) {
-      return ". The node must be able to write the file, and new ones beside it";
+      return ". The node needs write access to the file and its directory";
     }
     if (failure.isBusy()) {
       return ". Another process has locked it";
     }
     return switch (failure.code()) {
-      case ResultCode.NOTADB -> ". Name another file as db.path";
+      case ResultCode.NOTADB -> ". Set db.path to a different file";
       case ResultCode.CORRUPT ->
-          ". Give the node a backup, or move the file away: peers " + "bring back what they hold";
+          ". Restore a backup, or move the file away so that the node syncs from its peers";
       default -> "";
     };
   }
 
-  /// 16 random bytes in the form of a UUIDv4, as cr-sqlite makes them.
+  /// Returns a random actor ID in UUIDv4 format, as cr-sqlite generates them.
   public static ActorId newActor() {
     var bytes = new byte[ActorId.BYTES];
     new SecureRandom().nextBytes(bytes);

@@ -10,20 +10,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Between the addresses of `core`, which are plain values, and those of sockets.
+/// Converts between socket addresses and the plain address values of `core`.
 public final class Addresses {
   private Addresses() {}
 
-  /// @param address resolved
+  /// @param address must be resolved
   public static NodeAddress of(InetSocketAddress address) {
     return NodeAddress.of(address.getAddress().getAddress(), address.getPort());
   }
 
-  /// The address that peers are told of a node that listens on all and was given none to tell:
-  /// the one they can mean. Of an IPv6 wildcard the IPv6 address, if there is any.
+  /// Selects the address to advertise for a node that listens on a wildcard address and has no
+  /// external address configured. This is the host's only address that is neither loopback nor
+  /// link-local. For an IPv6 wildcard, IPv6 addresses are preferred.
   ///
-  /// @param all of this host
-  /// @throws NodeException if there are several, or none
+  /// @param hostAddresses all addresses of this host @throws NodeException if there is not exactly
+  ///     one candidate
   static InetAddress told(InetAddress wildcard, Set<InetAddress> all) throws NodeException {
     List<InetAddress> outside =
         all.stream()
@@ -36,15 +37,11 @@ public final class Addresses {
     return switch (candidates.size()) {
       case 0 ->
           throw new NodeException(
-              "gossip.bind_addr stands for every address of this"
-                  + " host, which has none yet that peers reach: start the node once the network"
-                  + " is up, or set gossip.external_addr");
+              "gossip.bind_addr is a wildcard address, but this host has no address that peers can reach yet; start the node once the network is up, or set gossip.external_addr");
       case 1 -> candidates.getFirst();
       default ->
           throw new NodeException(
-              "gossip.bind_addr stands for every address of this"
-                  + " host, and peers must be told one: set gossip.external_addr to that which"
-                  + " they reach, of "
+              "gossip.bind_addr is a wildcard address, and this host has several addresses; set gossip.external_addr to the one that peers can reach: "
                   + candidates.stream()
                       .map(InetAddress::getHostAddress)
                       .collect(Collectors.joining(", ")));
@@ -55,7 +52,7 @@ public final class Addresses {
     try {
       return new InetSocketAddress(InetAddress.getByAddress(address.ip()), address.port());
     } catch (UnknownHostException impossible) {
-      throw new AssertionError("4 or 16 bytes are an address", impossible);
+      throw new AssertionError("an IP address always has 4 or 16 bytes", impossible);
     }
   }
 }

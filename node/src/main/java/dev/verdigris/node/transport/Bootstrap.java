@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the configured bootstrap peers into addresses. Blocks on resolvers, so it runs on a
+/// Resolves the configured bootstrap peers to addresses. DNS queries block, so this runs on a
 /// virtual thread.
 ///
-/// Differs from upstream: an entry that does not resolve leaves the others as they are, where
-/// upstream gives up the whole list.
+/// An entry that does not resolve has no effect on the others. Corrosion discards the whole list in
+/// that case.
 public final class Bootstrap {
-  /// Addresses taken from all entries together; what is beyond is left out with a warning.
+  /// The maximum number of addresses from all entries together. Further ones are ignored with a
+  /// warning.
   static final int ADDRESSES_MAX = 1_024;
 
   private static final System.Logger LOG = System.getLogger(Bootstrap.class.getName());
@@ -27,20 +28,21 @@ public final class Bootstrap {
   private final InetSocketAddress self;
   private volatile List<String> peers;
 
-  /// @param peers each as [BootstrapPeer] reads it
-  /// @param self our own address, which is left out, as are addresses of the other IP family
+  /// @param peers entries in the syntax of [BootstrapPeer] @param self this node's address, which
+  ///     is excluded, as are addresses of the other IP family
   public Bootstrap(List<String> peers, InetSocketAddress self) {
     this.peers = peers;
     this.self = self;
   }
 
-  /// Asks others from now on.
+  /// Replaces the list of bootstrap peers.
   public void use(List<String> others) {
     peers = others;
   }
 
-  /// What resolves now, each address once, and of every other peer why it gives none. One that
-  /// gives only our own address is in neither.
+  /// Returns the distinct addresses that the entries currently resolve to, and the reason for each
+  /// entry that yields none. An entry that resolves only to this node's address is omitted from
+  /// both.
   public Input.BootstrapResolved resolve() {
     var found = new LinkedHashSet<NodeAddress>();
     var unresolved = new TreeMap<String, String>();
@@ -51,7 +53,7 @@ public final class Bootstrap {
             all.stream().filter(address -> isOfOurFamily(address.getAddress())).toList();
         if (ours.isEmpty()) {
           unresolved.put(
-              peer, "gives no " + family() + " address, as ours is (" + Addresses.of(self) + ")");
+              peer, "has no " + family() + " address, which is required to match this node's address " + Addresses.of(self));
         }
         ours.stream()
             .filter(address -> !address.equals(self))
@@ -59,13 +61,13 @@ public final class Bootstrap {
       } catch (UnknownHostException unknown) {
         unresolved.put(peer, "does not resolve (" + unknown.getMessage() + ")");
       } catch (IllegalArgumentException malformed) {
-        unresolved.put(peer, "makes no sense (" + malformed.getMessage() + ")");
+        unresolved.put(peer, "is malformed (" + malformed.getMessage() + ")");
       }
     }
     if (found.size() > ADDRESSES_MAX) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "bootstrap peers resolve to too many addresses found={0,number,#}" + " used={1,number,#}",
+          "bootstrap peers resolve to too many addresses; ignoring the excess found={0,number,#}" + " used={1,number,#}",
           found.size(),
           ADDRESSES_MAX);
     }

@@ -9,10 +9,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// Says in time that certificates expire. Where they were all made on one day, they stop a whole
-/// cluster on another: connections go on, but no new one is made.
+/// Logs warnings before certificates expire. Certificates that were issued together expire
+/// together, which stops a whole cluster: existing connections continue, but no new ones can be
+/// established.
 public final class CertificateExpiryWarner {
-  /// From so long before on it is said, once a day.
+  /// How long before expiry the daily warnings begin.
   static final Duration NOTICE = Duration.ofDays(30);
 
   private static final System.Logger LOG =
@@ -25,8 +26,7 @@ public final class CertificateExpiryWarner {
     for (X509Certificate certificate : early(identity, now)) {
       LOG.log(
           Level.ERROR,
-          "a certificate of gossip.tls is valid only from {0} on, and our"
-              + " clock says {1}: set it right, or wait subject={2}",
+          "a gossip.tls certificate is not valid yet; correct the system clock or wait valid_from={0} now={1} subject={2}",
           certificate.getNotBefore().toInstant(),
           now,
           certificate.getSubjectX500Principal());
@@ -36,37 +36,36 @@ public final class CertificateExpiryWarner {
       boolean over = end.isBefore(now);
       LOG.log(
           over ? Level.ERROR : Level.WARNING,
-          "{0} {1}: put new files in their place" + " (docs/operations.md) subject={2}",
+          "{0}; replace the certificate files (see docs/operations.md) valid_until={1} subject={2}",
           over
-              ? "a certificate of gossip.tls has expired, peers refuse it since"
-              : "peers accept a certificate of gossip.tls no longer than until",
+              ? "a gossip.tls certificate has expired, and peers reject it"
+              : "a gossip.tls certificate expires soon",
           end,
           certificate.getSubjectX500Principal());
     }
   }
 
-  /// Says which lists of revoked certificates have not come in time. They count all the same.
+  /// Logs the revocation lists that are overdue for renewal. They are still enforced.
   public static void tell(Revocations revocations, Instant now) {
     for (RevocationList list : revocations.lists()) {
       if (list.isLate(now)) {
         LOG.log(
             Level.ERROR,
-            "the revocation list in {0} was to be renewed until {1}:"
-                + " whoever was revoked since is let in. Put the latest one in its place",
+            "a revocation list is out of date, so certificates revoked since it was issued are still accepted; replace it with the latest one file={0} next_update={1}",
             list.file(),
             list.renewal());
       }
     }
   }
 
-  /// Those that are not valid yet.
+  /// Returns the certificates that are not valid yet.
   static List<X509Certificate> early(TlsIdentity identity, Instant now) {
     return identity.certificates().stream()
         .filter(certificate -> certificate.getNotBefore().toInstant().isAfter(now))
         .toList();
   }
 
-  /// Those of our own and of the authorities that have expired or soon will.
+  /// Returns the node and CA certificates that have expired or will expire soon.
   static List<X509Certificate> ending(TlsIdentity identity, Instant now) {
     return identity.certificates().stream()
         .filter(certificate -> certificate.getNotAfter().toInstant().isBefore(now.plus(NOTICE)))

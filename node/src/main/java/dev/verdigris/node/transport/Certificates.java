@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes up certificates that are renewed on disk or configured anew, and has it said once a day
-/// when one expires. Any thread.
+/// Reloads the gossip certificates when their files or their configuration change, and logs expiry
+/// warnings once a day. Thread-safe.
 public final class Certificates implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Certificates.class.getName());
 
-  /// Between two looks at the files.
+  /// The interval between checks of the files.
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
   public static final Duration REMINDER = Duration.ofDays(1);
@@ -29,16 +29,15 @@ public final class Certificates implements AutoCloseable {
   private final Consumer<TlsIdentity> user;
   private final InstantSource clock;
   private final InetAddress dialled;
-  private @Nullable TlsFiles files; // guarded by this, as is what follows
+  private @Nullable TlsFiles files; // this and the following fields are guarded by `this`
   private FileWatcher changes;
   private TlsIdentity identity;
   private Instant remindAt = Instant.MIN;
   private @Nullable Thread thread;
 
-  /// @param files null if members do not check each other
-  /// @param identity what the files held at the start
-  /// @param dialled where peers reach us, which the certificate must name
-  /// @param user is given what they hold later
+  /// @param files null if peers are not authenticated @param identity the content of the files at
+  ///     startup @param advertised the address at which peers reach this node, which the
+  ///     certificate must contain @param listener receives each reloaded identity
   Certificates(
       @Nullable TlsFiles files,
       TlsIdentity identity,
@@ -53,7 +52,7 @@ public final class Certificates implements AutoCloseable {
     this.changes = changes(files);
   }
 
-  /// Says what peers will have against them, and looks at the files until it is closed.
+  /// Logs any reason why peers would reject the certificates, and watches the files until closed.
   public static Certificates watch(
       @Nullable TlsFiles files, TlsIdentity identity, InetAddress dialled, QuicTransport user) {
     return new Certificates(files, identity, dialled, user::use, InstantSource.system()).start();
@@ -76,7 +75,7 @@ public final class Certificates implements AutoCloseable {
                       Thread.sleep(PAUSE);
                     }
                   } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt(); // closed
+                    Thread.currentThread().interrupt(); // close() was called
                   }
                 });
     return this;
@@ -93,7 +92,7 @@ public final class Certificates implements AutoCloseable {
     remind();
   }
 
-  /// Goes on with other files, or with none.
+  /// Switches to other certificate files, or to none.
   public synchronized void use(@Nullable TlsFiles other) throws ReloadFailedException {
     files = other;
     changes = changes(other);
@@ -107,13 +106,12 @@ public final class Certificates implements AutoCloseable {
       remindAt = Instant.MIN;
       LOG.log(
           Level.INFO,
-          "certificates have changed, all new connections use" + " them valid_until={0}",
+          "reloaded the gossip certificates; new connections use them valid_until={0}",
           identity.server().certificate().getNotAfter().toInstant());
       tellObjections();
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
-          "certificates have changed and cannot be used, the former stay in"
-              + " use: "
+          "cannot load the changed gossip certificates; keeping the previous ones: "
               + problem.getMessage(),
           problem);
     }
@@ -123,12 +121,11 @@ public final class Certificates implements AutoCloseable {
     if (!identity.authenticatesPeers()) {
       LOG.log(
           Level.WARNING,
-          "peers are not authenticated: anyone who reaches {0} can join;"
-              + " configure gossip.tls to change that",
+          "peers are not authenticated, so anyone who can reach this node can join the cluster; configure gossip.tls address={0}",
           dialled.getHostAddress());
     }
     for (String objection : CertificateValidator.ofPeers(identity, dialled)) {
-      LOG.log(Level.ERROR, "peers that have our gossip.tls.ca_file will refuse {0}", objection);
+      LOG.log(Level.ERROR, "peers with the same gossip.tls.ca_file will reject {0}", objection);
     }
   }
 

@@ -29,24 +29,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Asks DNS servers what the JDK cannot be asked: over UDP, or over TCP if an answer does not fit.
+/// Performs the DNS queries that the JDK does not support. Uses UDP, and falls back to TCP for a
+/// truncated response.
 final class DnsQuery {
-  /// For each question to the server; a name may take a few.
+  /// The timeout of one query. Resolving a name may take several.
   static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   static final int QUERIES_MAX = 8;
 
   private static final int PRIORITY_AND_WEIGHT_BYTES = 4;
 
-  /// Where a service is.
+  /// The target of an SRV record.
   record Place(String host, int port) {}
 
   private DnsQuery() {}
 
-  /// Asks one server, and nobody and nothing else, for all A records, or all AAAA records if
-  /// `family` is an IPv6 address. Blocks; nothing is kept between calls, which are minutes apart.
+  /// Queries only `server` for all A records, or for all AAAA records if `family` is an IPv6
+  /// address. Blocks. Nothing is cached, because calls are minutes apart.
   ///
-  /// @throws UnknownHostException if there are none, or the server does not answer
+  /// @throws UnknownHostException if there are no records or the server does not respond
   static List<InetAddress> addresses(String host, InetSocketAddress server, InetAddress family)
       throws UnknownHostException {
     return ask(
@@ -58,11 +59,11 @@ final class DnsQuery {
         resolver -> resolver.resolveAll(host));
   }
 
-  /// Asks for all SRV records of `service`. Their order and weights say nothing to us, as a node
-  /// asks all that it finds. Blocks.
+  /// Queries all SRV records of `service`. Priorities and weights are ignored, because a node
+  /// contacts every peer that it finds. Blocks.
   ///
-  /// @param server null for those of the system
-  /// @throws UnknownHostException if there are none, or no server answers
+  /// @param server null for the system's DNS servers @throws UnknownHostException if there are no
+  ///     records or no server responds
   static List<Place> places(String service, @Nullable InetSocketAddress server)
       throws UnknownHostException {
     List<DnsRecord> records =
@@ -77,7 +78,7 @@ final class DnsQuery {
         ByteBuf content = srv.content().skipBytes(PRIORITY_AND_WEIGHT_BYTES);
         int port = content.readUnsignedShort();
         String host = DefaultDnsRecordDecoder.decodeName(content);
-        places.add(new Place(host.substring(0, host.length() - 1), port)); // a final dot
+        places.add(new Place(host.substring(0, host.length() - 1), port)); // drop the trailing dot
       }
       ReferenceCountUtil.release(answer);
     }
@@ -119,9 +120,8 @@ final class DnsQuery {
       String name, @Nullable InetSocketAddress server, Throwable cause) {
     var unknown =
         new UnknownHostException(
-            name
-                + " is not known to "
-                + (server == null ? "the system's resolver" : server)
+            name + " could not be resolved by "
+                + (server == null ? "the system resolver" : server)
                 + ": "
                 + cause.getMessage());
     unknown.initCause(cause);

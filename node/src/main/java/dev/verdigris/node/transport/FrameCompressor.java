@@ -8,38 +8,39 @@ import dev.verdigris.wire.WireFormat;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
 
-/// Makes frames smaller for peers that read packed ones: a kind byte, then the frame as zstd packs
-/// it (RFC 8878), its size in front. One thread at a time.
+/// Compresses frames for peers that accept compression. A compressed frame is a type byte followed
+/// by a zstd frame (RFC 8878) whose header contains the original size. Not thread-safe.
 public final class FrameCompressor implements AutoCloseable {
-  /// Smaller frames gain nothing worth the processor's time.
+  /// Smaller frames do not shrink enough to justify the CPU time.
   static final int FRAME_BYTES_MIN = 1_024;
 
-  /// How much larger a frame may be than what it came in. So what a peer can fill our memory with
-  /// stays in proportion to what it sends; frames that pack better are sent as they are.
+  /// The maximum compression ratio. It keeps the memory that a peer can make this node allocate
+  /// proportional to the bytes that it sends. Frames that compress better are sent uncompressed.
   static final int RATIO_MAX = 32;
 
   private static final System.Logger LOG = System.getLogger(FrameCompressor.class.getName());
 
-  /// The fastest. Higher levels cost twice the time and more for a tenth of the bytes.
+  /// The fastest level. Higher levels take at least twice as long to save 10 % of the bytes.
   private static final int LEVEL = 1;
 
   private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(LEVEL);
   private byte[] room = {};
 
-  /// Whether zstd's native library loads here. Takes some milliseconds the first time.
+  /// Returns whether zstd's native library loads on this platform. The first call takes a few
+  /// milliseconds.
   public static boolean isAvailable() {
     try {
       return Zstd.compressBound(1) > 0;
     } catch (LinkageError missing) {
       LOG.log(
           Level.WARNING,
-          "gossip.compression has no effect, zstd does not load on this" + " platform: {0}",
+          "gossip.compression has no effect because zstd cannot be loaded on this platform reason={0}",
           missing.getMessage());
       return false;
     }
   }
 
-  /// @return the frame itself if it is small or hardly gets smaller
+  /// @return `frame` itself if it is small or compresses poorly
   public byte[] pack(byte[] frame) {
     if (frame.length < FRAME_BYTES_MIN) {
       return frame;
@@ -56,9 +57,9 @@ public final class FrameCompressor implements AutoCloseable {
     return message;
   }
 
-  /// Packs a part of a file, however much that helps. Only the result is made anew.
+  /// Compresses a part of a file unconditionally. Allocates only the result.
   ///
-  /// @param length of the part, which begins where the array does
+  /// @param length the number of bytes to compress, from the start of the array
   public byte[] packPart(byte[] part, int length) {
     int bound = (int) Zstd.compressBound(length);
     if (room.length < bound) {
@@ -67,17 +68,16 @@ public final class FrameCompressor implements AutoCloseable {
     return Arrays.copyOf(room, zstd.compressByteArray(room, 0, bound, part, 0, length));
   }
 
-  /// Undoes [#packPart]. From any thread.
+  /// Reverses [#packPart]. Thread-safe.
   ///
-  /// @param bytesMax of the part
+  /// @param bytesMax the maximum decompressed size
   public static byte[] unpackPart(byte[] packed, int bytesMax) throws MalformedMessage {
     return unpack(packed, 0, Zstd.getFrameContentSize(packed), bytesMax);
   }
 
-  /// Undoes [#pack]. From any thread.
+  /// Reverses [#pack]. Thread-safe.
   ///
-  /// @param bytesMax of the frame within
-  /// @return `frame` itself if it is not packed
+  /// @param bytesMax the maximum decompressed size @return `frame` itself if it is not compressed
   public static byte[] unpack(byte[] frame, int bytesMax) throws MalformedMessage {
     if (frame.length == 0 || frame[0] != WireFormat.PACKED) {
       return frame;
@@ -85,7 +85,7 @@ public final class FrameCompressor implements AutoCloseable {
     int packedBytes = frame.length - 1;
     long size = packedBytes == 0 ? 0 : Zstd.getFrameContentSize(frame, 1, packedBytes);
     if (size / RATIO_MAX > packedBytes) {
-      throw new MalformedMessage("size of a packed frame", size);
+      throw new MalformedMessage("declared size of a compressed frame", size);
     }
     return unpack(frame, 1, size, bytesMax);
   }
@@ -93,7 +93,7 @@ public final class FrameCompressor implements AutoCloseable {
   private static byte[] unpack(byte[] from, int at, long size, int bytesMax)
       throws MalformedMessage {
     if (size <= 0 || size > bytesMax) {
-      throw new MalformedMessage("size of a packed frame", size);
+      throw new MalformedMessage("declared size of a compressed frame", size);
     }
     int packedBytes = from.length - at;
     var whole = new byte[(int) size];
@@ -102,9 +102,9 @@ public final class FrameCompressor implements AutoCloseable {
       if (written == size) {
         return whole;
       }
-      throw new MalformedMessage("bytes of a packed frame", written);
+      throw new MalformedMessage("decompressed size of a frame", written);
     } catch (ZstdException broken) {
-      throw new MalformedMessage("zstd says " + broken.getMessage() + " of bytes", packedBytes);
+      throw new MalformedMessage("zstd frame (" + broken.getMessage() + ") of size", packedBytes);
     }
   }
 

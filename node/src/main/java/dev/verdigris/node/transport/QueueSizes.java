@@ -5,12 +5,12 @@ import dev.verdigris.intake.IntakeConfig;
 import dev.verdigris.net.TransportLimits;
 import dev.verdigris.statemachine.ProtocolConfig;
 
-/// Fits what may wait between nodes to a small heap, which the usual limits would fill. What is
-/// dropped sooner for it comes by sync.
+/// Scales the replication queue limits down for a small heap, which the default limits would
+/// exhaust. Changes that are dropped as a result are recovered by sync.
 public record QueueSizes(long heapBytes) {
   public static final QueueSizes OF_PROCESS = new QueueSizes(Runtime.getRuntime().maxMemory());
 
-  /// From here on the limits are as they are; below, they shrink with the heap.
+  /// The default limits apply at this heap size and above. Below it, they shrink proportionally.
   private static final long AMPLE_HEAP_BYTES = 1L << 30;
 
   public ProtocolConfig fit(ProtocolConfig node) {

@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/// What the transport needs before it can listen, made by a thread of its own while the database is
-/// opened: together they are most of a node's start.
+/// Prepares the transport on a separate thread while the database is being opened. These two steps
+/// account for most of a node's startup time.
 public final class TransportPreloader implements AutoCloseable {
-  /// @param identity that the transport shows
+  /// @param identity the TLS identity that the transport presents
   public record Made(TlsIdentity identity, TransportStart start) {}
 
   private final FutureTask<Made> made;
@@ -26,14 +26,14 @@ public final class TransportPreloader implements AutoCloseable {
             });
   }
 
-  /// Call when native libraries can be loaded.
+  /// Starts the preparation. The native libraries must be loadable by now.
   public static TransportPreloader begin(GossipSettings config, TransportHandler handler) {
     var ahead = new TransportPreloader(config, handler);
-    Thread.ofPlatform().name("transport-ahead").daemon().start(ahead.made);
+    Thread.ofPlatform().name("transport-preload").daemon().start(ahead.made);
     return ahead;
   }
 
-  /// Waits for it.
+  /// Waits until the transport is prepared.
   public Made get() throws TlsException, IOException, InterruptedException {
     try {
       return made.get();
@@ -48,13 +48,13 @@ public final class TransportPreloader implements AutoCloseable {
     }
   }
 
-  /// Closes its sockets, if it could open them.
+  /// Closes the transport's sockets, if they were opened.
   @Override
   public void close() {
     try {
       made.get().start().close();
     } catch (ExecutionException _) {
-      // Said to who asked for it, if anybody did.
+      // get() reports this failure to its caller.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

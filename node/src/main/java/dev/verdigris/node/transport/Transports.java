@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 
-/// Has the transport start as the configuration says.
+/// Configures and starts the transport according to the node's settings.
 public final class Transports {
   private Transports() {}
 
@@ -45,16 +45,18 @@ public final class Transports {
         external == null ? null : external.getAddress());
   }
 
-  /// With SWIM packets that fit the datagrams of this transport on every path.
+  /// Returns the protocol configuration with the configured broadcast mode, and with SWIM packets
+  /// limited to a size that fits this transport's datagrams on every path.
   public static ProtocolConfig fitting(ProtocolConfig node, GossipSettings config) {
     int bytes = Math.min(WireFormat.DATAGRAM_BYTES_SAFE, config(config).datagramBytesMax());
     return node.with(node.swim().withPacketBytesMax(bytes))
         .with(node.broadcast().with(config.broadcast()));
   }
 
-  /// The address that peers are told.
+  /// Returns the address to advertise to peers.
   ///
-  /// @throws NodeException if we listen on all addresses, have several, and none was named
+  /// @throws NodeException if the external address is invalid, or if none is configured and a
+  ///     wildcard address does not map to exactly one host address
   public static InetSocketAddress advertised(GossipSettings config, QuicTransport transport)
       throws NodeException, IOException {
     InetSocketAddress external = config.addresses().external();
@@ -63,8 +65,7 @@ public final class Transports {
         throw new NodeException(
             "gossip.external_addr "
                 + Addresses.of(external)
-                + " is nothing that peers can dial: name one address of this host and the"
-                + " port of gossip.bind_addr");
+                + " is not an address that peers can connect to; use a specific address of this host and the port of gossip.bind_addr");
       }
       return external;
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TextFileTest {
-  /// Longer than one part that is decoded at a time, so that characters lie across its end.
+  /// Longer than one decoding chunk, so that multi-byte characters span a chunk boundary.
   private static final String TEXT = "# Zürich, 東京 😀\nkey = 1\n".repeat(2_000);
 
   @TempDir Path folder;
@@ -43,14 +43,14 @@ class TextFileTest {
     assertThatThrownBy(() -> TextFile.decode(latin, "node.toml"))
         .isInstanceOf(TextFileException.class)
         .hasMessage(
-            "node.toml line 3 holds a character that is not in UTF-8: save the" + " file as UTF-8");
+            "node.toml line 3 contains invalid UTF-8; save the file as UTF-8");
     byte[] unmarked = saved("", "a = 1\n", StandardCharsets.UTF_16LE);
     assertThatThrownBy(() -> TextFile.decode(unmarked, "node.toml"))
-        .hasMessageContaining("node.toml line 1 holds a NUL character")
+        .hasMessageContaining("node.toml line 1 contains a NUL character")
         .hasMessageContaining("save the file as UTF-8");
     byte[] half = {(byte) 0xff, (byte) 0xfe, 'a', 0, 'b'};
     assertThatThrownBy(() -> TextFile.decode(half, "node.toml"))
-        .hasMessageContaining("not in UTF-16");
+        .hasMessageContaining("not valid UTF-16");
   }
 
   @Test
@@ -63,7 +63,7 @@ class TextFileTest {
 
   @Test
   void whatCannotBeReadIsNamedInWords() {
-    assertThatThrownBy(() -> TextFile.read(folder)).hasMessage(folder + " is a folder, not a file");
+    assertThatThrownBy(() -> TextFile.read(folder)).hasMessage(folder + " is a directory, not a file");
     Path none = folder.resolve("none");
     assertThatThrownBy(() -> TextFile.read(none)).hasMessage(none + " does not exist");
     assertThat(Files.exists(none)).isFalse();
@@ -74,7 +74,7 @@ class TextFileTest {
     Path file = folder.resolve("node.toml");
     Files.writeString(file, "\ufeffa = 1\n", StandardCharsets.UTF_16LE);
     assertThatThrownBy(() -> TextFile.readUtf8(file))
-        .hasMessage(file + " is in UTF-16: save it as UTF-8");
+        .hasMessage(file + " is encoded as UTF-16; save it as UTF-8");
     Files.writeString(file, "\ufeffa = 1\n");
     assertThat(TextFile.readUtf8(file)).isEqualTo("a = 1\n");
   }

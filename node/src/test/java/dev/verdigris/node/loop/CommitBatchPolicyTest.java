@@ -63,7 +63,8 @@ class CommitBatchPolicyTest {
     assertThat(gathering.nextLook(now)).isNull();
   }
 
-  /// After many commits that are so far apart, for one in so many of which the thread is late.
+  /// Returns the batching delay after 500 commits at the given interval, with one in `lateOneIn`
+  /// wake-ups late.
   private Duration pauseAfter(Duration apart, int lateOneIn) {
     for (int commit = 1; commit <= 500; commit++) {
       now = now.plus(apart);

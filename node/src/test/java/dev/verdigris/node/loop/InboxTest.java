@@ -133,7 +133,7 @@ class InboxTest {
     assertThat(woken).hasValue(1);
     assertThat(take()).isNotNull();
     inbox.close();
-    assertThat(woken).as("it looks by itself").hasValue(1);
+    assertThat(woken).as("the loop is already awake").hasValue(1);
   }
 
   @Test
@@ -146,7 +146,7 @@ class InboxTest {
     inbox.close();
     waiting.join();
     assertThat(inbox.put(item(new Input.Leave()))).isFalse();
-    assertThat(inbox.isOver()).as("what is in it is still to be done").isFalse();
+    assertThat(inbox.isOver()).as("queued items remain").isFalse();
     for (int i = 0; i < Inbox.INPUTS_MAX; i++) {
       assertThat(take()).isEqualTo(item(new Input.Rejoin()));
     }

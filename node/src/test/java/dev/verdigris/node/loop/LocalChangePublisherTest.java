@@ -106,7 +106,7 @@ class LocalChangePublisherTest {
 
   @Test
   void aSmallVersionIsBroadcastWithoutBeingReadBack() throws Exception {
-    var producer = new LocalChangePublisher(new AtomicReference<>(), inbox); // nothing to read from
+    var producer = new LocalChangePublisher(new AtomicReference<>(), inbox); // no store
     ActorId self = new ActorId(0, 1);
     var seqs = SeqRange.upTo(new Seq(0));
     var chunk =

@@ -101,7 +101,7 @@ class LoopTest {
         .doesNotContain(CommitBatchPolicy.SHORT);
   }
 
-  /// @param lateness how long the thread takes to come each time it is woken
+  /// @param lateness the latency of each wake-up
   private List<Duration> alarmsAfterCommits(Duration lateness) throws Exception {
     var nanos = new AtomicLong();
     try (var byHand = new ByHand()) {
@@ -174,7 +174,7 @@ class LoopTest {
     assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(2);
   }
 
-  /// Runs what it is given when it is told to, and notes when it is to be woken.
+  /// Runs submitted tasks only on request, and records the delays of scheduled ones.
   private static final class ByHand extends ScheduledThreadPoolExecutor {
     final List<Duration> alarms = new ArrayList<>();
     private final ArrayDeque<Runnable> calls = new ArrayDeque<>();

@@ -6,16 +6,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Takes from an inbox in place of the loop, and waits.
+/// Takes items from an inbox in place of the event loop, blocking until one arrives.
 public final class Taken {
-  /// As long as the busiest machine may need; where all is well that costs nothing.
+  /// Long enough for a heavily loaded machine. A passing test does not wait this long.
   public static final Duration SOON = Duration.ofSeconds(60);
 
   private Taken() {}
 
-  /// Passes over the news that a connection has come up.
+  /// Returns the next item, skipping notifications that a peer is reachable.
   ///
-  /// @return null if nothing comes within `limit`, or the inbox is closed and empty
+  /// @return null if nothing arrives within `limit`, or the inbox is closed and empty
   public static Inbox.@Nullable Item within(Duration limit, Inbox inbox)
       throws InterruptedException {
     Inbox.Item item = next(limit, inbox);
@@ -31,11 +31,11 @@ public final class Taken {
         : item;
   }
 
-  /// The next input for the node.
+  /// Returns the next input for the state machine.
   public static Input input(Inbox inbox) throws InterruptedException {
     if (within(SOON, inbox) instanceof Inbox.Item.ForNode(var input)) {
       return input;
     }
-    throw new AssertionError("no input came");
+    throw new AssertionError("no input arrived before the timeout");
   }
 }

@@ -9,7 +9,7 @@ class ChunkSizeTest {
 
   private final ChunkSize size = new ChunkSize();
 
-  /// Sends full chunks over a link of so many bytes per second.
+  /// Returns the chunk size after sending full chunks over a link with the given throughput.
   private int after(int chunks, long bytesPerSecond) {
     for (int i = 0; i < chunks; i++) {
       size.took(1_000 * MILLI * size.bytes() / bytesPerSecond);

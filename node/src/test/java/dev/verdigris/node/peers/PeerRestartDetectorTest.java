@@ -34,7 +34,7 @@ class PeerRestartDetectorTest {
   void whoWasHeldForDeadAndSpeaksOnTheSameConnectionHasNotRestarted() {
     assertThat(lives.hasRestarted(life(1, 10), 1)).isFalse();
     assertThat(lives.hasRestarted(life(1, 11), 1)).isFalse();
-    assertThat(lives.hasRestarted(life(1, 11), 2)).as("has dialled anew").isFalse();
+    assertThat(lives.hasRestarted(life(1, 11), 2)).as("the peer has only reconnected").isFalse();
     assertThat(lives.hasRestarted(life(1, 12), 2)).isFalse();
     assertThat(lives.hasRestarted(life(1, 13), 3)).isTrue();
   }

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/// What the log says where nodes do not accept each other's certificates.
-@Isolated // agents that start beside it set up the log anew, without our listener
+/// Tests the log output when nodes reject each other's certificates.
+@Isolated // a concurrent test could reconfigure logging and remove the appender
 class RefusedPeersTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger("dev.verdigris.net");
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
@@ -62,7 +62,7 @@ class RefusedPeersTest {
     return QuicTransport.start(TransportConfig.at(anyPort), identity, new PeerLink(new Inbox()));
   }
 
-  /// Has one node dial another, until the log has a line with each of these.
+  /// Connects one node to another, and waits until every expected string has been logged.
   private void dialled(TlsIdentity from, TlsIdentity to, String... expected) throws Exception {
     try (var dialled = start(to);
         var dialling = start(from)) {

@@ -89,7 +89,7 @@ class SnapshotReceiverTest {
       assertThat(arrival.end(bytes.length)).isTrue();
     }
     assertThat(begunAnew).hasValue(1);
-    assertThat(taker.wants(LARGE)).as("there is one").isFalse();
+    assertThat(taker.wants(LARGE)).as("a snapshot is already waiting to be installed").isFalse();
     store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2, 'own')"));
     parts.close();
     taker.close();
@@ -109,7 +109,7 @@ class SnapshotReceiverTest {
       assertThat(arrival.end(bytes.length + 1)).isFalse();
     }
     assertThat(folder.resolve("state.db.taking")).doesNotExist();
-    assertThat(taker.wants(LARGE)).as("another may be whole").isTrue();
+    assertThat(taker.wants(LARGE)).as("the next download may succeed").isTrue();
     assertThat(begunAnew).hasValue(0);
   }
 
@@ -135,7 +135,7 @@ class SnapshotReceiverTest {
       add(arrival, bytes);
       assertThat(arrival.end(bytes.length)).isFalse();
     }
-    assertThat(taker.wants(LARGE)).as("the next one would have them too").isFalse();
+    assertThat(taker.wants(LARGE)).as("the next snapshot would have the same tables").isFalse();
     assertThat(begunAnew).hasValue(0);
   }
 

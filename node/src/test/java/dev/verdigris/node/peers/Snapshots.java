@@ -10,7 +10,7 @@ import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Syncs of a node that gives no snapshots and takes none.
+/// Creates the sync sessions of a node that neither sends nor requests snapshots.
 public final class Snapshots {
   private Snapshots() {}
 

@@ -69,7 +69,8 @@ class SyncSessionsTest {
   private QuicTransport transport;
   private Store store;
 
-  /// A node without a loop: the test reads the inbox itself. It dials itself.
+  /// Starts a node without an event loop. The test reads the inbox, and the node connects to
+  /// itself.
   @BeforeEach
   void start() throws Exception {
     var config = StorageSettings.of(folder.resolve("db.sqlite"));
@@ -147,7 +148,7 @@ class SyncSessionsTest {
     sessions.send(server, small);
     assertThat(next()).isEqualTo(new Input.SyncReceived(client, large));
     assertThat(Taken.within(Duration.ofMillis(200), inbox))
-        .as("it has used up all there is")
+        .as("the credit is exhausted")
         .isNull();
     sessions.grant(client, Effect.GrantSync.costOf(large.changeset()));
     assertThat(next()).isEqualTo(new Input.SyncReceived(client, small));
@@ -169,7 +170,7 @@ class SyncSessionsTest {
       int first = 0;
       int largest = 0;
       byte[] frame = client.read(SOON);
-      while (frame != null && frame.length > 1) { // the last says that it was all
+      while (frame != null && frame.length > 1) { // the last frame is the one-byte RequestDone
         first = first == 0 ? frame.length : first;
         largest = Math.max(largest, frame.length);
         frame = client.read(SOON);
@@ -189,7 +190,7 @@ class SyncSessionsTest {
         new SyncMessage.Start(START.from(), START.cluster(), START.clock(), START.digest() + 1);
     sessions.open(new SyncId(SyncId.Role.CLIENT, 2), to, other);
     assertThat(((Input.SyncAccepted) next()).first()).isEqualTo(other);
-    assertThat(Taken.within(Duration.ofMillis(200), inbox)).as("nothing of the first").isNull();
+    assertThat(Taken.within(Duration.ofMillis(200), inbox)).as("no input from the aborted session").isNull();
   }
 
   private static SyncMessage.Changes changes(long version, int bytes) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class SyncThrottleTest {
   private static final long WORK = 10_000_000;
 
-  /// How long 100 pieces of work take, pauses included, in units of one piece.
+  /// Returns how long 100 units of work take, including pauses, as a multiple of one unit.
   private static double duration(int processors, boolean clientsWrite) {
     var pace = new SyncThrottle(processors);
     long now = 0;

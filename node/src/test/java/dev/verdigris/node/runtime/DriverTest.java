@@ -101,7 +101,8 @@ class DriverTest {
     parts.close();
   }
 
-  /// As large as a push may be; its names are many, so that the frame is full before the changes.
+  /// Returns a push of the maximum size. It has many column names, so that it reaches the frame
+  /// size limit before the limit on changes.
   private static Message.Push largest() {
     var changes = new ArrayList<Change>();
     for (int i = 0; i < 2_000; i++) {
@@ -139,7 +140,7 @@ class DriverTest {
     Message.Push received = largest();
     var to = new NodeAddress(0, 0xffff_7f00_0001L, 9);
     assertThatCode(() -> driver.accept(new Effect.Send(to, received)))
-        .as("what the wire allows the transport carries")
+        .as("the transport accepts the largest valid frame")
         .doesNotThrowAnyException();
     var relayed = new Message.Push(RELAY, ClusterId.DEFAULT, received.rumors());
     assertThatThrownBy(() -> MessageCodec.encode(relayed))
@@ -150,7 +151,7 @@ class DriverTest {
   @Test
   void onceAPeerIsUpOwnVersionsAreReadBackForIt() throws InterruptedException {
     producer.start();
-    parts.add("producer", producer::close);
+    parts.add("publisher", producer::close);
     store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
 
     driver.accept(

@@ -21,17 +21,17 @@ class DatabaseLockTest {
     try (DatabaseLock lock = DatabaseLock.take(database)) {
       assertThat(lock.actorEnded()).isFalse();
       assertThatThrownBy(() -> DatabaseLock.takeToReplace(link))
-          .hasMessageContaining("another node runs");
+          .hasMessageContaining("another node is running");
     }
     try (DatabaseLock lock = DatabaseLock.take(link)) {
       assertThat(lock.actorEnded()).isFalse();
       assertThatThrownBy(() -> DatabaseLock.take(database))
-          .hasMessageContaining("another node runs");
-      assertThatThrownBy(() -> DatabaseLock.take(other)).hasMessageContaining("another node runs");
+          .hasMessageContaining("another node is running");
+      assertThatThrownBy(() -> DatabaseLock.take(other)).hasMessageContaining("another node is running");
     }
     Path sameHome = Files.createSymbolicLink(folder.resolve("same"), home);
     try (DatabaseLock lock = DatabaseLock.take(sameHome.resolve("state.db"))) {
-      assertThat(lock.actorEnded()).as("its own lock is not in its way").isFalse();
+      assertThat(lock.actorEnded()).as("a linked directory does not make the lock conflict with itself").isFalse();
     }
   }
 }

@@ -37,7 +37,7 @@ class SchemaFilesTest {
     assertThat(files.texts()).containsExactly(new SchemaText(good.toString(), "C"));
     assertThat(files.unreadable())
         .containsExactly(
-            latin + " line 2 holds a character that is not in UTF-8: save the file as UTF-8",
+            latin + " line 2 contains invalid UTF-8; save the file as UTF-8",
             gone + " does not exist");
   }
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a node says if it cannot run on its database.
+/// Tests the errors for a database that a node cannot use, and the state kept in its lock file.
 class StoresTest {
   @TempDir private Path folder;
 
@@ -30,13 +30,13 @@ class StoresTest {
   void aFileThatIsNoDatabaseIsLeftAlone() throws IOException {
     Path file = folder.resolve("text.db");
     Files.writeString(file, "x".repeat(5_000));
-    assertRefused(file, "cannot open the database " + file, "Name another file");
+    assertRefused(file, "cannot open the database " + file, "Set db.path to a different file");
     assertThat(Files.readString(file)).isEqualTo("x".repeat(5_000));
   }
 
   @Test
   void aFolderIsNoDatabase() {
-    assertRefused(folder, "unable to open", "must be able to write");
+    assertRefused(folder, "unable to open", "needs write access");
   }
 
   @Test
@@ -66,7 +66,7 @@ class StoresTest {
       assertThat(first).isNotNull();
       assertThatThrownBy(() -> DatabaseLock.take(file).close())
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("another node runs on the database " + file);
+          .hasMessageContaining("another node is running on the database " + file);
     }
     DatabaseLock.take(file).close();
   }
@@ -76,7 +76,7 @@ class StoresTest {
     Path file = folder.resolve("state.db");
     Files.writeString(folder.resolve("state.db-lock"), "another boot");
     try (DatabaseLock lock = DatabaseLock.take(file)) {
-      assertThat(lock.actorEnded()).isTrue(); // and then the start fails
+      assertThat(lock.actorEnded()).isTrue(); // simulates a start that fails at this point
     }
     try (DatabaseLock lock = DatabaseLock.take(file)) {
       assertThat(lock.actorEnded()).isTrue();
@@ -109,6 +109,6 @@ class StoresTest {
     Path file = Files.createFile(folder.resolve("file")).resolve("state.db");
     assertThatThrownBy(() -> DatabaseLock.take(file).close())
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll(file.toString(), "cannot be written");
+        .hasMessageContainingAll(file.toString(), "is not writable");
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-@Isolated // agents that start beside it set up the log anew, without our listener
+@Isolated // a concurrent test could reconfigure logging and remove the appender
 class CertificatesTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(Certificates.class.getName());
   private final List<String> lines = new ArrayList<>();
@@ -71,7 +71,7 @@ class CertificatesTest {
     assertThat(lines)
         .singleElement()
         .asString()
-        .contains("the former stay in use")
+        .contains("keeping the previous ones")
         .contains("is not the key of the certificate");
 
     Files.write(folder.resolve("key"), newKey);

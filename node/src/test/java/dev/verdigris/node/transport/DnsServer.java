@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// A DNS server on loopback that knows the same addresses for every name, and one place of every
-/// service.
+/// A loopback DNS server that returns the same addresses for every name, and one SRV record for
+/// every service.
 final class DnsServer implements AutoCloseable {
   private static final int HEADER_BYTES = 12;
   private static final int TYPE_A = 1;
   private static final int TYPE_AAAA = 28;
   private static final int TYPE_SRV = 33;
 
-  /// Priority, weight, port 7001, and the name `node-1.test`.
+  /// The SRV record data: priority, weight, port 7001 and the target `node-1.test`.
   private static final byte[] PLACE =
       "\0\1\0\1\u001b\u0059\6node-1\4test\0".getBytes(StandardCharsets.ISO_8859_1);
 
@@ -62,7 +62,7 @@ final class DnsServer implements AutoCloseable {
         socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
       }
     } catch (IOException _) {
-      // Closed.
+      // The socket was closed.
     }
   }
 
@@ -93,7 +93,7 @@ final class DnsServer implements AutoCloseable {
     out.writeInt(0);
     out.write(query, HEADER_BYTES, end + 5 - HEADER_BYTES);
     for (byte[] content : matching) {
-      out.writeShort(0xc000 | HEADER_BYTES); // the name in the question
+      out.writeShort(0xc000 | HEADER_BYTES); // pointer to the name in the question section
       out.writeShort(type);
       out.writeShort(1);
       out.writeInt(60);

@@ -20,7 +20,8 @@ class FrameCompressorTest {
           .collect(Collectors.joining())
           .getBytes(StandardCharsets.UTF_8);
 
-  /// [#ROWS] as zstd 1.5.7 packs them, after the kind byte. What was sent must stay readable.
+  /// The type byte, then [#ROWS] as compressed by zstd 1.5.7. Frames from earlier releases must
+  /// remain readable.
   private static final String PACKED =
       "03"
           + "28b52ffd603e069d0f00b6e03e12b0a59003075492804d76eea4cc743c1277023b0039003700"
@@ -72,7 +73,7 @@ class FrameCompressorTest {
   @Test
   void fewBytesCannotBecomeVeryMany() {
     var zeros = new byte[5_000_000];
-    assertThat(pack(zeros)).as("would be refused if it were packed").isSameAs(zeros);
+    assertThat(pack(zeros)).as("the receiver would reject this compression ratio").isSameAs(zeros);
     byte[] bomb = com.github.luben.zstd.Zstd.compress(zeros);
     var message = new byte[1 + bomb.length];
     message[0] = WireFormat.PACKED;
@@ -97,7 +98,7 @@ class FrameCompressorTest {
         assertThat(FrameCompressor.unpack(broken, BYTES_MAX))
             .hasSizeLessThanOrEqualTo(FrameCompressor.RATIO_MAX * (broken.length + 1));
       } catch (MalformedMessage _) {
-        // as it should be
+        // Expected for most corruptions.
       }
     }
   }
