@@ -51,7 +51,7 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
     } catch (IOException unwritten) {
       LOG.log(
           Level.ERROR,
-          "the node must restart as a new actor but could not record this in its lock file; write any text to DATABASE-lock before starting it again (see docs/operations.md) reason={0}",
+          "the node must restart as a new actor but could not record this in its lock file; write any text to DATABASE-lock before starting it again (see docs/operations/recovery.md) reason={0}",
           String.valueOf(unwritten.getMessage()));
     }
   }

@@ -40,7 +40,7 @@ final class EventLogger {
       case Event.ActorShared(var other) ->
           LOG.log(
               Level.ERROR,
-              "another node is using the same actor ID on a copy of this database, and peers accept writes from only one of the two; stop the copy (see docs/operations.md) {0}",
+              "another node is using the same actor ID on a copy of this database, and peers accept writes from only one of the two; stop the copy (see docs/operations/recovery.md) {0}",
               of(other));
       case Event.Left _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
@@ -82,14 +82,14 @@ final class EventLogger {
       case Event.HistoryLost(var peer, var theirs, var ours) ->
           LOG.log(
               Level.ERROR,
-              "a peer has versions of this actor that the local database lacks, so the database is an old copy or has lost transactions; restarting as a new actor (see docs/operations.md) peer={0} peer_version={1} local_version={2}",
+              "a peer has versions of this actor that the local database lacks, so the database is an old copy or has lost transactions; restarting as a new actor (see docs/operations/recovery.md) peer={0} peer_version={1} local_version={2}",
               peer,
               Long.toString(theirs.value()),
               Long.toString(ours.value()));
       case Event.LeftBehind(var peer, var unsent, _) ->
           LOG.log(
               Level.WARNING,
-              "this node is stale: it was offline for longer than the tombstone retention and has missed deletions; restarting as a new actor with an empty database, then replaying the writes that peers lack (see docs/operations.md) peer={0} unsent={1}",
+              "this node is stale: it was offline for longer than the tombstone retention and has missed deletions; restarting as a new actor with an empty database, then replaying the writes that peers lack (see docs/operations/tombstones.md) peer={0} unsent={1}",
               peer,
               Long.toString(unsent));
       case Event.SaidLeftBehind(var peer) ->

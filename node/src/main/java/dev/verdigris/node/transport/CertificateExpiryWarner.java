@@ -36,7 +36,7 @@ public final class CertificateExpiryWarner {
       boolean over = end.isBefore(now);
       LOG.log(
           over ? Level.ERROR : Level.WARNING,
-          "{0}; replace the certificate files (see docs/operations.md) valid_until={1} subject={2}",
+          "{0}; replace the certificate files (see docs/operations/certificates.md) valid_until={1} subject={2}",
           over
               ? "a gossip.tls certificate has expired, and peers reject it"
               : "a gossip.tls certificate expires soon",
