@@ -13,8 +13,8 @@ public final class FileProblem {
 
   /// Like [#inWords], but starts with the name of the affected file if the exception has one.
   public static String named(IOException failure) {
-    return failure instanceof FileSystemException known && known.getFile() != null
-        ? known.getFile() + " " + inWords(failure)
+    return failure instanceof FileSystemException fileFailure && fileFailure.getFile() != null
+        ? fileFailure.getFile() + " " + inWords(failure)
         : String.valueOf(failure.getMessage());
   }
 

@@ -21,20 +21,20 @@ public final class FileWatcher {
   }
 
   private final List<Path> files;
-  private List<Stamp> seen;
-  private List<Stamp> told;
+  private List<Stamp> lastPolled;
+  private List<Stamp> lastReported;
 
   /// @param files the files to watch; their current state is the baseline
   public FileWatcher(List<Path> files) {
     this.files = List.copyOf(files);
-    this.told = stamps();
-    this.seen = told;
+    this.lastReported = stamps();
+    this.lastPolled = lastReported;
   }
 
   /// Forces a change to be reported, for files that may have changed before this watcher was
   /// created.
   public FileWatcher asIfNew() {
-    told = List.of();
+    lastReported = List.of();
     return this;
   }
 
@@ -44,12 +44,12 @@ public final class FileWatcher {
   ///     previous poll
   public boolean haveCome() {
     List<Stamp> now = stamps();
-    boolean come = !now.equals(told) && now.equals(seen);
-    if (come) {
-      told = now;
+    boolean changed = !now.equals(lastReported) && now.equals(lastPolled);
+    if (changed) {
+      lastReported = now;
     }
-    seen = now;
-    return come;
+    lastPolled = now;
+    return changed;
   }
 
   private List<Stamp> stamps() {

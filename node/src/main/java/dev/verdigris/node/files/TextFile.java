@@ -21,7 +21,7 @@ public final class TextFile {
   /// The size limit. A larger file is unlikely to be handwritten text and is rejected.
   public static final int BYTES_MAX = 64 * 1024 * 1024;
 
-  private static final int PART_CHARS = 8 * 1024;
+  private static final int CHUNK_CHARS = 8 * 1024;
   private static final char CTRL_Z = '\u001a';
 
   private TextFile() {}
@@ -29,19 +29,19 @@ public final class TextFile {
   /// @throws TextFileException if the file is unreadable or has an unsupported encoding; the
   ///     message gives the file, the line if applicable, and the remedy
   public static String read(Path file) throws TextFileException {
-    return decode(bytes(file), file.toString());
+    return decode(readBytes(file), file.toString());
   }
 
   /// Like [#read], for formats that allow only UTF-8.
   public static String readUtf8(Path file) throws TextFileException {
-    byte[] bytes = bytes(file);
+    byte[] bytes = readBytes(file);
     if (startsWith(bytes, 0xfe, 0xff) || startsWith(bytes, 0xff, 0xfe)) {
       throw new TextFileException(file.toString(), 0, "is encoded as UTF-16; save it as UTF-8");
     }
     return decode(bytes, file.toString());
   }
 
-  private static byte[] bytes(Path file) throws TextFileException {
+  private static byte[] readBytes(Path file) throws TextFileException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(BYTES_MAX + 1);
@@ -64,23 +64,23 @@ public final class TextFile {
   ///     is not supported
   public static String decode(byte[] bytes, String name) throws TextFileException {
     Charset charset = StandardCharsets.UTF_8;
-    int mark = 0;
+    int bomLength = 0;
     if (startsWith(bytes, 0xef, 0xbb, 0xbf)) {
-      mark = 3;
+      bomLength = 3;
     } else if (startsWith(bytes, 0xfe, 0xff)) {
       charset = StandardCharsets.UTF_16BE;
-      mark = 2;
+      bomLength = 2;
     } else if (startsWith(bytes, 0xff, 0xfe)) {
       charset = StandardCharsets.UTF_16LE;
-      mark = 2;
+      bomLength = 2;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes, mark, bytes.length - mark);
+    ByteBuffer in = ByteBuffer.wrap(bytes, bomLength, bytes.length - bomLength);
     var text = new StringBuilder(in.remaining());
     if (!decode(in, charset.newDecoder(), text)) {
       throw new TextFileException(
           name,
           lineAt(text, text.length()),
-          mark == 2
+          bomLength == 2
               ? "is not valid UTF-16, although the file has a UTF-16 byte-order mark; save it as UTF-8"
               : "contains invalid UTF-8; save the file as UTF-8");
     }
@@ -91,12 +91,12 @@ public final class TextFile {
           lineAt(text, nul),
           "contains a NUL character, which suggests UTF-16 without a byte-order mark; save the file as UTF-8");
     }
-    return clean(text);
+    return normalize(text);
   }
 
-  private static boolean startsWith(byte[] bytes, int... mark) {
-    for (int i = 0; i < mark.length; i++) {
-      if (i >= bytes.length || (bytes[i] & 0xff) != mark[i]) {
+  private static boolean startsWith(byte[] bytes, int... prefix) {
+    for (int i = 0; i < prefix.length; i++) {
+      if (i >= bytes.length || (bytes[i] & 0xff) != prefix[i]) {
         return false;
       }
     }
@@ -107,17 +107,17 @@ public final class TextFile {
   ///
   /// @return false if the input is malformed; `text` then ends before the invalid bytes
   private static boolean decode(ByteBuffer in, CharsetDecoder decoder, StringBuilder text) {
-    CharBuffer part = CharBuffer.allocate(PART_CHARS);
+    CharBuffer chunk = CharBuffer.allocate(CHUNK_CHARS);
     CoderResult result;
     do {
-      result = decoder.decode(in, part, true);
-      text.append(part.flip());
-      part.clear();
+      result = decoder.decode(in, chunk, true);
+      text.append(chunk.flip());
+      chunk.clear();
     } while (result.isOverflow());
     return !result.isError();
   }
 
-  private static String clean(StringBuilder text) {
+  private static String normalize(StringBuilder text) {
     int end = text.length();
     while (end > 0 && text.charAt(end - 1) == CTRL_Z) {
       end--;

@@ -9,26 +9,26 @@ import java.util.Deque;
 public final class ShutdownStack implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ShutdownStack.class.getName());
 
-  private record Part(String name, AutoCloseable what) {}
+  private record Entry(String name, AutoCloseable resource) {}
 
-  private final Deque<Part> open = new ArrayDeque<>();
+  private final Deque<Entry> entries = new ArrayDeque<>();
 
-  public <T extends AutoCloseable> T add(String name, T what) {
-    open.push(new Part(name, what));
-    return what;
+  public <T extends AutoCloseable> T add(String name, T resource) {
+    entries.push(new Entry(name, resource));
+    return resource;
   }
 
   @Override
   public void close() {
     boolean interrupted = false;
-    while (!open.isEmpty()) {
-      Part part = open.pop();
+    while (!entries.isEmpty()) {
+      Entry entry = entries.pop();
       try {
-        part.what().close();
+        entry.resource().close();
       } catch (InterruptedException _) {
         interrupted = true;
       } catch (Exception failure) {
-        LOG.log(Level.WARNING, "failed to close a resource name=" + part.name(), failure);
+        LOG.log(Level.WARNING, "failed to close a resource name=" + entry.name(), failure);
       }
     }
     if (interrupted) {

@@ -13,84 +13,84 @@ import org.jspecify.annotations.Nullable;
 /// grows with the commit rate.
 final class CommitBatchPolicy {
   /// The batching delay while commits arrive in quick succession.
-  static final Duration SHORT = Duration.ofMillis(5);
+  static final Duration SHORT_DELAY = Duration.ofMillis(5);
 
   /// The maximum batching delay, used during a flood.
-  static final Duration LONG = Duration.ofMillis(10);
+  static final Duration LONG_DELAY = Duration.ofMillis(10);
 
   /// A wake-up that takes at least this long indicates that the thread or its CPU is busy.
-  static final Duration LATE = Duration.ofNanos(500_000);
+  static final Duration LATE_THRESHOLD = Duration.ofNanos(500_000);
 
   /// The window in which commits are counted and a late wake-up remains relevant.
-  static final Duration PERIOD = Duration.ofMillis(100);
+  static final Duration WINDOW = Duration.ofMillis(100);
 
   /// The number of commits per window that counts as a flood.
   static final int FLOOD_COMMITS = 100;
 
-  /// At this many commits per window the delay is [#LONG]. Below it, the delay is proportionally
+  /// At this many commits per window the delay is [#LONG_DELAY]. Below it, the delay is proportionally
   /// shorter.
   static final int FULL_FLOOD_COMMITS = 400;
 
   /// How long a late wake-up remains relevant during a full flood. There are no wake-ups to measure
   /// while commits are batched, and measuring again doubles the CPU time on all nodes for as long
   /// as it takes.
-  static final Duration FULL_FLOOD_PERIOD = Duration.ofSeconds(2);
+  static final Duration FULL_FLOOD_WINDOW = Duration.ofSeconds(2);
 
   /// One bit for each recent wake-up, set if it was late.
-  private int lates;
+  private int lateWakeUps;
 
   /// The time of the last late wake-up, or null if there was none.
   private @Nullable Moment lateAt;
 
   private Moment fastUntil;
-  private Moment countsUntil;
-  private int counted;
+  private Moment windowEnd;
+  private int windowCommits;
 
   /// The number of commits in the immediately preceding window.
-  private int countedBefore;
+  private int previousWindowCommits;
 
-  private Moment gathersUntil;
+  private Moment batchUntil;
 
   CommitBatchPolicy(Moment now) {
     fastUntil = now;
-    countsUntil = now;
-    gathersUntil = now;
+    windowEnd = now;
+    batchUntil = now;
   }
 
   /// Records the latency of one wake-up of the event loop.
-  void woken(Moment called, Moment now) {
-    lates <<= 1;
-    if (now.since(called).compareTo(LATE) >= 0) {
-      lates |= 1;
+  void recordWakeUp(Moment requestedAt, Moment now) {
+    lateWakeUps <<= 1;
+    if (now.since(requestedAt).compareTo(LATE_THRESHOLD) >= 0) {
+      lateWakeUps |= 1;
       lateAt = now;
     }
   }
 
   /// Records that the event loop dequeued a batch of commits.
-  void taken(int commits, Moment now) {
-    if (!countsUntil.isAfter(now)) {
-      countedBefore = countsUntil.plus(PERIOD).isAfter(now) ? counted : 0;
-      countsUntil = now.plus(PERIOD);
-      counted = 0;
+  void recordCommits(int commits, Moment now) {
+    if (!windowEnd.isAfter(now)) {
+      previousWindowCommits = windowEnd.plus(WINDOW).isAfter(now) ? windowCommits : 0;
+      windowEnd = now.plus(WINDOW);
+      windowCommits = 0;
     }
-    counted += commits;
-    gathersUntil = now.plus(pause(now));
-    fastUntil = now.plus(LONG);
+    windowCommits += commits;
+    batchUntil = now.plus(batchDelay(now));
+    fastUntil = now.plus(LONG_DELAY);
   }
 
-  private Duration pause(Moment now) {
-    int commits = Math.max(counted, countedBefore);
-    if (commits >= FULL_FLOOD_COMMITS && wasLateWithin(FULL_FLOOD_PERIOD, now)) {
-      return LONG;
+  private Duration batchDelay(Moment now) {
+    int commits = Math.max(windowCommits, previousWindowCommits);
+    if (commits >= FULL_FLOOD_COMMITS && wasLateWithin(FULL_FLOOD_WINDOW, now)) {
+      return LONG_DELAY;
     }
-    if (!wasLateWithin(PERIOD, now)) {
+    if (!wasLateWithin(WINDOW, now)) {
       return Duration.ZERO;
     }
-    boolean isMostlyLate = Integer.bitCount(lates) > Integer.SIZE / 2;
+    boolean isMostlyLate = Integer.bitCount(lateWakeUps) > Integer.SIZE / 2;
     if (commits >= FLOOD_COMMITS) {
-      return isMostlyLate ? LONG : Duration.ofNanos(LONG.toNanos() * commits / FULL_FLOOD_COMMITS);
+      return isMostlyLate ? LONG_DELAY : Duration.ofNanos(LONG_DELAY.toNanos() * commits / FULL_FLOOD_COMMITS);
     }
-    return isMostlyLate && fastUntil.isAfter(now) ? SHORT : Duration.ZERO;
+    return isMostlyLate && fastUntil.isAfter(now) ? SHORT_DELAY : Duration.ZERO;
   }
 
   private boolean wasLateWithin(Duration period, Moment now) {
@@ -98,7 +98,7 @@ final class CommitBatchPolicy {
   }
 
   /// Returns when to poll for commits next, or null if every commit should wake the event loop.
-  @Nullable Moment nextLook(Moment now) {
-    return gathersUntil.isAfter(now) ? gathersUntil : null;
+  @Nullable Moment nextPoll(Moment now) {
+    return batchUntil.isAfter(now) ? batchUntil : null;
   }
 }

@@ -29,11 +29,11 @@ public final class Inbox {
   static final int MESSAGES_MAX = 16_384;
 
   /// The maximum number of consecutive inputs taken while a message is waiting.
-  static final int INPUTS_IN_A_ROW_MAX = 16;
+  static final int CONSECUTIVE_INPUTS_MAX = 16;
 
   /// The maximum number of commits in one input. A full batch wakes the event loop even while it is
   /// polling.
-  static final int COMMITS_TOGETHER_MAX = 256;
+  static final int COMMIT_BATCH_MAX = 256;
 
   /// The maximum size of queued local chunks that were read back from the database. Their reader
   /// blocks at this limit.
@@ -43,21 +43,21 @@ public final class Inbox {
   public sealed interface Item {
     record ForNode(Input input) implements Item {}
 
-    record Ask(Runnable question) implements Item {}
+    record Query(Runnable query) implements Item {}
   }
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition taken = lock.newCondition();
+  private final Condition inputTaken = lock.newCondition();
   private final Condition producedTaken = lock.newCondition();
   private final ArrayDeque<Item> inputs = new ArrayDeque<>();
   private final ArrayDeque<Item> messages = new ArrayDeque<>();
 
   /// The open batch of commits, which later commits may join. It is ordered after all queued
   /// inputs.
-  private final List<Changeset.Full> together = new ArrayList<>();
+  private final List<Changeset.Full> openBatch = new ArrayList<>();
 
   /// The local actor's versions after the open batch, or null if no batch is open.
-  private @Nullable ActorVersions afterThem;
+  private @Nullable ActorVersions versionsAfterBatch;
 
   /// The number of committed changesets in the open batch and in all queued inputs.
   private int changesWaiting;
@@ -65,12 +65,12 @@ public final class Inbox {
   private long producedBytes;
 
   /// Whether the event loop is polling for commits, so that a commit need not wake it.
-  private boolean gathers;
+  private boolean batching;
 
   /// Whether the event loop has work to do as soon as a batch of remote changes is applied.
   private boolean awaitsApplied;
 
-  private int inputsInARow;
+  private int consecutiveInputs;
 
   /// The callback that wakes the event loop, or null if the loop is already awake.
   private @Nullable Runnable wake;
@@ -86,7 +86,7 @@ public final class Inbox {
   }
 
   /// Adds a local chunk that was read back from the database. Blocks like [#put].
-  void produced(Changeset.Full chunk) throws InterruptedException {
+  void putProduced(Changeset.Full chunk) throws InterruptedException {
     long bytes = chunk.estimatedBytes();
     lock.lockInterruptibly();
     try {
@@ -102,31 +102,31 @@ public final class Inbox {
 
   /// Reports that a batch of remote changes was applied. Blocks like [#put]. Wakes the event loop
   /// only if versions are missing or parked, or if the loop is waiting for this result.
-  public void applied(Input.Applied applied) throws InterruptedException {
+  public void putApplied(Input.Applied applied) throws InterruptedException {
     boolean isUrgent = applied.parked();
-    for (ActorVersions book : applied.books().values()) {
-      isUrgent |= !book.isComplete();
+    for (ActorVersions versions : applied.books().values()) {
+      isUrgent |= !versions.isComplete();
     }
     add(isUrgent, new Item.ForNode(applied));
   }
 
   private boolean add(boolean isUrgent, Item... items) throws InterruptedException {
-    Runnable sleeper;
+    Runnable wakeUp;
     lock.lockInterruptibly();
     try {
       while (inputs.size() >= INPUTS_MAX && !closed) {
-        taken.await();
+        inputTaken.await();
       }
       if (closed) {
         return false;
       }
-      closeCommits();
+      flushCommitBatch();
       Collections.addAll(inputs, items);
-      sleeper = isUrgent || awaitsApplied ? takeWake() : () -> {};
+      wakeUp = isUrgent || awaitsApplied ? takeWake() : () -> {};
     } finally {
       lock.unlock();
     }
-    sleeper.run();
+    wakeUp.run();
     return true;
   }
 
@@ -135,45 +135,45 @@ public final class Inbox {
   ///
   /// @param localVersions the local actor's versions after this transaction @param changes null if
   ///     the changes will be read back from the database later
-  void committed(ActorVersions own, Changeset.@Nullable Full changes) throws InterruptedException {
-    Runnable sleeper = () -> {};
+  void putCommit(ActorVersions localVersions, Changeset.@Nullable Full changes) throws InterruptedException {
+    Runnable wakeUp = () -> {};
     lock.lockInterruptibly();
     try {
       while ((inputs.size() >= INPUTS_MAX || changesWaiting >= INPUTS_MAX) && !closed) {
-        taken.await();
+        inputTaken.await();
       }
       if (closed) {
         return;
       }
-      if (together.size() >= COMMITS_TOGETHER_MAX) {
-        closeCommits();
+      if (openBatch.size() >= COMMIT_BATCH_MAX) {
+        flushCommitBatch();
       }
       if (changes != null) {
-        together.add(changes);
+        openBatch.add(changes);
         changesWaiting++;
       }
-      afterThem = own;
-      if (!gathers || together.size() >= COMMITS_TOGETHER_MAX) {
-        sleeper = takeWake();
+      versionsAfterBatch = localVersions;
+      if (!batching || openBatch.size() >= COMMIT_BATCH_MAX) {
+        wakeUp = takeWake();
       }
     } finally {
       lock.unlock();
     }
-    sleeper.run();
+    wakeUp.run();
   }
 
-  private void closeCommits() {
-    if (afterThem != null) {
-      inputs.add(new Item.ForNode(new Input.Committed(afterThem, together)));
-      together.clear();
-      afterThem = null;
+  private void flushCommitBatch() {
+    if (versionsAfterBatch != null) {
+      inputs.add(new Item.ForNode(new Input.Committed(versionsAfterBatch, openBatch)));
+      openBatch.clear();
+      versionsAfterBatch = null;
     }
   }
 
   /// Adds a message from a peer, or another input that may be lost, without blocking. If the queue
   /// is full, the oldest message is dropped.
   public void offer(Input message) {
-    Runnable sleeper;
+    Runnable wakeUp;
     lock.lock();
     try {
       if (closed) {
@@ -184,11 +184,11 @@ public final class Inbox {
         dropped++;
       }
       messages.add(new Item.ForNode(message));
-      sleeper = takeWake();
+      wakeUp = takeWake();
     } finally {
       lock.unlock();
     }
-    sleeper.run();
+    wakeUp.run();
   }
 
   /// Returns the next item without blocking.
@@ -196,26 +196,26 @@ public final class Inbox {
   /// @param onAvailable if there is no item, called once, on any thread, when one arrives or the
   ///     inbox is closed; must be fast @param batching whether to leave a partial batch of commits
   ///     queued without calling `onAvailable`, because the caller will poll again soon @param
-  ///     awaitsApplied whether every result passed to [#applied] triggers `onAvailable` @return
+  ///     awaitsApplied whether every result passed to [#putApplied] triggers `onAvailable` @return
   ///     null if there is no item
-  @Nullable Item take(Runnable whenMore, boolean gathers, boolean awaitsApplied) {
+  @Nullable Item take(Runnable onAvailable, boolean batching, boolean awaitsApplied) {
     lock.lock();
     try {
-      if (inputs.isEmpty() && (!gathers || closed || together.size() >= COMMITS_TOGETHER_MAX)) {
-        closeCommits();
+      if (inputs.isEmpty() && (!batching || closed || openBatch.size() >= COMMIT_BATCH_MAX)) {
+        flushCommitBatch();
       }
       if (inputs.isEmpty() && messages.isEmpty()) {
-        wake = whenMore;
-        this.gathers = gathers;
+        wake = onAvailable;
+        this.batching = batching;
         this.awaitsApplied = awaitsApplied;
         return null;
       }
-      boolean messageIsDue = !messages.isEmpty() && inputsInARow >= INPUTS_IN_A_ROW_MAX;
+      boolean messageIsDue = !messages.isEmpty() && consecutiveInputs >= CONSECUTIVE_INPUTS_MAX;
       if (inputs.isEmpty() || messageIsDue) {
-        inputsInARow = 0;
+        consecutiveInputs = 0;
         return messages.poll();
       }
-      inputsInARow++;
+      consecutiveInputs++;
       Item next = inputs.remove();
       if (next instanceof Item.ForNode(Input.Committed(_, var changes))) {
         changesWaiting -= changes.size();
@@ -223,7 +223,7 @@ public final class Inbox {
         producedBytes -= chunk.estimatedBytes();
         producedTaken.signal();
       }
-      taken.signal();
+      inputTaken.signal();
       return next;
     } finally {
       lock.unlock();
@@ -242,30 +242,30 @@ public final class Inbox {
 
   /// Rejects further items. Queued items can still be taken.
   void close() {
-    Runnable sleeper;
+    Runnable wakeUp;
     lock.lock();
     try {
       closed = true;
-      taken.signalAll();
+      inputTaken.signalAll();
       producedTaken.signalAll();
-      sleeper = takeWake();
+      wakeUp = takeWake();
     } finally {
       lock.unlock();
     }
-    sleeper.run();
+    wakeUp.run();
   }
 
   private Runnable takeWake() {
-    Runnable sleeper = wake == null ? () -> {} : wake;
+    Runnable wakeUp = wake == null ? () -> {} : wake;
     wake = null;
-    return sleeper;
+    return wakeUp;
   }
 
   /// Returns whether the inbox is closed and all of its items have been taken.
-  boolean isOver() {
+  boolean isDrained() {
     lock.lock();
     try {
-      return closed && afterThem == null && inputs.isEmpty() && messages.isEmpty();
+      return closed && versionsAfterBatch == null && inputs.isEmpty() && messages.isEmpty();
     } finally {
       lock.unlock();
     }

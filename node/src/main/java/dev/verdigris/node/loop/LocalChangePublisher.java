@@ -24,13 +24,13 @@ public final class LocalChangePublisher {
 
   private final AtomicReference<? extends @Nullable Replication> store;
   private final Inbox inbox;
-  private final ArrayBlockingQueue<Job> waiting = new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
+  private final ArrayBlockingQueue<Job> jobs = new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
   private final LongAdder skipped = new LongAdder();
   private final Thread thread;
   private volatile boolean hasHadPeer;
 
   /// @param lastChunkOnly whether to publish only the last chunk of the version
-  private record Job(DbVersion version, boolean onlyEnd) {}
+  private record Job(DbVersion version, boolean lastChunkOnly) {}
 
   /// @param store must be set before the first commit
   public LocalChangePublisher(AtomicReference<? extends @Nullable Replication> store, Inbox inbox) {
@@ -44,32 +44,32 @@ public final class LocalChangePublisher {
   }
 
   /// Records that there is a peer to broadcast to.
-  public void peerIsUp() {
+  public void onPeerUp() {
     hasHadPeer = true;
   }
 
   /// Receives a commit on the writer thread, in commit order. Blocks if the event loop is far
   /// behind, which applies backpressure to writers.
   public void committed(Commit commit) {
-    Changeset.Full all = commit.changes();
+    Changeset.Full changes = commit.changes();
     try {
-      inbox.committed(commit.book(), all);
+      inbox.putCommit(commit.book(), changes);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The store is closing, so no broadcast is needed.
     }
-    if (all == null && hasHadPeer) {
+    if (changes == null && hasHadPeer) {
       enqueue(new Job(commit.version(), false));
     }
   }
 
   /// Passes the last chunk of a version to the event loop again.
-  public void again(DbVersion version) {
+  public void republishLastChunk(DbVersion version) {
     enqueue(new Job(version, true));
   }
 
   private void enqueue(Job job) {
-    while (!waiting.offer(job)) {
-      if (waiting.poll() != null) {
+    while (!jobs.offer(job)) {
+      if (jobs.poll() != null) {
         skipped.increment();
       }
     }
@@ -78,11 +78,11 @@ public final class LocalChangePublisher {
   private void run() {
     try {
       while (true) {
-        read(waiting.take());
+        read(jobs.take());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (Stopped _) {
+    } catch (StoppedException _) {
       // The node is stopping. Peers receive the remaining versions through sync.
     }
   }
@@ -90,7 +90,7 @@ public final class LocalChangePublisher {
   private void read(Job job) {
     try {
       produce(job);
-    } catch (Stopped stopping) {
+    } catch (StoppedException stopping) {
       throw stopping;
     } catch (RuntimeException failure) { // one failure must not block later broadcasts
       skipped.increment();
@@ -108,12 +108,12 @@ public final class LocalChangePublisher {
             job.version(),
             changeset -> {
               if (changeset instanceof Changeset.Full chunk
-                  && (!job.onlyEnd() || chunk.seqs().last().equals(chunk.lastSeq()))) {
+                  && (!job.lastChunkOnly() || chunk.seqs().last().equals(chunk.lastSeq()))) {
                 try {
-                  inbox.produced(chunk);
+                  inbox.putProduced(chunk);
                 } catch (InterruptedException _) {
                   Thread.currentThread().interrupt();
-                  throw new Stopped();
+                  throw new StoppedException();
                 }
               }
             });
@@ -130,7 +130,7 @@ public final class LocalChangePublisher {
     thread.join();
   }
 
-  private static final class Stopped extends RuntimeException {
+  private static final class StoppedException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 }

@@ -28,28 +28,28 @@ public final class Loop {
   static final int STEPS_MAX = 64;
 
   /// The maximum number of inbox items processed before an expired timer fires.
-  static final int BEFORE_TIMER_MAX = 64;
+  static final int ITEMS_BEFORE_TIMER_MAX = 64;
 
   private final NodeStateMachine node;
   private final Inbox inbox;
   private final Supplier<Moment> clock;
   private final Consumer<? super Effect> driver;
-  private final Consumer<Throwable> failed;
+  private final Consumer<Throwable> onFailure;
   private final ScheduledExecutorService thread;
-  private final CommitBatchPolicy gathering;
+  private final CommitBatchPolicy batchPolicy;
 
   /// This callback and the next are allocated once instead of on every step.
-  private final Runnable waking = this::wake;
+  private final Runnable wakeCallback = this::wake;
 
-  private final Consumer<Effect> performing = this::perform;
+  private final Consumer<Effect> effectSink = this::perform;
   private final Timers timers = new Timers();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private @Nullable Alarm alarm;
 
   /// The number of inbox items processed since a timer expired.
-  private int beforeTimer;
+  private int itemsBeforeTimer;
 
-  private record Alarm(Moment due, Future<?> ringing) {}
+  private record Alarm(Moment due, Future<?> task) {}
 
   /// @param thread the only thread that accesses the state machine; must outlive the loop @param
   ///     driver executes all effects except timers; must not block @param onFailure called once, on
@@ -60,14 +60,14 @@ public final class Loop {
       Supplier<Moment> clock,
       ScheduledExecutorService thread,
       Consumer<? super Effect> driver,
-      Consumer<Throwable> failed) {
+      Consumer<Throwable> onFailure) {
     this.node = node;
     this.inbox = inbox;
     this.clock = clock;
     this.thread = thread;
     this.driver = driver;
-    this.failed = failed;
-    this.gathering = new CommitBatchPolicy(clock.get());
+    this.onFailure = onFailure;
+    this.batchPolicy = new CommitBatchPolicy(clock.get());
   }
 
   public void start() {
@@ -75,7 +75,7 @@ public final class Loop {
         () -> {
           run(
               () -> {
-                node.start(clock.get(), performing);
+                node.start(clock.get(), effectSink);
                 return false;
               });
           wake();
@@ -83,11 +83,11 @@ public final class Loop {
   }
 
   private void wake() {
-    Moment called = clock.get();
+    Moment requestedAt = clock.get();
     try {
       thread.execute(
           () -> {
-            gathering.woken(called, clock.get());
+            batchPolicy.recordWakeUp(requestedAt, clock.get());
             run(this::step);
           });
     } catch (RejectedExecutionException _) {
@@ -106,31 +106,31 @@ public final class Loop {
       wake();
     } catch (Throwable bug) { // top-level handler of the loop
       end();
-      failed.accept(bug);
+      onFailure.accept(bug);
     }
   }
 
   private boolean step() {
     Moment now = clock.get();
-    TimerKey due = isTurnOfTimers(now) ? timers.takeDue(now) : null;
+    TimerKey due = shouldFireTimer(now) ? timers.takeDue(now) : null;
     if (due != null) {
-      node.handle(new Input.TimerFired(due), now, performing);
+      node.handle(new Input.TimerFired(due), now, effectSink);
       return true;
     }
-    Moment look = gathering.nextLook(now);
-    switch (inbox.take(waking, look != null, node.awaitsApplied())) {
+    Moment pollAt = batchPolicy.nextPoll(now);
+    switch (inbox.take(wakeCallback, pollAt != null, node.awaitsApplied())) {
       case Inbox.Item.ForNode(var input) -> {
         if (input instanceof Input.Committed committed) {
-          gathering.taken(committed.changes().size(), now);
+          batchPolicy.recordCommits(committed.changes().size(), now);
         }
-        node.handle(input, now, performing);
+        node.handle(input, now, effectSink);
       }
-      case Inbox.Item.Ask(var question) -> question.run();
+      case Inbox.Item.Query(var query) -> query.run();
       case null -> {
-        if (inbox.isOver()) {
+        if (inbox.isDrained()) {
           end();
         } else {
-          setAlarm(now, look);
+          setAlarm(now, pollAt);
         }
         return false;
       }
@@ -140,16 +140,16 @@ public final class Loop {
 
   /// Returns whether an expired timer should fire now. Queued items go first: after a pause, they
   /// may include the response that the timer is waiting for.
-  private boolean isTurnOfTimers(Moment now) {
+  private boolean shouldFireTimer(Moment now) {
     Moment next = timers.next();
     if (next == null || next.isAfter(now)) {
-      beforeTimer = 0;
+      itemsBeforeTimer = 0;
       return false;
     }
-    if (beforeTimer == BEFORE_TIMER_MAX || inbox.isEmpty()) {
+    if (itemsBeforeTimer == ITEMS_BEFORE_TIMER_MAX || inbox.isEmpty()) {
       return true;
     }
-    beforeTimer++;
+    itemsBeforeTimer++;
     return false;
   }
 
@@ -158,16 +158,16 @@ public final class Loop {
   /// fire.
   ///
   /// @param pollAt null if the inbox wakes the loop
-  private void setAlarm(Moment now, @Nullable Moment look) {
+  private void setAlarm(Moment now, @Nullable Moment pollAt) {
     Moment next = timers.next();
-    if (next == null || look != null && next.isAfter(look)) {
-      next = look;
+    if (next == null || pollAt != null && next.isAfter(pollAt)) {
+      next = pollAt;
     }
     if (next == null || alarm != null && !alarm.due().isAfter(next)) {
       return;
     }
     if (alarm != null) {
-      alarm.ringing().cancel(false);
+      alarm.task().cancel(false);
     }
     alarm =
         new Alarm(
@@ -198,30 +198,30 @@ public final class Loop {
   /// Runs a query against the state machine on the loop's thread and waits for the result.
   ///
   /// @return null if the loop ends before it runs the query
-  public <T> @Nullable T ask(Function<NodeStateMachine, T> question) throws InterruptedException {
-    return askNow((asked, _) -> question.apply(asked));
+  public <T> @Nullable T inspect(Function<NodeStateMachine, T> query) throws InterruptedException {
+    return inspectWithTime((machine, _) -> query.apply(machine));
   }
 
-  /// Like [#ask], for a query that needs the current time.
-  public <T> @Nullable T askNow(BiFunction<NodeStateMachine, Moment, T> question)
+  /// Like [#inspect], for a query that needs the current time.
+  public <T> @Nullable T inspectWithTime(BiFunction<NodeStateMachine, Moment, T> query)
       throws InterruptedException {
-    var answer = new CompletableFuture<T>();
-    boolean asked =
+    var result = new CompletableFuture<T>();
+    boolean queued =
         inbox.put(
-            new Inbox.Item.Ask(
+            new Inbox.Item.Query(
                 () -> {
                   try {
-                    answer.complete(question.apply(node, clock.get()));
+                    result.complete(query.apply(node, clock.get()));
                   } catch (RuntimeException failure) {
-                    answer.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                   }
                 }));
-    if (!asked) {
+    if (!queued) {
       return null;
     }
     try {
-      CompletableFuture.anyOf(answer, ended).get();
-      return answer.isDone() ? answer.get() : null;
+      CompletableFuture.anyOf(result, ended).get();
+      return result.isDone() ? result.get() : null;
     } catch (ExecutionException failure) {
       throw new IllegalStateException(failure.getCause());
     }

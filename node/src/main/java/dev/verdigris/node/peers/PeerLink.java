@@ -24,7 +24,7 @@ public final class PeerLink implements TransportHandler {
   private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
 
   private final Inbox inbox;
-  private final PeerRestartDetector lives = new PeerRestartDetector();
+  private final PeerRestartDetector restartDetector = new PeerRestartDetector();
   private volatile @Nullable SyncSessions sessions;
   private volatile @Nullable QuicTransport transport;
 
@@ -34,16 +34,16 @@ public final class PeerLink implements TransportHandler {
 
   /// Connects this handler to the transport. Bidirectional streams are rejected until this is
   /// called.
-  public void attach(QuicTransport to, SyncSessions with) {
-    transport = to;
-    sessions = with;
+  public void attach(QuicTransport quicTransport, SyncSessions syncSessions) {
+    transport = quicTransport;
+    sessions = syncSessions;
   }
 
   @Override
   public void datagram(InetSocketAddress from, long connection, byte[] payload)
       throws MalformedFrame {
     if (receive(payload, Message.SwimPacket.class) instanceof Message.SwimPacket packet) {
-      heardFrom(packet, connection);
+      onPeerPacket(packet, connection);
       inbox.offer(new Input.Received(packet));
     }
   }
@@ -63,7 +63,7 @@ public final class PeerLink implements TransportHandler {
       throws MalformedFrame {
     try {
       return switch (MessageCodec.decode(
-          FrameCompressor.unpack(frame, WireFormat.PUSH_BYTES_MAX))) {
+          FrameCompressor.decompress(frame, WireFormat.PUSH_BYTES_MAX))) {
         case Decoded.Known<Message>(var message, _) -> {
           if (!expected.isInstance(message)) {
             throw new MalformedFrame("message received on the wrong transport channel");
@@ -83,25 +83,25 @@ public final class PeerLink implements TransportHandler {
   /// A packet proves that its sender is up, so the next message to it need not wait for the
   /// reconnect backoff. If the sender has restarted, the existing connection is dead and is
   /// replaced.
-  private void heardFrom(Message.SwimPacket packet, long connection) {
-    QuicTransport to = transport;
-    if (to == null) {
+  private void onPeerPacket(Message.SwimPacket packet, long connection) {
+    QuicTransport currentTransport = transport;
+    if (currentTransport == null) {
       return;
     }
     InetSocketAddress address = Addresses.socket(packet.sender().address());
-    if (lives.hasRestarted(packet.sender(), connection)) {
-      to.renew(address);
+    if (restartDetector.hasRestarted(packet.sender(), connection)) {
+      currentTransport.renew(address);
     } else {
-      to.retryNow(address);
+      currentTransport.retryNow(address);
     }
   }
 
   @Override
   public void biStream(InetSocketAddress from, BiStream stream)
       throws MalformedFrame, IOException, InterruptedException {
-    SyncSessions serving = sessions;
-    if (serving != null) {
-      serving.accept(stream);
+    SyncSessions currentSessions = sessions;
+    if (currentSessions != null) {
+      currentSessions.accept(stream);
     }
   }
 
@@ -111,24 +111,24 @@ public final class PeerLink implements TransportHandler {
   }
 
   @Override
-  public void unreachable(InetSocketAddress address, Unreachable why) {
+  public void unreachable(InetSocketAddress address, Unreachable failure) {
     LOG.log(
         Level.DEBUG,
         "connection to peer failed address={0} reason={1} detail={2}",
         address,
-        why.reason(),
-        why.detail());
-    inbox.offer(new Input.NotReached(Addresses.of(address), words(why)));
+        failure.reason(),
+        failure.detail());
+    inbox.offer(new Input.NotReached(Addresses.of(address), describe(failure)));
   }
 
-  private static String words(Unreachable why) {
-    return switch (why.reason()) {
+  private static String describe(Unreachable failure) {
+    return switch (failure.reason()) {
       case NO_ANSWER -> "no response; check that the node is running and that UDP traffic is allowed";
       case BAD_CERTIFICATE ->
           "this node rejected the peer's certificate; see certificate-refused in this node's log";
-      case REFUSED -> why.detail();
+      case REFUSED -> failure.detail();
       case SILENT -> "the peer stopped responding";
-      case LOCAL -> "this node cannot send to that address: " + why.detail();
+      case LOCAL -> "this node cannot send to that address: " + failure.detail();
     };
   }
 }

@@ -16,14 +16,14 @@ final class PeerRestartDetector {
   static final int PEERS_MAX = 8_192;
 
   /// @param connection the connection on which this generation was last seen
-  private record Life(Timestamp birth, long connection) {}
+  private record Generation(Timestamp timestamp, long connection) {}
 
-  private final Map<NodeAddress, Life> lives =
+  private final Map<NodeAddress, Generation> generations =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<NodeAddress, Life> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<NodeAddress, Generation> eldest) {
           return size() > PEERS_MAX;
         }
       };
@@ -33,16 +33,16 @@ final class PeerRestartDetector {
   ///
   /// @param connection the connection that delivered the packet; see
   ///     [dev.verdigris.net.TransportHandler#datagram]
-  synchronized boolean hasRestarted(Identity speaker, long connection) {
-    Life before = lives.get(speaker.address());
-    if (before != null
-        && (before.birth.isAfter(speaker.birth())
-            || speaker.birth().equals(before.birth) && connection == before.connection)) {
+  synchronized boolean hasRestarted(Identity sender, long connection) {
+    Generation previous = generations.get(sender.address());
+    if (previous != null
+        && (previous.timestamp.isAfter(sender.birth())
+            || sender.birth().equals(previous.timestamp) && connection == previous.connection)) {
       return false;
     }
-    lives.put(speaker.address(), new Life(speaker.birth(), connection));
-    return before != null
-        && speaker.birth().isAfter(before.birth)
-        && connection != before.connection;
+    generations.put(sender.address(), new Generation(sender.birth(), connection));
+    return previous != null
+        && sender.birth().isAfter(previous.timestamp)
+        && connection != previous.connection;
   }
 }

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Downloads a snapshot of a peer's database for a node that is missing nearly all data. Once the
 /// snapshot is complete and compatible with this node, the node restarts as a new actor and
-/// [installs it][#putInPlace]. Until then, the node serves the data that it has.
+/// [installs it][#install]. Until then, the node serves the data that it has.
 public final class SnapshotReceiver implements AutoCloseable {
   /// A snapshot is requested only if it is at least this many times as large as the local database,
   /// because the local data must be copied into it while the node is stopped.
-  private static final int HELD_PART_MAX = 4;
+  private static final int SIZE_RATIO_MIN = 4;
 
   /// How far a snapshot may exceed its announced size, because the peer continues to write.
   private static final long GROWTH_BYTES_MAX = 64L << 20;
@@ -42,9 +42,9 @@ public final class SnapshotReceiver implements AutoCloseable {
   private final StorageSettings settings;
   private final SchemaReconciler schema;
   private final HybridClock clock;
-  private final Runnable beginAnew;
-  private final Semaphore turn;
-  private volatile boolean isInVain;
+  private final Runnable requestRestart;
+  private final Semaphore transferPermit;
+  private volatile boolean disabled;
   private volatile @Nullable SnapshotStagingArea ready;
 
   /// @param enabled whether snapshots are requested at all @param requestRestart called once a
@@ -53,42 +53,42 @@ public final class SnapshotReceiver implements AutoCloseable {
       StorageSettings settings,
       SchemaReconciler schema,
       HybridClock clock,
-      boolean takes,
-      Runnable beginAnew) {
+      boolean enabled,
+      Runnable requestRestart) {
     this.settings = settings;
     this.schema = schema;
     this.clock = clock;
-    this.beginAnew = beginAnew;
-    this.turn = new Semaphore(1);
-    this.isInVain = !takes;
+    this.requestRestart = requestRestart;
+    this.transferPermit = new Semaphore(1);
+    this.disabled = !enabled;
   }
 
   /// Returns whether to request a snapshot that a peer offers. Runs on a virtual thread.
-  boolean wants(long bytes) throws InterruptedException {
-    if (isInVain
+  boolean shouldRequest(long bytes) throws InterruptedException {
+    if (disabled
         || ready != null
         || !FrameCompressor.isAvailable()
-        || settings.database().toFile().length() > bytes / HELD_PART_MAX) {
+        || settings.database().toFile().length() > bytes / SIZE_RATIO_MIN) {
       return false;
     }
     try {
-      Optional<String> obstacle = SnapshotWork.run(_ -> obstacle(bytes), () -> {});
-      obstacle.ifPresent(
+      Optional<String> declineReason = SnapshotWork.run(_ -> reasonToDecline(bytes), () -> {});
+      declineReason.ifPresent(
           reason ->
               LOG.log(
                   Level.INFO, "declined a snapshot; syncing incrementally instead reason={0}", reason));
-      return obstacle.isEmpty();
+      return declineReason.isEmpty();
     } catch (IOException | SqliteException | IllegalStateException _) {
       return false; // the next write will report the database error
     }
   }
 
-  private Optional<String> obstacle(long bytes) {
+  private Optional<String> reasonToDecline(long bytes) {
     Path database = settings.database();
-    if (!SnapshotSender.isRoomFor(2 * bytes, database)) {
+    if (!SnapshotSender.hasSpaceFor(2 * bytes, database)) {
       return Optional.of("there is not enough free disk space");
     }
-    if (new RetiredDatabases(database).arePending()) {
+    if (new RetiredDatabases(database).hasPendingReplay()) {
       return Optional.of("writes made while this node was offline have not been replayed yet");
     }
     return PeerSnapshot.hasLocal(database)
@@ -97,42 +97,42 @@ public final class SnapshotReceiver implements AutoCloseable {
   }
 
   /// A snapshot that is being downloaded. Not thread-safe.
-  final class Arrival implements AutoCloseable {
+  final class Download implements AutoCloseable {
     private final long bytesMax;
     private long bytes;
-    private @Nullable SnapshotStagingArea passage;
+    private @Nullable SnapshotStagingArea stagingArea;
     private @Nullable OutputStream file;
 
-    Arrival(long offered) {
+    Download(long offered) {
       bytesMax = offered + GROWTH_BYTES_MAX;
     }
 
     /// @param compressed the next part as received; may be empty
-    void add(byte[] packed) throws IOException, MalformedMessage {
+    void add(byte[] compressed) throws IOException, MalformedMessage {
       byte[] part =
-          packed.length == 0
-              ? packed
-              : FrameCompressor.unpackPart(packed, WireFormat.SNAPSHOT_PART_BYTES_MAX);
+          compressed.length == 0
+              ? compressed
+              : FrameCompressor.decompressPart(compressed, WireFormat.SNAPSHOT_PART_BYTES_MAX);
       bytes += part.length;
       if (bytes > bytesMax) {
         throw new IOException("the snapshot is much larger than announced; the limit is " + bytesMax + " bytes");
       }
-      if (passage == null) {
-        if (!turn.tryAcquire()) {
+      if (stagingArea == null) {
+        if (!transferPermit.tryAcquire()) {
           throw new IOException("the node is stopping");
         }
         try {
-          passage =
-              SnapshotStagingArea.beside(
+          stagingArea =
+              SnapshotStagingArea.createFor(
                   settings.database(), SnapshotStagingArea.Direction.FROM_PEER);
-        } catch (BackupRefused another) {
-          throw new IOException(another.getMessage(), another);
+        } catch (BackupRefused conflict) {
+          throw new IOException(conflict.getMessage(), conflict);
         } finally {
-          if (passage == null) {
-            turn.release();
+          if (stagingArea == null) {
+            transferPermit.release();
           }
         }
-        file = Files.newOutputStream(passage.file());
+        file = Files.newOutputStream(stagingArea.file());
       }
       if (file != null) {
         file.write(part);
@@ -143,43 +143,43 @@ public final class SnapshotReceiver implements AutoCloseable {
     ///
     /// @param totalBytes how many bytes the peer has sent; 0 if it withdrew its offer @return
     ///     whether the node will restart from the snapshot
-    boolean end(long all) throws IOException, InterruptedException {
-      SnapshotStagingArea taken = passage;
-      if (all == 0 || all != bytes || taken == null || file == null) {
+    boolean finish(long totalBytes) throws IOException, InterruptedException {
+      SnapshotStagingArea staged = stagingArea;
+      if (totalBytes == 0 || totalBytes != bytes || staged == null || file == null) {
         return false;
       }
       file.close();
-      Optional<String> refusal = SnapshotWork.run(stop -> prepare(taken.file(), stop), () -> {});
-      if (refusal.isPresent()) {
-        isInVain = true;
+      Optional<String> rejection = SnapshotWork.run(stop -> prepare(staged.file(), stop), () -> {});
+      if (rejection.isPresent()) {
+        disabled = true;
         LOG.log(
             Level.WARNING,
             "cannot use the downloaded snapshot; syncing incrementally instead reason={0}",
-            refusal.get());
+            rejection.get());
         return false;
       }
-      ready = taken;
-      passage = null;
-      turn.release();
+      ready = staged;
+      stagingArea = null;
+      transferPermit.release();
       LOG.log(
           Level.INFO,
           "snapshot downloaded; restarting from it as a new actor bytes={0}",
           Long.toString(bytes));
-      beginAnew.run();
+      requestRestart.run();
       return true;
     }
 
     /// Deletes the downloaded data unless the snapshot was accepted.
     @Override
     public void close() throws IOException {
-      SnapshotStagingArea vain = passage;
-      if (vain != null) {
-        passage = null;
-        try (vain;
+      SnapshotStagingArea unused = stagingArea;
+      if (unused != null) {
+        stagingArea = null;
+        try (unused;
             OutputStream _ = file) {
           bytes = 0;
         } finally {
-          turn.release();
+          transferPermit.release();
         }
       }
     }
@@ -188,7 +188,7 @@ public final class SnapshotReceiver implements AutoCloseable {
   /// @return why this node cannot use the snapshot; empty if it is ready
   private Optional<String> prepare(Path snapshot, BooleanSupplier stop) {
     try (Replica replica = PeerSnapshot.receive(snapshot, Stores.newActor(), clock, stop)) {
-      schema.fit(replica);
+      schema.applyTo(replica);
       return Optional.empty();
     } catch (SqliteException | IllegalStateException | SchemaRefused problem) {
       return Optional.of(String.valueOf(problem.getMessage()));
@@ -199,23 +199,23 @@ public final class SnapshotReceiver implements AutoCloseable {
   /// everything that the node has received or written in the meantime. The node must be closed.
   ///
   /// @return false if there was a snapshot and it could not be installed
-  public boolean putInPlace() {
-    SnapshotStagingArea taken = ready;
-    if (taken == null) {
+  public boolean install() {
+    SnapshotStagingArea staged = ready;
+    if (staged == null) {
       return true;
     }
     ready = null;
     Path database = settings.database();
-    try (taken;
+    try (staged;
         DatabaseLock lock = DatabaseLock.takeToReplace(database)) {
       if (PeerSnapshot.hasLocal(database)) {
         throw new IOException(
             "a local-only table, view or trigger was created during the download");
       }
-      try (Replica replica = Replica.open(ReplicaConfig.file(taken.file(), null), clock)) {
+      try (Replica replica = Replica.open(ReplicaConfig.file(staged.file(), null), clock)) {
         PeerSnapshot.takeOver(replica, database);
       }
-      taken.replaceDatabase();
+      staged.replaceDatabase();
       lock.databaseReplaced(settings.liveQueryDirectory());
       return true;
     } catch (IOException | SqliteException | IllegalStateException | BackupRefused problem) {
@@ -242,7 +242,7 @@ public final class SnapshotReceiver implements AutoCloseable {
   /// Waits for a download in progress, which ends with its stream, and rejects further ones.
   @Override
   public void close() {
-    isInVain = true;
-    turn.acquireUninterruptibly();
+    disabled = true;
+    transferPermit.acquireUninterruptibly();
   }
 }

@@ -34,7 +34,7 @@ public final class SnapshotSender implements AutoCloseable {
 
   private final Path database;
   private final Replication store;
-  private final Semaphore turn = new Semaphore(1);
+  private final Semaphore transferPermit = new Semaphore(1);
 
   public SnapshotSender(Path database, Replication store) {
     this.database = database;
@@ -43,34 +43,34 @@ public final class SnapshotSender implements AutoCloseable {
 
   /// Returns the approximate size in bytes of a snapshot taken now, or 0 if none can be offered.
   long offer() {
-    long files =
+    long fileBytes =
         database.toFile().length()
             + database.resolveSibling(database.getFileName() + "-wal").toFile().length();
-    if (files < BYTES_MIN || turn.availablePermits() == 0 || !FrameCompressor.isAvailable()) {
+    if (fileBytes < BYTES_MIN || transferPermit.availablePermits() == 0 || !FrameCompressor.isAvailable()) {
       return 0;
     }
     try {
       long bytes = store.usedBytes();
-      return bytes >= BYTES_MIN && isRoomFor(bytes, database) ? bytes : 0;
+      return bytes >= BYTES_MIN && hasSpaceFor(bytes, database) ? bytes : 0;
     } catch (StoreException | SqliteException _) { // the store is closing or overloaded
       return 0;
     }
   }
 
-  static boolean isRoomFor(long bytes, Path database) {
-    DiskSpace room = DiskSpace.of(database.toFile());
-    return !new DiskSpace(room.freeBytes() - bytes, room.allBytes()).isNearlyFull();
+  static boolean hasSpaceFor(long bytes, Path database) {
+    DiskSpace space = DiskSpace.of(database.toFile());
+    return !new DiskSpace(space.freeBytes() - bytes, space.allBytes()).isNearlyFull();
   }
 
   /// Sends a snapshot, or a message that none is available. Runs on a virtual thread.
   ///
   /// @throws IOException if the stream is closed
-  void give(BiStream to) throws IOException, InterruptedException {
+  void sendSnapshot(BiStream stream) throws IOException, InterruptedException {
     long sent = 0;
-    if (turn.tryAcquire()) {
-      try (SnapshotStagingArea passage =
-          SnapshotStagingArea.beside(database, SnapshotStagingArea.Direction.TO_PEER)) {
-        sent = give(passage.file(), to);
+    if (transferPermit.tryAcquire()) {
+      try (SnapshotStagingArea stagingArea =
+          SnapshotStagingArea.createFor(database, SnapshotStagingArea.Direction.TO_PEER)) {
+        sent = sendSnapshot(stagingArea.file(), stream);
         LOG.log(
             Level.INFO, "sent a database snapshot to a peer bytes={0}", Long.toString(sent));
       } catch (BackupRefused | SqliteException | IllegalStateException problem) {
@@ -79,42 +79,42 @@ public final class SnapshotSender implements AutoCloseable {
             "cannot create a snapshot; the peer will sync incrementally instead reason={0}",
             String.valueOf(problem.getMessage()));
       } finally {
-        turn.release();
+        transferPermit.release();
       }
     }
-    say(to, new SyncMessage.SnapshotDone(sent));
+    write(stream, new SyncMessage.SnapshotDone(sent));
   }
 
-  private long give(Path snapshot, BiStream to) throws IOException, InterruptedException {
+  private long sendSnapshot(Path snapshot, BiStream stream) throws IOException, InterruptedException {
     SnapshotWork.run(
         stop -> {
-          var pauses = new Pauses();
+          var pacer = new Pacer();
           PeerSnapshot.make(
               database,
               snapshot,
               () -> {
-                pauses.take();
+                pacer.pauseIfNeeded();
                 return stop.getAsBoolean();
               });
           return true;
         },
-        () -> say(to, new SyncMessage.SnapshotPart(new byte[0])));
-    return send(snapshot, to);
+        () -> write(stream, new SyncMessage.SnapshotPart(new byte[0])));
+    return sendFile(snapshot, stream);
   }
 
   /// @return the number of uncompressed bytes sent
-  private long send(Path snapshot, BiStream to) throws IOException, InterruptedException {
+  private long sendFile(Path snapshot, BiStream stream) throws IOException, InterruptedException {
     long sent = 0;
     try (InputStream file = Files.newInputStream(snapshot);
-        FrameCompressor packer = new FrameCompressor()) {
-      var pauses = new Pauses();
+        FrameCompressor compressor = new FrameCompressor()) {
+      var pacer = new Pacer();
       var part = new byte[PART_BYTES];
       int length = file.readNBytes(part, 0, PART_BYTES);
       while (length > 0) {
-        var message = new SyncMessage.SnapshotPart(packer.packPart(part, length));
-        pauses.take();
-        say(to, message);
-        pauses.begin();
+        var message = new SyncMessage.SnapshotPart(compressor.compressPart(part, length));
+        pacer.pauseIfNeeded();
+        write(stream, message);
+        pacer.startWork();
         sent += length;
         length = file.readNBytes(part, 0, PART_BYTES);
       }
@@ -122,20 +122,20 @@ public final class SnapshotSender implements AutoCloseable {
     return sent;
   }
 
-  private static void say(BiStream to, SyncMessage message)
+  private static void write(BiStream stream, SyncMessage message)
       throws IOException, InterruptedException {
-    to.write(SyncCodec.encode(message), SyncSessions.WRITE_TIMEOUT);
+    stream.write(SyncCodec.encode(message), SyncSessions.WRITE_TIMEOUT);
   }
 
   /// Inserts pauses that leave most of the CPU to clients while they are writing.
-  private final class Pauses {
-    private final SyncThrottle pace = new SyncThrottle(Runtime.getRuntime().availableProcessors());
+  private final class Pacer {
+    private final SyncThrottle throttle = new SyncThrottle(Runtime.getRuntime().availableProcessors());
     private long workingSince = System.nanoTime();
 
     /// Pauses in proportion to the work done since the last call.
-    void take() {
+    void pauseIfNeeded() {
       long now = System.nanoTime();
-      long pause = pace.pauseAfter(now - workingSince, store.clientWrites(), now);
+      long pause = throttle.pauseAfter(now - workingSince, store.clientWrites(), now);
       if (pause > 0) {
         try {
           Thread.sleep(Duration.ofNanos(pause));
@@ -143,11 +143,11 @@ public final class SnapshotSender implements AutoCloseable {
           Thread.currentThread().interrupt(); // the next blocking call will throw
         }
       }
-      begin();
+      startWork();
     }
 
     /// Restarts the measurement after a wait that does not count as work.
-    void begin() {
+    void startWork() {
       workingSince = System.nanoTime();
     }
   }
@@ -155,6 +155,6 @@ public final class SnapshotSender implements AutoCloseable {
   /// Waits for a transfer in progress, which ends with its stream, and rejects further ones.
   @Override
   public void close() {
-    turn.acquireUninterruptibly();
+    transferPermit.acquireUninterruptibly();
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 final class SnapshotWork {
   /// The interval between keep-alive calls. A peer that receives nothing for much longer aborts the
   /// transfer.
-  static final Duration SIGN_OF_LIFE = Duration.ofSeconds(5);
+  static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(5);
 
   private SnapshotWork() {}
 
@@ -28,20 +28,20 @@ final class SnapshotWork {
 
   /// An action that runs periodically on the calling thread while the task is running.
   @FunctionalInterface
-  interface Meanwhile {
-    void tell() throws IOException, InterruptedException;
+  interface KeepAlive {
+    void send() throws IOException, InterruptedException;
   }
 
-  static <T> T run(Task<T> task, Meanwhile meanwhile) throws IOException, InterruptedException {
+  static <T> T run(Task<T> task, KeepAlive keepAlive) throws IOException, InterruptedException {
     var stopped = new AtomicBoolean();
     var work = new FutureTask<>(() -> task.run(stopped::get));
     Thread worker = Thread.ofPlatform().name("snapshot").start(work);
     try {
       while (true) {
         try {
-          return work.get(SIGN_OF_LIFE.toMillis(), TimeUnit.MILLISECONDS);
+          return work.get(KEEP_ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-          meanwhile.tell();
+          keepAlive.send();
         }
       }
     } catch (ExecutionException failure) {
@@ -52,11 +52,11 @@ final class SnapshotWork {
       }
     } finally {
       stopped.set(true);
-      awaitEnd(worker);
+      joinUninterruptibly(worker);
     }
   }
 
-  private static void awaitEnd(Thread worker) {
+  private static void joinUninterruptibly(Thread worker) {
     boolean interrupted = Thread.interrupted();
     while (worker.isAlive()) {
       try {

@@ -60,8 +60,8 @@ public final class SyncSessions implements AutoCloseable {
   private final QuicTransport transport;
   private final Replication store;
   private final Inbox inbox;
-  private final SnapshotSender giver;
-  private final SnapshotReceiver taker;
+  private final SnapshotSender snapshotSender;
+  private final SnapshotReceiver snapshotReceiver;
   private final Map<SyncId, Session> sessions = new ConcurrentHashMap<>();
   private final AtomicLong accepted = new AtomicLong();
 
@@ -69,13 +69,13 @@ public final class SyncSessions implements AutoCloseable {
       QuicTransport transport,
       Replication store,
       Inbox inbox,
-      SnapshotSender giver,
-      SnapshotReceiver taker) {
+      SnapshotSender snapshotSender,
+      SnapshotReceiver snapshotReceiver) {
     this.transport = transport;
     this.store = store;
     this.inbox = inbox;
-    this.giver = giver;
-    this.taker = taker;
+    this.snapshotSender = snapshotSender;
+    this.snapshotReceiver = snapshotReceiver;
   }
 
   public void open(SyncId id, NodeAddress to, SyncMessage.Start first) {
@@ -88,9 +88,9 @@ public final class SyncSessions implements AutoCloseable {
         .start(
             () -> {
               try (BiStream stream = transport.openBi(address, OPEN_TIMEOUT)) {
-                session.converse(stream);
+                session.run(stream);
               } catch (IOException _) {
-                session.over(SyncEnd.BROKEN);
+                session.reportEnd(SyncEnd.BROKEN);
               } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
               } finally {
@@ -112,8 +112,8 @@ public final class SyncSessions implements AutoCloseable {
     sessions.put(session.id, session);
     try {
       if (inbox.put(
-          new Inbox.Item.ForNode(new Input.SyncAccepted(session.id, start, giver.offer())))) {
-        session.converse(stream);
+          new Inbox.Item.ForNode(new Input.SyncAccepted(session.id, start, snapshotSender.offer())))) {
+        session.run(stream);
       }
     } finally {
       sessions.remove(session.id);
@@ -121,25 +121,25 @@ public final class SyncSessions implements AutoCloseable {
   }
 
   public void send(SyncId id, SyncMessage message) {
-    job(id, new Job.Send(message));
+    enqueue(id, new Job.Send(message));
   }
 
   public void serve(SyncId id, List<Need> needs) {
-    job(id, new Job.Serve(needs));
+    enqueue(id, new Job.Serve(needs));
   }
 
-  public void giveSnapshot(SyncId id) {
-    job(id, new Job.GiveSnapshot());
+  public void sendSnapshot(SyncId id) {
+    enqueue(id, new Job.SendSnapshot());
   }
 
-  public void takeSnapshot(SyncId id, long bytes) {
-    job(id, new Job.TakeSnapshot(bytes));
+  public void requestSnapshot(SyncId id, long bytes) {
+    enqueue(id, new Job.RequestSnapshot(bytes));
   }
 
   public void grant(SyncId id, int bytes) {
     Session session = sessions.get(id);
     if (session != null) {
-      session.granted.release(bytes);
+      session.credit.release(bytes);
     }
   }
 
@@ -150,28 +150,28 @@ public final class SyncSessions implements AutoCloseable {
     if (session == null) {
       return;
     }
-    session.forgotten.set(true);
-    if (end == SyncEnd.TIMED_OUT && session.dialled != null) {
+    session.detached.set(true);
+    if (end == SyncEnd.TIMED_OUT && session.peerAddress != null) {
       // A network path may deliver requests but not responses, for example if it drops all large
       // packets.
-      transport.renew(session.dialled);
+      transport.renew(session.peerAddress);
     }
     switch (end) {
-      case DONE, REJECTED -> job(id, new Job.Finish());
-      case BROKEN, TIMED_OUT, MALFORMED, STORE_FAILED -> session.breakOff();
+      case DONE, REJECTED -> enqueue(id, new Job.Finish());
+      case BROKEN, TIMED_OUT, MALFORMED, STORE_FAILED -> session.abort();
     }
   }
 
-  private void job(SyncId id, Job job) {
+  private void enqueue(SyncId id, Job job) {
     Session session = sessions.get(id);
     if (session != null && !session.jobs.offer(job)) {
-      session.breakOff();
+      session.abort();
     }
   }
 
   private static @Nullable SyncMessage decode(byte[] frame) throws MalformedFrame {
     try {
-      return switch (SyncCodec.decode(FrameCompressor.unpack(frame, WireFormat.SYNC_BYTES_MAX))) {
+      return switch (SyncCodec.decode(FrameCompressor.decompress(frame, WireFormat.SYNC_BYTES_MAX))) {
         case Decoded.Known<SyncMessage>(var message, _) -> message;
         case Decoded.Unknown<SyncMessage> _ -> null;
       };
@@ -185,9 +185,9 @@ public final class SyncSessions implements AutoCloseable {
 
     record Serve(List<Need> needs) implements Job {}
 
-    record GiveSnapshot() implements Job {}
+    record SendSnapshot() implements Job {}
 
-    record TakeSnapshot(long bytes) implements Job {}
+    record RequestSnapshot(long bytes) implements Job {}
 
     record Finish() implements Job {}
   }
@@ -197,13 +197,13 @@ public final class SyncSessions implements AutoCloseable {
     private final SyncId id;
 
     /// The peer's address, or null if the peer opened the session.
-    private final @Nullable InetSocketAddress dialled;
+    private final @Nullable InetSocketAddress peerAddress;
 
     private final ArrayBlockingQueue<Job> jobs = new ArrayBlockingQueue<>(JOBS_MAX);
-    private final Semaphore granted = new Semaphore(Effect.GrantSync.BYTES_AT_START);
+    private final Semaphore credit = new Semaphore(Effect.GrantSync.BYTES_AT_START);
 
     /// Set once the state machine has closed the session or has been notified of its end.
-    private final AtomicBoolean forgotten = new AtomicBoolean();
+    private final AtomicBoolean detached = new AtomicBoolean();
 
     private final AtomicBoolean finished = new AtomicBoolean();
     private final ChunkSize chunkSize = new ChunkSize();
@@ -211,44 +211,44 @@ public final class SyncSessions implements AutoCloseable {
     /// The announced size of the requested snapshot, or 0 if none was requested.
     private volatile long snapshotBytes;
 
-    private volatile boolean brokenOff;
+    private volatile boolean aborted;
     private volatile @Nullable BiStream stream;
     private volatile @Nullable Thread reader;
     private volatile @Nullable Thread writer;
 
-    Session(SyncId id, @Nullable InetSocketAddress dialled) {
+    Session(SyncId id, @Nullable InetSocketAddress peerAddress) {
       this.id = id;
-      this.dialled = dialled;
+      this.peerAddress = peerAddress;
     }
 
     /// Runs the reader and the writer until the session ends.
-    void converse(BiStream open) throws InterruptedException {
+    void run(BiStream open) throws InterruptedException {
       stream = open;
       reader = Thread.currentThread();
-      if (brokenOff) { // aborted while the stream was still being opened
+      if (aborted) { // aborted while the stream was still being opened
         open.reset();
         return;
       }
-      Thread writing =
+      Thread writerThread =
           Thread.ofVirtual().name("sync-write-" + id.number()).unstarted(() -> write(open));
-      writer = writing;
-      writing.start();
+      writer = writerThread;
+      writerThread.start();
       try {
         SyncEnd end = read(open);
-        over(end);
+        reportEnd(end);
         // If the peer closed its side gracefully, send the remaining frames and finish the stream.
         // Otherwise the stream can no longer be written.
         if (end != SyncEnd.DONE || !jobs.offer(new Job.Finish())) {
-          writing.interrupt();
+          writerThread.interrupt();
         }
-        writing.join(WRITE_TIMEOUT);
+        writerThread.join(WRITE_TIMEOUT);
       } catch (InterruptedException interrupted) {
         // If the writer has finished the local side, further frames from the peer are irrelevant.
         if (!finished.get()) {
           throw interrupted;
         }
       } finally {
-        writing.interrupt();
+        writerThread.interrupt();
       }
     }
 
@@ -258,12 +258,12 @@ public final class SyncSessions implements AutoCloseable {
         while (frame != null) {
           SyncMessage message = decode(frame);
           if (message instanceof SyncMessage.Changes changes) {
-            granted.acquire(Effect.GrantSync.costOf(changes));
+            credit.acquire(Effect.GrantSync.costOf(changes));
           }
           if (snapshotBytes > 0) {
             message = readSnapshot(open, message);
           }
-          if (message != null && !tell(new Input.SyncReceived(id, message))) {
+          if (message != null && !submit(new Input.SyncReceived(id, message))) {
             return SyncEnd.DONE;
           }
           frame = open.read(READ_TIMEOUT);
@@ -284,17 +284,17 @@ public final class SyncSessions implements AutoCloseable {
     private @Nullable SyncMessage readSnapshot(BiStream open, @Nullable SyncMessage first)
         throws MalformedFrame, IOException, InterruptedException {
       SyncMessage message = first;
-      try (SnapshotReceiver.Arrival arrival = taker.new Arrival(snapshotBytes)) {
+      try (SnapshotReceiver.Download download = snapshotReceiver.new Download(snapshotBytes)) {
         while (message instanceof SyncMessage.SnapshotPart(var bytes)) {
-          arrival.add(bytes);
+          download.add(bytes);
           byte[] frame = open.read(SNAPSHOT_TIMEOUT);
           message = frame == null ? null : decode(frame);
         }
         snapshotBytes = 0;
-        if (!(message instanceof SyncMessage.SnapshotDone(var all))) {
+        if (!(message instanceof SyncMessage.SnapshotDone(var totalBytes))) {
           throw new MalformedFrame("the snapshot ended without a SnapshotDone message");
         }
-        return arrival.end(all) ? null : new SyncMessage.SnapshotDone(0);
+        return download.finish(totalBytes) ? null : new SyncMessage.SnapshotDone(0);
       } catch (MalformedMessage malformed) {
         throw new MalformedFrame(String.valueOf(malformed.getMessage()));
       } catch (IOException failure) {
@@ -306,13 +306,13 @@ public final class SyncSessions implements AutoCloseable {
       }
     }
 
-    private void askForSnapshot(BiStream open, long bytes)
+    private void requestSnapshotIfUseful(BiStream open, long bytes)
         throws IOException, InterruptedException {
-      if (taker.wants(bytes)) {
+      if (snapshotReceiver.shouldRequest(bytes)) {
         snapshotBytes = bytes;
         open.write(SyncCodec.encode(new SyncMessage.WantSnapshot()), WRITE_TIMEOUT);
       } else {
-        tell(new Input.SyncReceived(id, new SyncMessage.SnapshotDone(0)));
+        submit(new Input.SyncReceived(id, new SyncMessage.SnapshotDone(0)));
       }
     }
 
@@ -322,11 +322,11 @@ public final class SyncSessions implements AutoCloseable {
           switch (jobs.take()) {
             case Job.Send(var message) -> open.write(SyncCodec.encode(message), WRITE_TIMEOUT);
             case Job.Serve(var needs) -> serve(open, needs);
-            case Job.GiveSnapshot _ -> {
-              giver.give(open);
-              tell(new Input.SyncServed(id));
+            case Job.SendSnapshot _ -> {
+              snapshotSender.sendSnapshot(open);
+              submit(new Input.SyncServed(id));
             }
-            case Job.TakeSnapshot(var bytes) -> askForSnapshot(open, bytes);
+            case Job.RequestSnapshot(var bytes) -> requestSnapshotIfUseful(open, bytes);
             case Job.Finish _ -> {
               open.finish();
               finished.set(true);
@@ -336,11 +336,11 @@ public final class SyncSessions implements AutoCloseable {
           }
         }
       } catch (IOException | UncheckedIOException _) {
-        over(SyncEnd.BROKEN);
+        reportEnd(SyncEnd.BROKEN);
         open.reset();
       } catch (RuntimeException failure) { // the local data cannot be read or encoded
         LOG.log(System.Logger.Level.WARNING, "cannot read or encode data for a sync session", failure);
-        over(SyncEnd.STORE_FAILED);
+        reportEnd(SyncEnd.STORE_FAILED);
         open.reset();
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -348,20 +348,20 @@ public final class SyncSessions implements AutoCloseable {
     }
 
     private void serve(BiStream open, List<Need> needs) throws IOException, InterruptedException {
-      try (FrameCompressor packer = open.takesPacked() ? new FrameCompressor() : null) {
-        store.read(needs, new Delivery(open, packer, chunkSize));
+      try (FrameCompressor compressor = open.takesPacked() ? new FrameCompressor() : null) {
+        store.read(needs, new ChangesetWriter(open, compressor, chunkSize));
       }
       open.write(SyncCodec.encode(new SyncMessage.RequestDone()), WRITE_TIMEOUT);
-      tell(new Input.SyncServed(id));
+      submit(new Input.SyncServed(id));
     }
 
-    private boolean tell(Input input) throws InterruptedException {
-      return !forgotten.get() && inbox.put(new Inbox.Item.ForNode(input));
+    private boolean submit(Input input) throws InterruptedException {
+      return !detached.get() && inbox.put(new Inbox.Item.ForNode(input));
     }
 
     /// Notifies the state machine that the session has ended, unless it already knows.
-    private void over(SyncEnd end) {
-      if (forgotten.getAndSet(true)) {
+    private void reportEnd(SyncEnd end) {
+      if (detached.getAndSet(true)) {
         return;
       }
       try {
@@ -372,38 +372,38 @@ public final class SyncSessions implements AutoCloseable {
     }
 
     private void interruptReader() {
-      Thread reading = reader;
-      if (reading != null) {
-        reading.interrupt();
+      Thread readerThread = reader;
+      if (readerThread != null) {
+        readerThread.interrupt();
       }
     }
 
-    private void breakOff() {
-      forgotten.set(true);
-      brokenOff = true;
+    private void abort() {
+      detached.set(true);
+      aborted = true;
       BiStream open = stream;
       if (open != null) {
         open.reset();
       }
-      Thread writing = writer;
-      if (writing != null) {
-        writing.interrupt();
+      Thread writerThread = writer;
+      if (writerThread != null) {
+        writerThread.interrupt();
       }
       interruptReader();
     }
   }
 
   /// Writes changesets to a peer's stream, throttled while clients are writing.
-  private final class Delivery implements ChunkSink {
-    private final BiStream to;
-    private final @Nullable FrameCompressor packer;
+  private final class ChangesetWriter implements ChunkSink {
+    private final BiStream stream;
+    private final @Nullable FrameCompressor compressor;
     private final ChunkSize chunkSize;
-    private final SyncThrottle pace = new SyncThrottle(Runtime.getRuntime().availableProcessors());
+    private final SyncThrottle throttle = new SyncThrottle(Runtime.getRuntime().availableProcessors());
     private long workingSince = System.nanoTime();
 
-    Delivery(BiStream to, @Nullable FrameCompressor packer, ChunkSize chunkSize) {
-      this.to = to;
-      this.packer = packer;
+    ChangesetWriter(BiStream stream, @Nullable FrameCompressor compressor, ChunkSize chunkSize) {
+      this.stream = stream;
+      this.compressor = compressor;
       this.chunkSize = chunkSize;
     }
 
@@ -416,17 +416,17 @@ public final class SyncSessions implements AutoCloseable {
     public void accept(Changeset changeset) {
       try {
         byte[] frame = SyncCodec.encode(new SyncMessage.Changes(changeset));
-        byte[] sent = packer == null ? frame : packer.pack(frame);
+        byte[] sent = compressor == null ? frame : compressor.compress(frame);
         long now = System.nanoTime();
-        long pause = pace.pauseAfter(now - workingSince, store.clientWrites(), now);
+        long pause = throttle.pauseAfter(now - workingSince, store.clientWrites(), now);
         if (pause > 0) {
           Thread.sleep(Duration.ofNanos(pause));
         }
         long sentSince = System.nanoTime();
-        to.write(sent, WRITE_TIMEOUT);
+        stream.write(sent, WRITE_TIMEOUT);
         workingSince = System.nanoTime();
         if (changeset instanceof Changeset.Full full && !full.isWhole()) {
-          chunkSize.took(workingSince - sentSince);
+          chunkSize.recordWriteTime(workingSince - sentSince);
         }
       } catch (IOException failure) {
         throw new UncheckedIOException(failure);
@@ -440,8 +440,8 @@ public final class SyncSessions implements AutoCloseable {
   /// Aborts all sessions, and waits until no snapshot is being sent or received.
   @Override
   public void close() {
-    sessions.values().forEach(Session::breakOff);
-    giver.close();
-    taker.close();
+    sessions.values().forEach(Session::abort);
+    snapshotSender.close();
+    snapshotReceiver.close();
   }
 }

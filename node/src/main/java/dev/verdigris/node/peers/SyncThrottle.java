@@ -4,22 +4,22 @@ package dev.verdigris.node.peers;
 /// downloads gigabytes does not take their CPU time. Without client writes, the session runs at
 /// full speed.
 ///
-/// Each session may use 1/[#SHARE] of the CPUs, including the time spent reading from disk. The
+/// Each session may use 1/[#CPU_SHARE_DIVISOR] of the CPUs, including the time spent reading from disk. The
 /// number of sessions is limited elsewhere. Not thread-safe.
 final class SyncThrottle {
   /// The denominator of a session's share of the CPUs.
-  static final int SHARE = 8;
+  static final int CPU_SHARE_DIVISOR = 8;
 
   /// The minimum work between pauses. Shorter pauses would only add wake-ups.
   static final long WORK_NANOS_MIN = 5_000_000;
 
   /// How long clients count as active after a write.
-  static final long WRITES_LAST_NANOS = 1_000_000_000;
+  static final long CLIENT_ACTIVE_NANOS = 1_000_000_000;
 
   private final int processors;
-  private long worked;
+  private long workedNanos;
   private long writes = -1;
-  private long wroteAt;
+  private long lastWriteNanos;
 
   SyncThrottle(int processors) {
     this.processors = processors;
@@ -30,15 +30,15 @@ final class SyncThrottle {
   ///     long the session must pause, in nanoseconds
   long pauseAfter(long nanos, long clientWrites, long now) {
     if (clientWrites != writes) {
-      wroteAt = writes < 0 ? now - WRITES_LAST_NANOS : now;
+      lastWriteNanos = writes < 0 ? now - CLIENT_ACTIVE_NANOS : now;
       writes = clientWrites;
     }
-    worked += nanos;
-    if (worked < WORK_NANOS_MIN) {
+    workedNanos += nanos;
+    if (workedNanos < WORK_NANOS_MIN) {
       return 0;
     }
-    long rest = Math.max(0, worked * SHARE / processors - worked);
-    worked = 0;
-    return now - wroteAt < WRITES_LAST_NANOS ? rest : 0;
+    long pauseNanos = Math.max(0, workedNanos * CPU_SHARE_DIVISOR / processors - workedNanos);
+    workedNanos = 0;
+    return now - lastWriteNanos < CLIENT_ACTIVE_NANOS ? pauseNanos : 0;
   }
 }

@@ -14,29 +14,29 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
   private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
 
   /// Executes an effect, and ends the actor if the effect announces an event that requires it.
-  void after(Driver driver, Effect effect, long headFound) {
+  void execute(Driver driver, Effect effect, long initialHead) {
     driver.accept(effect);
     if (effect instanceof Effect.Announce(var event)) {
-      told(event, headFound);
+      onEvent(event, initialHead);
     }
   }
 
   /// Ends the actor if `event` requires it.
   ///
   /// @param initialHead the last version that the actor had written when the node started
-  void told(Event event, long headFound) {
+  void onEvent(Event event, long initialHead) {
     if (event instanceof Event.HistoryLost) {
-      endActor(headFound);
+      endActor(initialHead);
       termination.requestActorEnd();
-    } else if (event instanceof Event.LeftBehind(_, _, var fence)) {
+    } else if (event instanceof Event.LeftBehind(_, _, var gcWatermark)) {
       try {
-        lock.leaveBehind(fence);
+        lock.markStale(gcWatermark);
         termination.requestActorEnd();
-      } catch (IOException unwritten) { // the next sync raises the event again
+      } catch (IOException failure) { // the next sync raises the event again
         LOG.log(
             Level.ERROR,
             "the node must restart as a new actor but could not record this in its lock file reason={0}",
-            String.valueOf(unwritten.getMessage()));
+            String.valueOf(failure.getMessage()));
       }
     }
   }
@@ -45,14 +45,14 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
   /// number that peers already have, and would then never be replicated.
   ///
   /// @param lastSafeVersion the last version written before any version number can have been reused
-  private void endActor(long last) {
+  private void endActor(long lastSafeVersion) {
     try {
-      lock.endActor(last);
-    } catch (IOException unwritten) {
+      lock.endActor(lastSafeVersion);
+    } catch (IOException failure) {
       LOG.log(
           Level.ERROR,
           "the node must restart as a new actor but could not record this in its lock file; write any text to DATABASE-lock before starting it again (see docs/operations/recovery.md) reason={0}",
-          String.valueOf(unwritten.getMessage()));
+          String.valueOf(failure.getMessage()));
     }
   }
 

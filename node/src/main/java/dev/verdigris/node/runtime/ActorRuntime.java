@@ -87,15 +87,15 @@ final class ActorRuntime implements NodeContext {
     Path database = settings.storage().database();
     var resets =
         new ActorResetHandler(
-            resources.add("database lock", DatabaseLock.take(database)), termination);
+            resources.add("database lock", DatabaseLock.acquire(database)), termination);
     NativeLibraries.prepare(database);
 
     // The transport is prepared on another thread while this one opens the database.
-    var link = new PeerLink(inbox);
-    var preloader = resources.add("transport preloader", TransportPreloader.begin(gossip, link));
+    var peerLink = new PeerLink(inbox);
+    var preloader = resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
     Store store = storage.store();
-    TransportPreloader.Made preloaded = preloader.get();
+    TransportPreloader.Prepared preloaded = preloader.get();
     transport = resources.add("transport", preloaded.start().listen());
     gossipAddress = Transports.advertised(gossip, transport);
     certificates =
@@ -116,7 +116,7 @@ final class ActorRuntime implements NodeContext {
             "sync sessions",
             new SyncSessions(
                 transport, store, inbox, new SnapshotSender(database, store), snapshotReceiver));
-    link.attach(transport, sessions);
+    peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, termination::fail);
     var driver =
@@ -134,7 +134,7 @@ final class ActorRuntime implements NodeContext {
             inbox,
             () -> new Moment(System.nanoTime()),
             transport.eventLoop(),
-            effect -> resets.after(driver, effect, initialHead),
+            effect -> resets.execute(driver, effect, initialHead),
             termination::fail);
   }
 
@@ -173,7 +173,7 @@ final class ActorRuntime implements NodeContext {
   }
 
   private void startLoop() {
-    storage.retired().goOn(store());
+    storage.retired().resumeReplay(store());
     loop.start();
     resources.add(
         "event loop",
@@ -204,8 +204,8 @@ final class ActorRuntime implements NodeContext {
   }
 
   private static ProtocolConfig protocolConfig(NodeSettings settings) {
-    ProtocolConfig defaults = QueueSizes.OF_PROCESS.fit(ProtocolConfig.DEFAULT);
-    return Transports.fitting(defaults.with(stability(settings.tombstoneGc())), settings.gossip());
+    ProtocolConfig defaults = QueueSizes.OF_PROCESS.scale(ProtocolConfig.DEFAULT);
+    return Transports.adaptProtocolConfig(defaults.with(stability(settings.tombstoneGc())), settings.gossip());
   }
 
   /// The cluster waits for an offline member for as long as any table keeps its tombstones.
@@ -276,7 +276,7 @@ final class ActorRuntime implements NodeContext {
 
   private <T> T inspectNow(BiFunction<NodeStateMachine, Moment, T> query)
       throws InterruptedException {
-    T result = loop.askNow(query);
+    T result = loop.inspectWithTime(query);
     if (result == null) {
       throw new NodeStoppingException();
     }
@@ -374,10 +374,10 @@ final class ActorRuntime implements NodeContext {
         case STORAGE -> store().tune(Stores.config(next.storage(), next.tombstoneGc()));
         case SCHEMA -> schema().use(next.schema());
         case PROTOCOL -> tuneProtocols(protocolConfig(next));
-        case COMPRESSION -> transport.takePacked(Transports.takesPacked(gossip));
+        case COMPRESSION -> transport.takePacked(Transports.acceptsCompression(gossip));
         case TRANSPORT -> transport.tune(Transports.config(gossip));
-        case CERTIFICATES -> certificates.use(gossip.tls());
-        case BOOTSTRAP -> bootstrap.use(gossip.bootstrap());
+        case CERTIFICATES -> certificates.reconfigure(gossip.tls());
+        case BOOTSTRAP -> bootstrap.setPeers(gossip.bootstrap());
         case MEMBER_ID -> {
           memberId = gossip.memberId();
           submit(new Input.MoveTo(new ClusterId(store().clusterId(), gossip.memberId())));
@@ -389,7 +389,7 @@ final class ActorRuntime implements NodeContext {
   }
 
   private void tuneProtocols(ProtocolConfig config) throws InterruptedException {
-    loop.ask(
+    loop.inspect(
         machine -> {
           machine.tune(config);
           return true;

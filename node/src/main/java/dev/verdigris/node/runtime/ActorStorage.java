@@ -56,9 +56,9 @@ record ActorStorage(
                 clock,
                 new StoreEvents(publisher, inbox, resets)));
     opened.set(store);
-    if (lock.fence() > 0) {
+    if (lock.gcWatermark() > 0) {
       // A stale node joins again, and must not accept changes from other stale nodes.
-      store.keep(TombstoneGcState.joining(lock.fence(), Instant.now().getEpochSecond()));
+      store.keep(TombstoneGcState.joining(lock.gcWatermark(), Instant.now().getEpochSecond()));
     }
     long initialHead =
         store.books().getOrDefault(store.actor(), ActorVersions.EMPTY).head().value();
@@ -79,13 +79,13 @@ record ActorStorage(
       throws IOException {
     SnapshotStagingArea.clear(settings.database());
     var retired = new RetiredDatabases(settings.database());
-    if (lock.fence() > 0) {
-      retired.setAside();
+    if (lock.gcWatermark() > 0) {
+      retired.retireCurrent();
       LiveQueries.forget(settings.liveQueryDirectory());
     } else if (lock.actorEnded()) {
-      Stores.takeIdentity(settings.database(), lock.lastOfEnded());
+      Stores.assignNewActor(settings.database(), lock.lastVersionOfEndedActor());
     }
-    lock.nodeRuns();
+    lock.markRunning();
     return retired;
   }
 }

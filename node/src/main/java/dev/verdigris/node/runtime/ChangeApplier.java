@@ -85,7 +85,7 @@ final class ChangeApplier {
           parked.reason());
     }
     try {
-      inbox.applied(new Input.Applied(result.books(), result.hasParked()));
+      inbox.putApplied(new Input.Applied(result.books(), result.hasParked()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

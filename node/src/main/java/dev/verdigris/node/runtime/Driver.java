@@ -32,16 +32,16 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final QuicTransport transport;
   private final SyncSessions sessions;
   private final Store store;
-  private final LocalChangePublisher producer;
+  private final LocalChangePublisher publisher;
   private final Bootstrap bootstrap;
   private final Inbox inbox;
   private final ChangeApplier applier;
-  private final RetiredDatabases former;
-  private final DropLogAggregator announcer =
-      new DropLogAggregator(System::nanoTime, EventLogger::tell);
+  private final RetiredDatabases retiredDatabases;
+  private final DropLogAggregator eventLog =
+      new DropLogAggregator(System::nanoTime, EventLogger::log);
 
   /// Created on the first send to a peer that accepts compressed frames.
-  private @Nullable FrameCompressor packer;
+  private @Nullable FrameCompressor compressor;
 
   /// The targets of effects that involve peers.
   record Network(QuicTransport transport, SyncSessions sessions, Bootstrap bootstrap) {}
@@ -54,8 +54,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     this.sessions = network.sessions();
     this.bootstrap = network.bootstrap();
     this.store = storage.store();
-    this.producer = storage.publisher();
-    this.former = storage.retired();
+    this.publisher = storage.publisher();
+    this.retiredDatabases = storage.retired();
     this.applier = applier;
     this.inbox = inbox;
   }
@@ -70,28 +70,28 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
       case Effect.SendSync(var id, var message) -> sessions.send(id, message);
       case Effect.Serve(var id, var needs) -> sessions.serve(id, needs);
-      case Effect.GiveSnapshot(var id) -> sessions.giveSnapshot(id);
-      case Effect.TakeSnapshot(var id, var bytes) -> sessions.takeSnapshot(id, bytes);
+      case Effect.GiveSnapshot(var id) -> sessions.sendSnapshot(id);
+      case Effect.TakeSnapshot(var id, var bytes) -> sessions.requestSnapshot(id, bytes);
       case Effect.GrantSync(var id, var bytes) -> sessions.grant(id, bytes);
       case Effect.CloseSync(var id, var end) -> sessions.close(id, end);
-      case Effect.ProduceAgain(var own) -> producer.again(own);
+      case Effect.ProduceAgain(var version) -> publisher.republishLastChunk(version);
       case Effect.ResolveBootstrap _ ->
-          Thread.ofVirtual().name("bootstrap").start(() -> tell(bootstrap.resolve()));
+          Thread.ofVirtual().name("bootstrap").start(() -> submit(bootstrap.resolve()));
       case Effect.Remember(var members) ->
-          Thread.ofVirtual().name("save-members").start(() -> remember(members));
-      case Effect.KeepStanding(var standing) ->
-          Thread.ofVirtual().name("save-gc-state").start(() -> keep(standing));
+          Thread.ofVirtual().name("save-members").start(() -> saveMembers(members));
+      case Effect.KeepStanding(var gcState) ->
+          Thread.ofVirtual().name("save-gc-state").start(() -> saveGcState(gcState));
       case Effect.Forget(var before) -> store.forget(before);
       case Effect.BeginLives(var from) ->
-          Thread.ofVirtual().name("raise-causal-length").start(() -> beginLives(from));
+          Thread.ofVirtual().name("raise-causal-length").start(() -> raiseInitialCausalLength(from));
       case Effect.Joined _ ->
-          Thread.ofPlatform().name("replay-writes").start(() -> former.writeAgain(store));
+          Thread.ofPlatform().name("replay-writes").start(() -> retiredDatabases.replayWrites(store));
       case Effect.Announce(var event) -> {
-        announcer.tell(event);
-        if (event instanceof Event.ClockBehind(var peer, var by)) {
-          applier.lag().behind(peer, by);
+        eventLog.accept(event);
+        if (event instanceof Event.ClockBehind(var peer, var offset)) {
+          applier.lag().setClockOffset(peer, offset);
         } else if (event instanceof Event.MemberUp) {
-          producer.peerIsUp();
+          publisher.onPeerUp();
         }
       }
       case Effect.StartTimer _, Effect.StopTimer _ ->
@@ -115,25 +115,25 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       return;
     }
     InetSocketAddress address = Addresses.socket(to);
-    transport.sendUni(address, transport.takesPacked(address) ? packed(frame) : frame);
+    transport.sendUni(address, transport.takesPacked(address) ? compress(frame) : frame);
   }
 
-  private byte[] packed(byte[] frame) {
-    if (packer == null) {
-      packer = new FrameCompressor();
+  private byte[] compress(byte[] frame) {
+    if (compressor == null) {
+      compressor = new FrameCompressor();
     }
-    return packer.pack(frame);
+    return compressor.compress(frame);
   }
 
   /// Must be called after the event loop has ended.
   @Override
   public void close() {
-    if (packer != null) {
-      packer.close();
+    if (compressor != null) {
+      compressor.close();
     }
   }
 
-  private void remember(List<RememberedMember> members) {
+  private void saveMembers(List<RememberedMember> members) {
     try {
       store.remember(members);
     } catch (StoreException failure) {
@@ -141,9 +141,9 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     }
   }
 
-  private void keep(TombstoneGcState standing) {
+  private void saveGcState(TombstoneGcState gcState) {
     try {
-      store.keep(standing);
+      store.keep(gcState);
     } catch (StoreException failure) {
       LOG.log(
           Level.WARNING,
@@ -152,15 +152,15 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     }
   }
 
-  private void beginLives(long from) {
+  private void raiseInitialCausalLength(long from) {
     try {
-      tell(new Input.LivesBegin(store.beginLives(from)));
+      submit(new Input.LivesBegin(store.beginLives(from)));
     } catch (StoreException failure) { // the next sync triggers a retry
       LOG.log(Level.WARNING, "cannot raise the initial causal length, so the node has not joined yet; the next sync will retry reason={0}", failure.getMessage());
     }
   }
 
-  private void tell(Input input) {
+  private void submit(Input input) {
     try {
       inbox.put(new Inbox.Item.ForNode(input));
     } catch (InterruptedException _) {

@@ -9,14 +9,14 @@ import java.util.function.LongSupplier;
 
 /// Forwards events, but aggregates those for dropped changesets, which a full queue produces
 /// hundreds of times per second. The first drop is forwarded immediately. Further drops within
-/// [#PAUSE] are summed and forwarded with the first event after that interval; the periodic sync
+/// [#INTERVAL] are summed and forwarded with the first event after that interval; the periodic sync
 /// guarantees such an event. Not thread-safe.
 final class DropLogAggregator {
-  static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private final LongSupplier nanoClock;
   private final Consumer<Event> out;
-  private final Map<Event.Queue, Integer> untold = new EnumMap<>(Event.Queue.class);
+  private final Map<Event.Queue, Integer> unreported = new EnumMap<>(Event.Queue.class);
   private long nextNanos;
 
   /// @param nanoClock a monotonic clock, in nanoseconds
@@ -26,17 +26,17 @@ final class DropLogAggregator {
     this.nextNanos = nanoClock.getAsLong();
   }
 
-  void tell(Event event) {
+  void accept(Event event) {
     if (event instanceof Event.ChangesDropped(var queue, var count)) {
-      untold.merge(queue, count, Integer::sum);
+      unreported.merge(queue, count, Integer::sum);
     } else {
       out.accept(event);
     }
     long now = nanoClock.getAsLong();
-    if (!untold.isEmpty() && now - nextNanos >= 0) {
-      untold.forEach((queue, count) -> out.accept(new Event.ChangesDropped(queue, count)));
-      untold.clear();
-      nextNanos = now + PAUSE.toNanos();
+    if (!unreported.isEmpty() && now - nextNanos >= 0) {
+      unreported.forEach((queue, count) -> out.accept(new Event.ChangesDropped(queue, count)));
+      unreported.clear();
+      nextNanos = now + INTERVAL.toNanos();
     }
   }
 }

@@ -21,13 +21,13 @@ final class EventLogger {
 
   private EventLogger() {}
 
-  static void tell(Event event) {
+  static void log(Event event) {
     switch (event) {
-      case Event.MemberUp(var member) -> LOG.log(Level.INFO, "member up {0}", of(member));
+      case Event.MemberUp(var member) -> LOG.log(Level.INFO, "member up {0}", memberFields(member));
       case Event.MemberSuspected(var member, var accusers) ->
-          LOG.log(Level.INFO, "member suspected {0} by={1}", of(member), accusers);
+          LOG.log(Level.INFO, "member suspected {0} by={1}", memberFields(member), accusers);
       case Event.MemberDown(var member, var reason) ->
-          LOG.log(Level.INFO, "member down {0} reason={1}", of(member), reason);
+          LOG.log(Level.INFO, "member down {0} reason={1}", memberFields(member), reason);
       case Event.SuspicionRefuted(var incarnation) ->
           LOG.log(
               Level.INFO, "refuted a suspicion that this node is down incarnation={0}", incarnation);
@@ -35,13 +35,13 @@ final class EventLogger {
           LOG.log(
               Level.WARNING,
               "rejoined the cluster because peers declared this node down or a rejoin was requested {0} cluster={1}",
-              of(self),
+              memberFields(self),
               self.cluster().toString());
       case Event.ActorShared(var other) ->
           LOG.log(
               Level.ERROR,
               "another node is using the same actor ID on a copy of this database, and peers accept writes from only one of the two; stop the copy (see docs/operations/recovery.md) {0}",
-              of(other));
+              memberFields(other));
       case Event.Left _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
           LOG.log(
@@ -60,8 +60,8 @@ final class EventLogger {
               end,
               changesets);
       case Event.ClockDrift(var peer, var peerTime) ->
-          ahead(peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
-      case Event.ClockBehind(var peer, var by) -> behind(peer, by);
+          logPeerClockAhead(peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
+      case Event.ClockBehind(var peer, var offset) -> logPeerClockBehind(peer, offset);
       case Event.OwnClockWrong(var ahead) ->
           LOG.log(
               Level.ERROR,
@@ -74,18 +74,18 @@ final class EventLogger {
               "the system clock moved back by more than a year, and the node reset its own clock to match; peers will accept the node if the new time is correct from={0} to={1}",
               date(from),
               date(to));
-      case Event.ClockUnset(var shown) ->
+      case Event.ClockUnset(var systemTime) ->
           LOG.log(
               Level.ERROR,
               "the system clock is not set; the node ignores its peers until the clock is corrected clock={0}",
-              date(shown));
-      case Event.HistoryLost(var peer, var theirs, var ours) ->
+              date(systemTime));
+      case Event.HistoryLost(var peer, var peerVersion, var localVersion) ->
           LOG.log(
               Level.ERROR,
               "a peer has versions of this actor that the local database lacks, so the database is an old copy or has lost transactions; restarting as a new actor (see docs/operations/recovery.md) peer={0} peer_version={1} local_version={2}",
               peer,
-              Long.toString(theirs.value()),
-              Long.toString(ours.value()));
+              Long.toString(peerVersion.value()),
+              Long.toString(localVersion.value()));
       case Event.LeftBehind(var peer, var unsent, _) ->
           LOG.log(
               Level.WARNING,
@@ -97,32 +97,32 @@ final class EventLogger {
               Level.WARNING,
               "a peer reports that this node is stale (offline for longer than the tombstone retention); changes from that peer are ignored until a second member confirms it, and this node then resets itself automatically. Start another member or, if there is none, stop this node, move its database away and start it again peer={0}",
               peer);
-      case Event.Unreachable(var whom, var since, var why) ->
+      case Event.Unreachable(var address, var since, var reason) ->
           LOG.log(
               Level.WARNING,
               "peer unreachable address={0} seconds={2} reason={1}",
-              whom,
-              why,
+              address,
+              reason,
               seconds(since.toMillis()));
-      case Event.ReachedAgain(var whom, var after) ->
+      case Event.ReachedAgain(var address, var after) ->
           LOG.log(
               Level.INFO,
               "peer reachable again address={0} seconds={1}",
-              whom,
+              address,
               seconds(after.toMillis()));
-      case Event.Alone(var since, var tried) ->
+      case Event.Alone(var since, var attempts) ->
           LOG.log(
               Level.WARNING,
               "this node is isolated: it has not found any peer seconds={1} attempts={0}",
-              tried.stream().map(EventLogger::outcome).collect(Collectors.joining("; ")),
+              attempts.stream().map(EventLogger::describeAttempt).collect(Collectors.joining("; ")),
               seconds(since.toMillis()));
     }
   }
 
-  private static String outcome(Event.Attempt attempt) {
-    String why = attempt.why();
-    if (why != null) {
-      return attempt.whom() + ": " + why;
+  private static String describeAttempt(Event.Attempt attempt) {
+    String reason = attempt.why();
+    if (reason != null) {
+      return attempt.whom() + ": " + reason;
     }
     return attempt.whom()
         + (attempt.answers()
@@ -130,27 +130,27 @@ final class EventLogger {
             : ": no response yet");
   }
 
-  private static void ahead(ActorId peer, Duration by) {
+  private static void logPeerClockAhead(ActorId peer, Duration offset) {
     LOG.log(
         Level.WARNING,
-        by.compareTo(YEAR) < 0
+        offset.compareTo(YEAR) < 0
             ? "peer clock is ahead of the local clock peer={0} seconds={1}"
             : "peer clock is more than a year ahead of the local clock, so the peer is not accepted as a member; correct whichever clock is wrong peer={0} seconds={1}",
         peer,
-        seconds(by.toMillis()));
+        seconds(offset.toMillis()));
   }
 
-  private static void behind(ActorId peer, Duration by) {
-    if (by.isZero()) {
+  private static void logPeerClockBehind(ActorId peer, Duration offset) {
+    if (offset.isZero()) {
       LOG.log(Level.INFO, "peer clock is back in sync peer={0}", peer);
     } else {
       LOG.log(
           Level.WARNING,
-          by.compareTo(YEAR) < 0
+          offset.compareTo(YEAR) < 0
               ? "peer clock is behind the local clock peer={0} seconds={1}"
               : "peer clock is more than a year behind the local clock, so the peer ignores this node; correct whichever clock is wrong peer={0} seconds={1}",
           peer,
-          seconds(by.toMillis()));
+          seconds(offset.toMillis()));
     }
   }
 
@@ -163,7 +163,7 @@ final class EventLogger {
     return BigDecimal.valueOf(millis, 3).toPlainString();
   }
 
-  private static String of(Identity member) {
+  private static String memberFields(Identity member) {
     return "actor=" + member.actor() + " address=" + member.address();
   }
 }

@@ -80,7 +80,7 @@ public final class NodeSupervisor implements AutoCloseable {
       }
       current.close();
       // If a snapshot could not be installed, the next one would fail for the same reason.
-      boolean acceptsSnapshots = current.snapshotReceiver().putInPlace();
+      boolean acceptsSnapshots = current.snapshotReceiver().install();
       current = ActorRuntime.start(hooks.settingsForRestart(settings), hooks, acceptsSnapshots);
       return true;
     }

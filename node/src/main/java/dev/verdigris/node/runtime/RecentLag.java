@@ -18,18 +18,18 @@ final class RecentLag {
   static final int SLICES = 5;
 
   /// Buckets per doubling.
-  private static final int STEPS = 8;
+  private static final int BUCKETS_PER_DOUBLING = 8;
 
   private static final int DOUBLINGS = 42; // from 1 microsecond to 50 days
 
   private final LongSupplier nanoClock;
   private final long startNanos;
-  private final int[][] counts = new int[SLICES][STEPS * DOUBLINGS];
+  private final int[][] counts = new int[SLICES][BUCKETS_PER_DOUBLING * DOUBLINGS];
   private final long[] slices = new long[SLICES];
 
   /// How far each actor's clock is behind the local clock. Bounded by the number of actors for
   /// which the state machine reports an offset.
-  private final Map<ActorId, Duration> behind = new HashMap<>();
+  private final Map<ActorId, Duration> clockOffsets = new HashMap<>();
 
   /// @param nanoClock a monotonic clock, in nanoseconds
   RecentLag(LongSupplier nanoClock) {
@@ -39,60 +39,60 @@ final class RecentLag {
 
   /// Records how far an actor's clock is behind the local clock, which makes its changes appear
   /// older than they are.
-  synchronized void behind(ActorId actor, Duration by) {
-    if (by.isZero()) {
-      behind.remove(actor);
+  synchronized void setClockOffset(ActorId actor, Duration offset) {
+    if (offset.isZero()) {
+      clockOffsets.remove(actor);
     } else {
-      behind.put(actor, by);
+      clockOffsets.put(actor, offset);
     }
   }
 
   /// @param apparentLag the local time minus the change's timestamp; a negative value, caused by a
   ///     clock that is ahead, counts as zero @return the lag, corrected for the actor's known clock
   ///     offset
-  synchronized Duration add(ActorId actor, Duration byClocks) {
-    Duration lag = byClocks.minus(behind.getOrDefault(actor, Duration.ZERO));
-    slice(now())[step(lag)]++;
+  synchronized Duration add(ActorId actor, Duration apparentLag) {
+    Duration lag = apparentLag.minus(clockOffsets.getOrDefault(actor, Duration.ZERO));
+    histogramOf(currentSlice())[bucketOf(lag)]++;
     return lag.isNegative() ? Duration.ZERO : lag;
   }
 
   /// Returns the number of the current time slice, starting at 0.
-  private long now() {
+  private long currentSlice() {
     return (nanoClock.getAsLong() - startNanos) / SLICE.toNanos();
   }
 
-  private int[] slice(long slice) {
-    int at = (int) (slice % SLICES);
-    if (slices[at] != slice) {
-      slices[at] = slice;
-      Arrays.fill(counts[at], 0);
+  private int[] histogramOf(long slice) {
+    int index = (int) (slice % SLICES);
+    if (slices[index] != slice) {
+      slices[index] = slice;
+      Arrays.fill(counts[index], 0);
     }
-    return counts[at];
+    return counts[index];
   }
 
-  private static int step(Duration lag) {
+  private static int bucketOf(Duration lag) {
     double micros = Math.max(1, lag.toNanos() / 1e3);
-    return Math.min((int) (Math.log(micros) / Math.log(2) * STEPS), STEPS * DOUBLINGS - 1);
+    return Math.min((int) (Math.log(micros) / Math.log(2) * BUCKETS_PER_DOUBLING), BUCKETS_PER_DOUBLING * DOUBLINGS - 1);
   }
 
   /// Returns the 99th percentile, overestimated by at most 10 %, or null if there are no samples.
   synchronized @Nullable Duration p99() {
-    long newest = now();
-    var sums = new long[STEPS * DOUBLINGS];
-    long all = 0;
+    long newest = currentSlice();
+    var sums = new long[BUCKETS_PER_DOUBLING * DOUBLINGS];
+    long total = 0;
     for (int slice = 0; slice < SLICES; slice++) {
       if (slices[slice] > newest - SLICES) {
-        for (int step = 0; step < sums.length; step++) {
-          sums[step] += counts[slice][step];
-          all += counts[slice][step];
+        for (int bucket = 0; bucket < sums.length; bucket++) {
+          sums[bucket] += counts[slice][bucket];
+          total += counts[slice][bucket];
         }
       }
     }
-    long left = (all * 99 + 99) / 100;
-    for (int step = 0; step < sums.length && all > 0; step++) {
-      left -= sums[step];
-      if (left <= 0) {
-        double micros = Math.pow(2, (step + 1.0) / STEPS);
+    long remaining = (total * 99 + 99) / 100;
+    for (int bucket = 0; bucket < sums.length && total > 0; bucket++) {
+      remaining -= sums[bucket];
+      if (remaining <= 0) {
+        double micros = Math.pow(2, (bucket + 1.0) / BUCKETS_PER_DOUBLING);
         return Duration.ofNanos(Math.round(micros * 1e3));
       }
     }

@@ -7,7 +7,7 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.StoreListener;
 
 /// Forwards the store's notifications to the publisher, the event loop and the reset handler.
-record StoreEvents(LocalChangePublisher producer, Inbox inbox, ActorResetHandler end)
+record StoreEvents(LocalChangePublisher publisher, Inbox inbox, ActorResetHandler resets)
     implements StoreListener {
   @Override
   public void livesBegin(long from) {
@@ -20,7 +20,7 @@ record StoreEvents(LocalChangePublisher producer, Inbox inbox, ActorResetHandler
 
   @Override
   public void committed(Commit commit) {
-    producer.committed(commit);
+    publisher.committed(commit);
   }
 
   @Override
@@ -30,6 +30,6 @@ record StoreEvents(LocalChangePublisher producer, Inbox inbox, ActorResetHandler
 
   @Override
   public void stopped(Throwable cause) {
-    end.storeStopped(cause);
+    resets.storeStopped(cause);
   }
 }

@@ -23,8 +23,8 @@ public final class ChangeSamples {
   ///
   /// @param directory created if it does not exist @param limit the maximum number of transactions;
   ///     the most recent ones are used @return the number of files written
-  public static int write(Path database, Path folder, int limit) throws IOException {
-    Files.createDirectories(folder);
+  public static int write(Path database, Path directory, int limit) throws IOException {
+    Files.createDirectories(directory);
     Map<Transaction, Integer> chunks = new HashMap<>();
     try {
       LatestChanges.read(
@@ -35,7 +35,7 @@ public final class ChangeSamples {
                 chunks.merge(new Transaction(changes.actor(), changes.version()), 1, Integer::sum)
                     - 1;
             Path file =
-                folder.resolve(
+                directory.resolve(
                     "%s_%d_%d.bin".formatted(changes.actor(), changes.version().value(), chunk));
             try {
               Files.write(file, SyncCodec.encode(new SyncMessage.Changes(changes)));

@@ -29,36 +29,36 @@ import org.jspecify.annotations.Nullable;
 /// operator.
 public final class DatabaseLock implements AutoCloseable {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-  private static final int NOTE_BYTES_MAX = 64;
-  private static final String ENDED = "the actor ended after version ";
-  private static final Pattern ENDED_AFTER = Pattern.compile(ENDED + "(\\d{1,18})\\.");
+  private static final int CONTENT_BYTES_MAX = 64;
+  private static final String ENDED_PREFIX = "the actor ended after version ";
+  private static final Pattern ENDED_PATTERN = Pattern.compile(ENDED_PREFIX + "(\\d{1,18})\\.");
 
-  private static final String LEFT_BEHIND = "the database is behind the fence ";
-  private static final Pattern BEHIND = Pattern.compile(LEFT_BEHIND + "(\\d{1,18})\\.");
+  private static final String STALE_PREFIX = "the database is behind the fence ";
+  private static final Pattern STALE_PATTERN = Pattern.compile(STALE_PREFIX + "(\\d{1,18})\\.");
 
   private final FileChannel file;
 
   /// If the database path is a symbolic link, a second lock next to its target, so that no other
   /// path bypasses the lock.
-  private final @Nullable FileChannel behindLink;
+  private final @Nullable FileChannel linkTargetLock;
 
   private final boolean actorEnded;
-  private final long fence;
-  private final long lastOfEnded;
-  private volatile boolean endsInOrder;
+  private final long gcWatermark;
+  private final long lastVersionOfEndedActor;
+  private volatile boolean clearOnClose;
 
-  private DatabaseLock(FileChannel file, @Nullable FileChannel behindLink, String boot)
+  private DatabaseLock(FileChannel file, @Nullable FileChannel linkTargetLock, String bootId)
       throws IOException {
     this.file = file;
-    this.behindLink = behindLink;
-    var found = ByteBuffer.allocate(NOTE_BYTES_MAX);
-    file.read(found, 0);
-    String before = new String(found.array(), 0, found.position(), StandardCharsets.UTF_8);
-    Matcher ended = ENDED_AFTER.matcher(before);
-    this.lastOfEnded = ended.lookingAt() ? Long.parseLong(ended.group(1)) : Long.MAX_VALUE;
-    Matcher behind = BEHIND.matcher(before);
-    this.fence = behind.lookingAt() ? Long.parseLong(behind.group(1)) : 0;
-    this.actorEnded = !before.isEmpty() && !before.equals(boot);
+    this.linkTargetLock = linkTargetLock;
+    var buffer = ByteBuffer.allocate(CONTENT_BYTES_MAX);
+    file.read(buffer, 0);
+    String content = new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
+    Matcher ended = ENDED_PATTERN.matcher(content);
+    this.lastVersionOfEndedActor = ended.lookingAt() ? Long.parseLong(ended.group(1)) : Long.MAX_VALUE;
+    Matcher stale = STALE_PATTERN.matcher(content);
+    this.gcWatermark = stale.lookingAt() ? Long.parseLong(stale.group(1)) : 0;
+    this.actorEnded = !content.isEmpty() && !content.equals(bootId);
   }
 
   /// Returns whether the node must start as a new actor, because the host went down while a node
@@ -68,38 +68,38 @@ public final class DatabaseLock implements AutoCloseable {
     return actorEnded;
   }
 
-  /// Returns the tombstone GC watermark recorded by [#leaveBehind], or 0 if the database is not
+  /// Returns the tombstone GC watermark recorded by [#markStale], or 0 if the database is not
   /// stale.
-  public long fence() {
-    return fence;
+  public long gcWatermark() {
+    return gcWatermark;
   }
 
   /// Returns the last version that remains attributed to the ended actor, or [Long#MAX_VALUE] if
   /// all of its versions do.
-  public long lastOfEnded() {
-    return lastOfEnded;
+  public long lastVersionOfEndedActor() {
+    return lastVersionOfEndedActor;
   }
 
   /// Records that a node is using the database until this lock is closed.
-  public void nodeRuns() throws IOException {
+  public void markRunning() throws IOException {
     write(boot());
-    endsInOrder = true;
+    clearOnClose = true;
   }
 
   /// Makes the next node on this database start as a new actor. Thread-safe.
   ///
-  /// @param lastVersion see [#lastOfEnded]
-  public void endActor(long last) throws IOException {
-    endsInOrder = false;
-    write(ENDED + last + '.');
+  /// @param lastVersion see [#lastVersionOfEndedActor]
+  public void endActor(long lastVersion) throws IOException {
+    clearOnClose = false;
+    write(ENDED_PREFIX + lastVersion + '.');
   }
 
   /// Marks the database as stale, so that the next node starts with an empty one. Thread-safe.
   ///
   /// @param peerGcWatermark see [dev.verdigris.protocol.GcWatermarks#gcWatermark]
-  public void leaveBehind(long peersFence) throws IOException {
-    endsInOrder = false;
-    write(LEFT_BEHIND + peersFence + '.');
+  public void markStale(long peerGcWatermark) throws IOException {
+    clearOnClose = false;
+    write(STALE_PREFIX + peerGcWatermark + '.');
   }
 
   /// Writes before truncating, because an empty file would indicate a clean shutdown.
@@ -119,24 +119,24 @@ public final class DatabaseLock implements AutoCloseable {
   ///
   /// @param liveQueryDirectory the stored live query results, which belong to the previous database
   ///     and are deleted
-  public void databaseReplaced(Path liveResults) throws IOException {
-    LiveQueries.forget(liveResults);
-    endsInOrder = true;
+  public void databaseReplaced(Path liveQueryDirectory) throws IOException {
+    LiveQueries.forget(liveQueryDirectory);
+    clearOnClose = true;
   }
 
   /// Locks a database that is about to be replaced.
   ///
   /// @throws IOException if a node is using the database, or its directory is not writable
   public static DatabaseLock takeToReplace(Path database) throws IOException {
-    return take(database, "stop it first");
+    return acquire(database, "stop it first");
   }
 
   /// @throws IOException if another node is using the database, or its directory is not writable
-  public static DatabaseLock take(Path database) throws IOException {
-    return take(database, "stop it, or set a different db.path for this node");
+  public static DatabaseLock acquire(Path database) throws IOException {
+    return acquire(database, "stop it, or set a different db.path for this node");
   }
 
-  private static DatabaseLock take(Path database, String advice) throws IOException {
+  private static DatabaseLock acquire(Path database, String advice) throws IOException {
     Path path = database.toAbsolutePath();
     if (Files.isDirectory(path)) {
       throw new IOException(
@@ -144,19 +144,19 @@ public final class DatabaseLock implements AutoCloseable {
     }
     FileChannel file = lock(path, advice);
     try {
-      return new DatabaseLock(file, lockBehindLink(path, advice), boot());
+      return new DatabaseLock(file, lockLinkTarget(path, advice), boot());
     } catch (IOException failure) {
       file.close();
       throw failure;
     }
   }
 
-  private static @Nullable FileChannel lockBehindLink(Path path, String advice) throws IOException {
+  private static @Nullable FileChannel lockLinkTarget(Path path, String advice) throws IOException {
     if (!Files.exists(path)) {
       return null;
     }
     Path real = path.toRealPath();
-    boolean isLocked = Files.exists(fileOf(real)) && Files.isSameFile(fileOf(real), fileOf(path));
+    boolean isLocked = Files.exists(lockFileOf(real)) && Files.isSameFile(lockFileOf(real), lockFileOf(path));
     return isLocked ? null : lock(real, advice);
   }
 
@@ -177,7 +177,7 @@ public final class DatabaseLock implements AutoCloseable {
     return file;
   }
 
-  private static Path fileOf(Path database) {
+  private static Path lockFileOf(Path database) {
     return database.resolveSibling(database.getFileName() + "-lock");
   }
 
@@ -185,7 +185,7 @@ public final class DatabaseLock implements AutoCloseable {
     try {
       Files.createDirectories(Objects.requireNonNull(database.getParent()));
       return FileChannel.open(
-          fileOf(database),
+          lockFileOf(database),
           StandardOpenOption.CREATE,
           StandardOpenOption.READ,
           StandardOpenOption.WRITE);
@@ -203,8 +203,8 @@ public final class DatabaseLock implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (file;
-        behindLink) {
-      if (endsInOrder) {
+        linkTargetLock) {
+      if (clearOnClose) {
         file.truncate(0);
       }
     }

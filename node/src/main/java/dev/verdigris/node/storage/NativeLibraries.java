@@ -25,29 +25,29 @@ public final class NativeLibraries {
   /// @throws IOException if no directory is usable; the message gives the problem with each
   ///     candidate
   public static void prepare(Path database) throws IOException {
-    Path beside = database.toAbsolutePath().resolveSibling(database.getFileName() + "-native");
-    if (Files.isDirectory(beside)) {
-      clear(beside);
+    Path fallback = database.toAbsolutePath().resolveSibling(database.getFileName() + "-native");
+    if (Files.isDirectory(fallback)) {
+      clear(fallback);
     }
     Path temporary = UnpackFolder.temporary();
-    Path folder = UnpackFolder.find(List.of(temporary, beside));
-    if (folder.equals(temporary)) {
+    Path directory = UnpackFolder.find(List.of(temporary, fallback));
+    if (directory.equals(temporary)) {
       return;
     }
     LOG.log(
         Level.INFO,
         "cannot load native libraries from the temporary directory; using a fallback directory={0} temporary={1}",
-        folder,
+        directory,
         temporary);
     for (String property : PROPERTIES) {
       if (System.getProperty(property) == null) {
-        System.setProperty(property, folder.toString());
+        System.setProperty(property, directory.toString());
       }
     }
   }
 
-  private static void clear(Path folder) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+  private static void clear(Path directory) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
         if (Files.isRegularFile(file)) {
           Files.delete(file);

@@ -20,12 +20,12 @@ public final class Replacement {
   /// How long to wait for another program's write lock.
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
-  private final StagingDirectory workplace;
+  private final StagingDirectory staging;
   private final Path database;
   private final BackupProgress progress;
 
-  public Replacement(StagingDirectory workplace, Path database, BackupProgress progress) {
-    this.workplace = workplace;
+  public Replacement(StagingDirectory staging, Path database, BackupProgress progress) {
+    this.staging = staging;
     this.database = database;
     this.progress = progress;
   }
@@ -34,7 +34,7 @@ public final class Replacement {
   ///     notes receives messages for the operator
   public void by(Path from, List<String> notes) throws IOException {
     if (!Files.exists(database) || Files.size(database) == 0) {
-      place(from);
+      installCopy(from);
       return;
     }
     try {
@@ -46,8 +46,8 @@ public final class Replacement {
               "the previous database could not be read ("
                   + e.message()
                   + ") and was moved to "
-                  + setAside());
-          place(from);
+                  + moveAside());
+          installCopy(from);
         }
         case ResultCode.BUSY, ResultCode.LOCKED ->
             throw new BackupRefused("another program has locked " + database + "; stop that program and try again");
@@ -64,7 +64,7 @@ public final class Replacement {
       if (pageSize(source) != pageSize(target)) { // the page size cannot change in WAL mode
         target.exec("PRAGMA journal_mode = DELETE");
       }
-      target.replaceBy(source, left -> progress.at("pages to write", left));
+      target.replaceBy(source, remaining -> progress.at("pages to write", remaining));
       // if readers block it, the node checkpoints later
       target.checkpoint(Checkpoint.Mode.TRUNCATE);
     }
@@ -79,26 +79,26 @@ public final class Replacement {
 
   /// Preserves an unreadable database under another name. The original path remains until the new
   /// database replaces it.
-  private Path setAside() throws IOException {
-    Path aside = free(database.resolveSibling(database.getFileName() + "-damaged"));
+  private Path moveAside() throws IOException {
+    Path destination = unusedPath(database.resolveSibling(database.getFileName() + "-damaged"));
     Path log = sibling("-wal");
     if (Files.exists(log)) {
-      Files.move(log, aside.resolveSibling(aside.getFileName() + "-wal"));
+      Files.move(log, destination.resolveSibling(destination.getFileName() + "-wal"));
     }
     Files.deleteIfExists(sibling("-shm"));
     Files.deleteIfExists(sibling("-journal"));
     try {
-      Files.createLink(aside, database);
+      Files.createLink(destination, database);
     } catch (UnsupportedOperationException _) {
-      Files.move(database, aside);
+      Files.move(database, destination);
     }
-    return aside;
+    return destination;
   }
 
-  private static Path free(Path wanted) {
-    Path path = wanted;
+  private static Path unusedPath(Path preferred) {
+    Path path = preferred;
     for (int number = 2; Files.exists(path); number++) {
-      path = wanted.resolveSibling(wanted.getFileName() + "-" + number);
+      path = preferred.resolveSibling(preferred.getFileName() + "-" + number);
     }
     return path;
   }
@@ -107,15 +107,15 @@ public final class Replacement {
     return database.resolveSibling(database.getFileName() + suffix);
   }
 
-  private void place(Path from) throws IOException {
-    Path made = workplace.file("placed.db");
+  private void installCopy(Path from) throws IOException {
+    Path copy = staging.file("placed.db");
     progress.at("copying", 0);
-    DatabaseFiles.copy(from, made);
-    DatabaseFiles.copyPermissions(from, made);
+    DatabaseFiles.copy(from, copy);
+    DatabaseFiles.copyPermissions(from, copy);
     for (String suffix : List.of("-wal", "-shm", "-journal")) {
       Files.deleteIfExists(sibling(suffix)); // left over from a deleted database
     }
     progress.at("installing the database", 0);
-    workplace.publish(made);
+    staging.publish(copy);
   }
 }

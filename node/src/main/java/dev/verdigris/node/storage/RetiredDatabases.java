@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
 /// `DATABASE-behind-1-done` and is no longer needed.
 public final class RetiredDatabases {
   private static final System.Logger LOG = System.getLogger(RetiredDatabases.class.getName());
-  private static final String DONE = "-done";
-  private static final int MAX = 1_000;
-  private static final String BEHIND = "-behind-";
+  private static final String DONE_SUFFIX = "-done";
+  private static final int RETIRED_MAX = 1_000;
+  private static final String RETIRED_INFIX = "-behind-";
 
   private final Path database;
 
@@ -33,20 +33,20 @@ public final class RetiredDatabases {
     this.database = database.toAbsolutePath();
   }
 
-  private Path place(int number, String end) {
-    return database.resolveSibling(database.getFileName() + BEHIND + number + end);
+  private Path retiredPath(int number, String suffix) {
+    return database.resolveSibling(database.getFileName() + RETIRED_INFIX + number + suffix);
   }
 
   /// Retires the current database, if there is one. It must not be open.
-  public void setAside() throws IOException {
+  public void retireCurrent() throws IOException {
     if (!Files.exists(database)) {
       return;
     }
     open(database).close(); // checkpoints the write-ahead log
-    Path aside =
-        IntStream.rangeClosed(1, MAX)
-            .filter(i -> !Files.exists(place(i, "")) && !Files.exists(place(i, DONE)))
-            .mapToObj(i -> place(i, ""))
+    Path retired =
+        IntStream.rangeClosed(1, RETIRED_MAX)
+            .filter(i -> !Files.exists(retiredPath(i, "")) && !Files.exists(retiredPath(i, DONE_SUFFIX)))
+            .mapToObj(i -> retiredPath(i, ""))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -54,53 +54,53 @@ public final class RetiredDatabases {
                         "too many retired databases next to "
                             + database
                             + "; delete those whose names end in "
-                            + DONE));
-    Files.move(database, aside);
+                            + DONE_SUFFIX));
+    Files.move(database, retired);
     LOG.log(
         Level.WARNING,
         "starting with an empty database because this node was offline for longer than the tombstone retention; the previous database was kept file={0}",
-        aside);
+        retired);
   }
 
   /// Returns the first retired database that has not been replayed yet.
-  private Optional<Path> next() {
-    String any = database.getFileName() + BEHIND;
-    String[] all = database.resolveSibling("").toFile().list((_, name) -> name.startsWith(any));
-    return all == null || all.length == 0
+  private Optional<Path> nextPending() {
+    String prefix = database.getFileName() + RETIRED_INFIX;
+    String[] names = database.resolveSibling("").toFile().list((_, name) -> name.startsWith(prefix));
+    return names == null || names.length == 0
         ? Optional.empty()
-        : IntStream.rangeClosed(1, MAX)
-            .mapToObj(i -> place(i, ""))
+        : IntStream.rangeClosed(1, RETIRED_MAX)
+            .mapToObj(i -> retiredPath(i, ""))
             .filter(Files::exists)
             .findFirst();
   }
 
   /// Returns whether any retired database still has to be replayed.
-  public boolean arePending() {
-    return next().isPresent();
+  public boolean hasPendingReplay() {
+    return nextPending().isPresent();
   }
 
-  /// Resumes [#writeAgain] if the node stopped before the replay was complete.
-  public void goOn(Store store) {
-    if (arePending() && store.standing().hasJoined()) {
-      Thread.ofPlatform().name("replay-writes").start(() -> writeAgain(store));
+  /// Resumes [#replayWrites] if the node stopped before the replay was complete.
+  public void resumeReplay(Store store) {
+    if (hasPendingReplay() && store.standing().hasJoined()) {
+      Thread.ofPlatform().name("replay-writes").start(() -> replayWrites(store));
     }
   }
 
   /// Replays the writes that exist only in retired databases. Must run on a platform thread, after
   /// the store has caught up with its peers.
-  public void writeAgain(Store store) {
+  public void replayWrites(Store store) {
     try {
-      for (Optional<Path> next = next(); next.isPresent(); next = next()) {
-        Path aside = next.get();
+      for (Optional<Path> next = nextPending(); next.isPresent(); next = nextPending()) {
+        Path retired = next.get();
         LocalWriteReplayer.Outcome outcome;
-        try (Replica former = open(aside)) {
+        try (Replica replica = open(retired)) {
           outcome =
               LocalWriteReplayer.writeAgain(
-                  former, store.books(), work -> store.transact(Deadline.NONE, work));
+                  replica, store.books(), work -> store.transact(Deadline.NONE, work));
         }
-        Path done = aside.resolveSibling(aside.getFileName() + DONE);
-        Files.move(aside, done);
-        tell(outcome, done);
+        Path done = retired.resolveSibling(retired.getFileName() + DONE_SUFFIX);
+        Files.move(retired, done);
+        logOutcome(outcome, done);
       }
     } catch (IOException | SqliteException | StoreException failure) {
       LOG.log(
@@ -110,7 +110,7 @@ public final class RetiredDatabases {
     }
   }
 
-  private static void tell(LocalWriteReplayer.Outcome outcome, Path done) {
+  private static void logOutcome(LocalWriteReplayer.Outcome outcome, Path done) {
     LOG.log(
         Level.INFO,
         "replayed the writes made while this node was offline rows={0}" + " file={1}",

@@ -80,16 +80,16 @@ public final class SchemaReconciler {
       Applied applied = apply(Permission.ADDITIVE);
       if (strict && !applied.unreadable().isEmpty()) {
         throw new NodeException(
-            unreadable(applied.unreadable()).getMessage()
+            unreadableFilesError(applied.unreadable()).getMessage()
                 + "; the node cannot start because db.schema_strict is set");
       }
-    } catch (SchemaRefused refused) {
+    } catch (SchemaRefused rejected) {
       if (strict) {
         throw new NodeException(
             "schema rejected: "
-                + refused.getMessage()
+                + rejected.getMessage()
                 + "; the node cannot start because db.schema_strict is set",
-            refused);
+            rejected);
       }
     }
   }
@@ -102,28 +102,28 @@ public final class SchemaReconciler {
     try {
       files.unreadable().forEach(path -> LOG.log(Level.WARNING, "skipped a schema file reason={0}", path));
       if (permission == Permission.DESTRUCTIVE) {
-        requireAll(files);
+        requireAllFiles(files);
       }
       SchemaResult result = store.applySchema(Deadline.after(TIMEOUT), files.texts(), permission);
       places = result.outcome().places();
-      store.govern(Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : unknown());
+      store.govern(Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : fallbackDdlMode());
       result = files.texts().isEmpty() ? null : result;
       if (result != null) {
         LOG.log(Level.INFO, "schema applied changed={0}", result.changed());
       }
       refusal.set(null);
       return new Applied(result, files.unreadable());
-    } catch (SchemaRefused refused) {
-      refusal.set(refused);
+    } catch (SchemaRefused rejected) {
+      refusal.set(rejected);
       if (permission == Permission.ADDITIVE) {
-        store.govern(Deadline.after(TIMEOUT), unknown());
+        store.govern(Deadline.after(TIMEOUT), fallbackDdlMode());
       }
       LOG.log(
           Level.ERROR,
           "schema rejected; the previous schema remains in effect code={0}" + " problem={1}",
-          refused.code(),
-          refused.getMessage());
-      throw refused;
+          rejected.code(),
+          rejected.getMessage());
+      throw rejected;
     }
   }
 
@@ -131,31 +131,31 @@ public final class SchemaReconciler {
   ///
   /// @throws SchemaRefused if they cannot be applied, or if the replica has tables that this node
   ///     would not have
-  public void fit(Replica replica) {
+  public void applyTo(Replica replica) {
     SchemaFiles files = SchemaFiles.read(paths);
     if (!files.unreadable().isEmpty()) {
-      throw unreadable(files.unreadable());
+      throw unreadableFilesError(files.unreadable());
     }
-    List<String> unnamed =
+    List<String> undeclared =
         replica.applySchema(files.texts(), Permission.ADDITIVE).outcome().unnamed();
-    if (ddl != Ddl.CLUSTER && !unnamed.isEmpty()) {
+    if (ddl != Ddl.CLUSTER && !undeclared.isEmpty()) {
       throw new SchemaRefused(
           SchemaRefused.Code.DESTRUCTIVE,
-          "the snapshot has tables that no local schema file defines: " + String.join(", ", unnamed));
+          "the snapshot has tables that no local schema file defines: " + String.join(", ", undeclared));
     }
   }
 
   /// Returns the DDL mode to use while the schema files are unusable. It is then unknown which
   /// tables the files define, so replicated DDL is rejected.
-  private Ddl unknown() {
+  private Ddl fallbackDdlMode() {
     return ddl == Ddl.CLUSTER ? Ddl.REFUSE : ddl;
   }
 
   /// A destructive change drops every table that the files do not define, so no file may be
   /// missing.
-  private static void requireAll(SchemaFiles files) {
+  private static void requireAllFiles(SchemaFiles files) {
     if (!files.unreadable().isEmpty()) {
-      throw unreadable(files.unreadable());
+      throw unreadableFilesError(files.unreadable());
     }
     if (files.texts().isEmpty()) {
       throw new SchemaRefused(
@@ -164,7 +164,7 @@ public final class SchemaReconciler {
     }
   }
 
-  private static SchemaRefused unreadable(List<String> paths) {
+  private static SchemaRefused unreadableFilesError(List<String> paths) {
     return new SchemaRefused(
         SchemaRefused.Code.UNREADABLE,
         "schema files cannot be read: "

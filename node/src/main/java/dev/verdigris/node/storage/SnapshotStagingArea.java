@@ -12,7 +12,7 @@ import java.util.ArrayList;
 /// A temporary directory next to the database for a snapshot that is being sent to or received from
 /// a peer. It is deleted on close. If the node is killed, the next start [removes it][#clear].
 public final class SnapshotStagingArea implements AutoCloseable {
-  private final StagingDirectory workplace;
+  private final StagingDirectory staging;
   private final Path database;
 
   /// The direction of the transfer.
@@ -27,29 +27,29 @@ public final class SnapshotStagingArea implements AutoCloseable {
     }
   }
 
-  private SnapshotStagingArea(StagingDirectory workplace, Path database) {
-    this.workplace = workplace;
+  private SnapshotStagingArea(StagingDirectory staging, Path database) {
+    this.staging = staging;
     this.database = database;
   }
 
   /// @throws BackupRefused if a transfer in this direction is already in progress
-  public static SnapshotStagingArea beside(Path database, Direction direction) throws IOException {
-    Path place =
+  public static SnapshotStagingArea createFor(Path database, Direction direction) throws IOException {
+    Path resolved =
         Files.exists(database) // resolve a symbolic link so that it is not replaced
             ? database.toRealPath()
             : database.toAbsolutePath();
-    return new SnapshotStagingArea(StagingDirectory.beside(place, direction.suffix), place);
+    return new SnapshotStagingArea(StagingDirectory.beside(resolved, direction.suffix), resolved);
   }
 
   /// Removes staging directories left behind by a killed node.
   public static void clear(Path database) throws IOException {
     for (Direction direction : Direction.values()) {
-      Path place = Files.exists(database) ? database.toRealPath() : database.toAbsolutePath();
-      if (Files.exists(place.resolveSibling(place.getFileName() + direction.suffix))) {
+      Path resolved = Files.exists(database) ? database.toRealPath() : database.toAbsolutePath();
+      if (Files.exists(resolved.resolveSibling(resolved.getFileName() + direction.suffix))) {
         try {
-          StagingDirectory.beside(place, direction.suffix).close();
-        } catch (BackupRefused another) {
-          throw new IOException(another.getMessage(), another);
+          StagingDirectory.beside(resolved, direction.suffix).close();
+        } catch (BackupRefused conflict) {
+          throw new IOException(conflict.getMessage(), conflict);
         }
       }
     }
@@ -57,30 +57,30 @@ public final class SnapshotStagingArea implements AutoCloseable {
 
   /// Returns the path of the snapshot file.
   public Path file() {
-    return workplace.file("snapshot.db");
+    return staging.file("snapshot.db");
   }
 
   /// Replaces the database with the snapshot. No node may be using the database, and no program may
   /// write to it. The replacement is atomic: after a crash, either the old or the new database is
   /// intact.
   public void replaceDatabase() throws IOException {
-    if (Files.exists(workplace.file("snapshot.db-wal"))) {
+    if (Files.exists(staging.file("snapshot.db-wal"))) {
       throw new IOException("the snapshot is still open in another connection");
     }
     DatabaseFiles.copyPermissions(database, file());
-    try (Connection former = Connection.open(database, OpenMode.READ_WRITE)) {
-      if (isAlone(former)) {
-        former.exec("BEGIN EXCLUSIVE");
-        workplace.publish(file());
+    try (Connection current = Connection.open(database, OpenMode.READ_WRITE)) {
+      if (tryLeaveWalMode(current)) {
+        current.exec("BEGIN EXCLUSIVE");
+        staging.publish(file());
         return;
       }
     }
-    new Replacement(workplace, database, (_, _) -> {}).by(file(), new ArrayList<>());
+    new Replacement(staging, database, (_, _) -> {}).by(file(), new ArrayList<>());
   }
 
   /// Tries to leave WAL mode, which succeeds only if no other program has the database open.
   /// Afterwards no WAL file remains that SQLite could mistake for that of the replacement.
-  private static boolean isAlone(Connection database) {
+  private static boolean tryLeaveWalMode(Connection database) {
     try (Statement row = database.prepare("PRAGMA journal_mode = DELETE")) {
       return row.step() && "delete".equals(row.columnText(0));
     } catch (SqliteException e) {
@@ -93,6 +93,6 @@ public final class SnapshotStagingArea implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    workplace.close();
+    staging.close();
   }
 }

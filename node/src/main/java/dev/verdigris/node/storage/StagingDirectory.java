@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 /// of the same target.
 public final class StagingDirectory implements AutoCloseable {
   private final Path target;
-  private final Path folder;
+  private final Path directory;
   private final FileChannel lock;
 
-  private StagingDirectory(Path target, Path folder, FileChannel lock) {
+  private StagingDirectory(Path target, Path directory, FileChannel lock) {
     this.target = target;
-    this.folder = folder;
+    this.directory = directory;
     this.lock = lock;
   }
 
@@ -31,15 +31,15 @@ public final class StagingDirectory implements AutoCloseable {
   ///     if another process or thread is using the directory
   public static StagingDirectory beside(Path target, String suffix) throws IOException {
     Path absolute = target.toAbsolutePath();
-    Path folder = absolute.resolveSibling(absolute.getFileName() + suffix);
-    Files.createDirectories(folder);
-    var rights = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
-    if (rights != null) { // other users must not read the staged files
-      rights.setPermissions(PosixFilePermissions.fromString("rwx------"));
+    Path directory = absolute.resolveSibling(absolute.getFileName() + suffix);
+    Files.createDirectories(directory);
+    var attributes = Files.getFileAttributeView(directory, PosixFileAttributeView.class);
+    if (attributes != null) { // other users must not read the staged files
+      attributes.setPermissions(PosixFilePermissions.fromString("rwx------"));
     }
     FileChannel lock =
         FileChannel.open(
-            folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     boolean locked = false;
     try {
       locked = lock.tryLock() != null;
@@ -52,20 +52,20 @@ public final class StagingDirectory implements AutoCloseable {
     if (!locked) {
       throw new BackupRefused("another process is working on " + target + "; wait for it to finish");
     }
-    var workplace = new StagingDirectory(absolute, folder, lock);
-    workplace.clear();
-    return workplace;
+    var staging = new StagingDirectory(absolute, directory, lock);
+    staging.clear();
+    return staging;
   }
 
   public Path file(String name) {
-    return folder.resolve(name);
+    return directory.resolve(name);
   }
 
   /// Atomically and durably renames a staged file to the target. Readers see either the previous
   /// file or the complete new one.
-  public void publish(Path made) throws IOException {
-    sync(made);
-    Files.move(made, target, StandardCopyOption.ATOMIC_MOVE);
+  public void publish(Path staged) throws IOException {
+    sync(staged);
+    Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
     sync(Objects.requireNonNull(target.getParent()));
   }
 
@@ -79,7 +79,7 @@ public final class StagingDirectory implements AutoCloseable {
 
   private void clear() throws IOException {
     List<Path> files;
-    try (Stream<Path> listed = Files.list(folder)) {
+    try (Stream<Path> listed = Files.list(directory)) {
       files = listed.toList();
     }
     for (Path file : files) {
@@ -94,7 +94,7 @@ public final class StagingDirectory implements AutoCloseable {
     try (lock) {
       clear();
       Files.delete(file("lock"));
-      Files.delete(folder);
+      Files.delete(directory);
     }
   }
 }

@@ -26,11 +26,11 @@ public final class Stores {
 
   /// @throws IOException if the database cannot be opened; the message says what to do
   public static Store open(
-      StorageSettings settings, ReaperConfig reaper, HybridClock clock, StoreListener listener)
+      StorageSettings settings, ReaperConfig tombstoneGc, HybridClock clock, StoreListener listener)
       throws IOException {
     Path path = settings.database().toAbsolutePath();
     try {
-      return Store.open(config(settings, reaper), clock, listener);
+      return Store.open(config(settings, tombstoneGc), clock, listener);
     } catch (ForeignDatabase e) {
       throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
@@ -38,7 +38,7 @@ public final class Stores {
     }
   }
 
-  public static StoreConfig config(StorageSettings settings, ReaperConfig reaper) {
+  public static StoreConfig config(StorageSettings settings, ReaperConfig tombstoneGc) {
     Path path = settings.database().toAbsolutePath();
     var replica =
         new ReplicaConfig(
@@ -51,21 +51,21 @@ public final class Stores {
             StoreConfig.READERS_DEFAULT,
             StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
             settings.walThresholdMib() << 20)
-        .with(reaper);
+        .with(tombstoneGc);
   }
 
   /// Assigns a new actor ID to the database. The previous actor's latest versions may have been
   /// lost locally, and their numbers must not be reused.
   ///
   /// @param lastVersionOfPreviousActor see [Replica#takeIdentity]
-  public static void takeIdentity(Path database, long lastOfFormer) throws IOException {
+  public static void assignNewActor(Path database, long lastVersionOfPreviousActor) throws IOException {
     Path path = database.toAbsolutePath();
     if (!Files.exists(path)) {
       return;
     }
-    ActorId fresh = newActor();
+    ActorId actor = newActor();
     try {
-      Replica.takeIdentity(path, fresh, lastOfFormer);
+      Replica.takeIdentity(path, actor, lastVersionOfPreviousActor);
     } catch (ForeignDatabase e) {
       throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
@@ -80,7 +80,7 @@ public final class Stores {
     LOG.log(
         Level.WARNING,
         "starting as a new actor because the host went down while the node was running, the disk failed, or the database is a copy; peers will restore any missing writes of the previous actor actor={0}",
-        fresh);
+        actor);
   }
 
   private static String advice(SqliteException failure) {

@@ -25,15 +25,15 @@ public final class Addresses {
   ///
   /// @param hostAddresses all addresses of this host @throws NodeException if there is not exactly
   ///     one candidate
-  static InetAddress told(InetAddress wildcard, Set<InetAddress> all) throws NodeException {
-    List<InetAddress> outside =
-        all.stream()
-            .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+  static InetAddress selectAdvertised(InetAddress wildcard, Set<InetAddress> hostAddresses) throws NodeException {
+    List<InetAddress> routable =
+        hostAddresses.stream()
+            .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
             .toList();
-    List<InetAddress> alike =
-        outside.stream().filter(each -> each.getClass() == wildcard.getClass()).toList();
+    List<InetAddress> sameFamily =
+        routable.stream().filter(address -> address.getClass() == wildcard.getClass()).toList();
     List<InetAddress> candidates =
-        alike.isEmpty() && wildcard instanceof Inet6Address ? outside : alike;
+        sameFamily.isEmpty() && wildcard instanceof Inet6Address ? routable : sameFamily;
     return switch (candidates.size()) {
       case 0 ->
           throw new NodeException(

@@ -36,8 +36,8 @@ public final class Bootstrap {
   }
 
   /// Replaces the list of bootstrap peers.
-  public void use(List<String> others) {
-    peers = others;
+  public void setPeers(List<String> newPeers) {
+    peers = newPeers;
   }
 
   /// Returns the distinct addresses that the entries currently resolve to, and the reason for each
@@ -48,14 +48,14 @@ public final class Bootstrap {
     var unresolved = new TreeMap<String, String>();
     for (String peer : peers) {
       try {
-        List<InetSocketAddress> all = resolve(BootstrapPeer.parse(peer));
-        List<InetSocketAddress> ours =
-            all.stream().filter(address -> isOfOurFamily(address.getAddress())).toList();
-        if (ours.isEmpty()) {
+        List<InetSocketAddress> resolved = resolve(BootstrapPeer.parse(peer));
+        List<InetSocketAddress> sameFamily =
+            resolved.stream().filter(address -> isSameFamily(address.getAddress())).toList();
+        if (sameFamily.isEmpty()) {
           unresolved.put(
               peer, "has no " + family() + " address, which is required to match this node's address " + Addresses.of(self));
         }
-        ours.stream()
+        sameFamily.stream()
             .filter(address -> !address.equals(self))
             .forEach(address -> found.add(Addresses.of(address)));
       } catch (UnknownHostException unknown) {
@@ -80,11 +80,11 @@ public final class Bootstrap {
     }
     var addresses = new ArrayList<InetSocketAddress>();
     UnknownHostException unknown = null;
-    for (DnsQuery.Place place : DnsQuery.places(peer.host(), peer.resolver())) {
+    for (DnsQuery.SrvTarget target : DnsQuery.srvTargets(peer.host(), peer.resolver())) {
       try {
-        addresses.addAll(addresses(place.host(), place.port(), peer.resolver()));
-      } catch (UnknownHostException one) {
-        unknown = one;
+        addresses.addAll(addresses(target.host(), target.port(), peer.resolver()));
+      } catch (UnknownHostException failure) {
+        unknown = failure;
       }
     }
     if (addresses.isEmpty() && unknown != null) {
@@ -102,7 +102,7 @@ public final class Bootstrap {
     return ips.stream().map(ip -> new InetSocketAddress(ip, port)).toList();
   }
 
-  private boolean isOfOurFamily(InetAddress ip) {
+  private boolean isSameFamily(InetAddress ip) {
     return ip.getClass() == self.getAddress().getClass();
   }
 

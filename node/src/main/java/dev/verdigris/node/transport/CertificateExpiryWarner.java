@@ -14,7 +14,7 @@ import java.util.List;
 /// established.
 public final class CertificateExpiryWarner {
   /// How long before expiry the daily warnings begin.
-  static final Duration NOTICE = Duration.ofDays(30);
+  static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
   private static final System.Logger LOG =
       System.getLogger(CertificateExpiryWarner.class.getName());
@@ -23,7 +23,7 @@ public final class CertificateExpiryWarner {
 
   public static void tell(TlsIdentity identity, Instant now) {
     tell(identity.revocations(), now);
-    for (X509Certificate certificate : early(identity, now)) {
+    for (X509Certificate certificate : notYetValid(identity, now)) {
       LOG.log(
           Level.ERROR,
           "a gossip.tls certificate is not valid yet; correct the system clock or wait valid_from={0} now={1} subject={2}",
@@ -31,16 +31,16 @@ public final class CertificateExpiryWarner {
           now,
           certificate.getSubjectX500Principal());
     }
-    for (X509Certificate certificate : ending(identity, now)) {
-      Instant end = certificate.getNotAfter().toInstant();
-      boolean over = end.isBefore(now);
+    for (X509Certificate certificate : expiring(identity, now)) {
+      Instant validUntil = certificate.getNotAfter().toInstant();
+      boolean expired = validUntil.isBefore(now);
       LOG.log(
-          over ? Level.ERROR : Level.WARNING,
+          expired ? Level.ERROR : Level.WARNING,
           "{0}; replace the certificate files (see docs/operations/certificates.md) valid_until={1} subject={2}",
-          over
+          expired
               ? "a gossip.tls certificate has expired, and peers reject it"
               : "a gossip.tls certificate expires soon",
-          end,
+          validUntil,
           certificate.getSubjectX500Principal());
     }
   }
@@ -59,16 +59,16 @@ public final class CertificateExpiryWarner {
   }
 
   /// Returns the certificates that are not valid yet.
-  static List<X509Certificate> early(TlsIdentity identity, Instant now) {
+  static List<X509Certificate> notYetValid(TlsIdentity identity, Instant now) {
     return identity.certificates().stream()
         .filter(certificate -> certificate.getNotBefore().toInstant().isAfter(now))
         .toList();
   }
 
   /// Returns the node and CA certificates that have expired or will expire soon.
-  static List<X509Certificate> ending(TlsIdentity identity, Instant now) {
+  static List<X509Certificate> expiring(TlsIdentity identity, Instant now) {
     return identity.certificates().stream()
-        .filter(certificate -> certificate.getNotAfter().toInstant().isBefore(now.plus(NOTICE)))
+        .filter(certificate -> certificate.getNotAfter().toInstant().isBefore(now.plus(WARNING_PERIOD)))
         .toList();
   }
 }

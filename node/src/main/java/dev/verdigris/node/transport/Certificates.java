@@ -22,17 +22,17 @@ public final class Certificates implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Certificates.class.getName());
 
   /// The interval between checks of the files.
-  private static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
   public static final Duration REMINDER = Duration.ofDays(1);
 
-  private final Consumer<TlsIdentity> user;
+  private final Consumer<TlsIdentity> listener;
   private final InstantSource clock;
-  private final InetAddress dialled;
+  private final InetAddress advertised;
   private @Nullable TlsFiles files; // this and the following fields are guarded by `this`
-  private FileWatcher changes;
+  private FileWatcher watcher;
   private TlsIdentity identity;
-  private Instant remindAt = Instant.MIN;
+  private Instant nextWarningAt = Instant.MIN;
   private @Nullable Thread thread;
 
   /// @param files null if peers are not authenticated @param identity the content of the files at
@@ -41,21 +41,21 @@ public final class Certificates implements AutoCloseable {
   Certificates(
       @Nullable TlsFiles files,
       TlsIdentity identity,
-      InetAddress dialled,
-      Consumer<TlsIdentity> user,
+      InetAddress advertised,
+      Consumer<TlsIdentity> listener,
       InstantSource clock) {
     this.files = files;
     this.identity = identity;
-    this.user = user;
+    this.listener = listener;
     this.clock = clock;
-    this.dialled = dialled;
-    this.changes = changes(files);
+    this.advertised = advertised;
+    this.watcher = newWatcher(files);
   }
 
   /// Logs any reason why peers would reject the certificates, and watches the files until closed.
   public static Certificates watch(
-      @Nullable TlsFiles files, TlsIdentity identity, InetAddress dialled, QuicTransport user) {
-    return new Certificates(files, identity, dialled, user::use, InstantSource.system()).start();
+      @Nullable TlsFiles files, TlsIdentity identity, InetAddress advertised, QuicTransport listener) {
+    return new Certificates(files, identity, advertised, listener::use, InstantSource.system()).start();
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
@@ -63,7 +63,7 @@ public final class Certificates implements AutoCloseable {
   }
 
   private Certificates start() {
-    tellObjections();
+    logProblems();
     thread =
         Thread.ofVirtual()
             .name("certificates")
@@ -71,8 +71,8 @@ public final class Certificates implements AutoCloseable {
                 () -> {
                   try {
                     while (true) {
-                      look();
-                      Thread.sleep(PAUSE);
+                      poll();
+                      Thread.sleep(POLL_INTERVAL);
                     }
                   } catch (InterruptedException _) {
                     Thread.currentThread().interrupt(); // close() was called
@@ -81,34 +81,34 @@ public final class Certificates implements AutoCloseable {
     return this;
   }
 
-  synchronized void look() {
-    if (changes.haveCome()) {
+  synchronized void poll() {
+    if (watcher.haveCome()) {
       try {
-        takeUp();
+        reload();
       } catch (ReloadFailedException problem) {
         LOG.log(Level.WARNING, "{0}", problem.getMessage());
       }
     }
-    remind();
+    warnAboutExpiry();
   }
 
   /// Switches to other certificate files, or to none.
-  public synchronized void use(@Nullable TlsFiles other) throws ReloadFailedException {
-    files = other;
-    changes = changes(other);
-    takeUp();
+  public synchronized void reconfigure(@Nullable TlsFiles newFiles) throws ReloadFailedException {
+    files = newFiles;
+    watcher = newWatcher(newFiles);
+    reload();
   }
 
-  private void takeUp() throws ReloadFailedException {
+  private void reload() throws ReloadFailedException {
     try {
       identity = read(files);
-      user.accept(identity);
-      remindAt = Instant.MIN;
+      listener.accept(identity);
+      nextWarningAt = Instant.MIN;
       LOG.log(
           Level.INFO,
           "reloaded the gossip certificates; new connections use them valid_until={0}",
           identity.server().certificate().getNotAfter().toInstant());
-      tellObjections();
+      logProblems();
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "cannot load the changed gossip certificates; keeping the previous ones: "
@@ -117,27 +117,27 @@ public final class Certificates implements AutoCloseable {
     }
   }
 
-  private void tellObjections() {
+  private void logProblems() {
     if (!identity.authenticatesPeers()) {
       LOG.log(
           Level.WARNING,
           "peers are not authenticated, so anyone who can reach this node can join the cluster; configure gossip.tls address={0}",
-          dialled.getHostAddress());
+          advertised.getHostAddress());
     }
-    for (String objection : CertificateValidator.ofPeers(identity, dialled)) {
-      LOG.log(Level.ERROR, "peers with the same gossip.tls.ca_file will reject {0}", objection);
+    for (String problem : CertificateValidator.ofPeers(identity, advertised)) {
+      LOG.log(Level.ERROR, "peers with the same gossip.tls.ca_file will reject {0}", problem);
     }
   }
 
-  private void remind() {
+  private void warnAboutExpiry() {
     Instant now = clock.instant();
-    if (files != null && now.isAfter(remindAt)) {
+    if (files != null && now.isAfter(nextWarningAt)) {
       CertificateExpiryWarner.tell(identity, now);
-      remindAt = now.plus(REMINDER);
+      nextWarningAt = now.plus(REMINDER);
     }
   }
 
-  private static FileWatcher changes(@Nullable TlsFiles files) {
+  private static FileWatcher newWatcher(@Nullable TlsFiles files) {
     return new FileWatcher(files == null ? List.of() : files.all());
   }
 

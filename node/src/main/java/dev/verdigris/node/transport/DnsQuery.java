@@ -40,7 +40,7 @@ final class DnsQuery {
   private static final int PRIORITY_AND_WEIGHT_BYTES = 4;
 
   /// The target of an SRV record.
-  record Place(String host, int port) {}
+  record SrvTarget(String host, int port) {}
 
   private DnsQuery() {}
 
@@ -50,7 +50,7 @@ final class DnsQuery {
   /// @throws UnknownHostException if there are no records or the server does not respond
   static List<InetAddress> addresses(String host, InetSocketAddress server, InetAddress family)
       throws UnknownHostException {
-    return ask(
+    return resolve(
         host,
         server,
         family instanceof Inet4Address
@@ -64,32 +64,32 @@ final class DnsQuery {
   ///
   /// @param server null for the system's DNS servers @throws UnknownHostException if there are no
   ///     records or no server responds
-  static List<Place> places(String service, @Nullable InetSocketAddress server)
+  static List<SrvTarget> srvTargets(String service, @Nullable InetSocketAddress server)
       throws UnknownHostException {
     List<DnsRecord> records =
-        ask(
+        resolve(
             service,
             server,
             ResolvedAddressTypes.IPV4_ONLY,
             resolver -> resolver.resolveAll(new DefaultDnsQuestion(service, DnsRecordType.SRV)));
-    var places = new ArrayList<Place>();
+    var targets = new ArrayList<SrvTarget>();
     for (DnsRecord answer : records) {
       if (answer instanceof DnsRawRecord srv && srv.type().equals(DnsRecordType.SRV)) {
         ByteBuf content = srv.content().skipBytes(PRIORITY_AND_WEIGHT_BYTES);
         int port = content.readUnsignedShort();
         String host = DefaultDnsRecordDecoder.decodeName(content);
-        places.add(new Place(host.substring(0, host.length() - 1), port)); // drop the trailing dot
+        targets.add(new SrvTarget(host.substring(0, host.length() - 1), port)); // drop the trailing dot
       }
       ReferenceCountUtil.release(answer);
     }
-    return places;
+    return targets;
   }
 
-  private static <T> List<T> ask(
+  private static <T> List<T> resolve(
       String name,
       @Nullable InetSocketAddress server,
       ResolvedAddressTypes types,
-      Function<DnsNameResolver, Future<List<T>>> question)
+      Function<DnsNameResolver, Future<List<T>>> query)
       throws UnknownHostException {
     IoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try (DnsNameResolver resolver =
@@ -106,9 +106,9 @@ final class DnsQuery {
             .queryTimeoutMillis(QUERY_TIMEOUT.toMillis())
             .maxQueriesPerResolve(QUERIES_MAX)
             .build()) {
-      Future<List<T>> answer = question.apply(resolver).awaitUninterruptibly();
+      Future<List<T>> answer = query.apply(resolver).awaitUninterruptibly();
       if (!answer.isSuccess()) {
-        throw unknown(name, server, answer.cause());
+        throw resolutionFailure(name, server, answer.cause());
       }
       return List.copyOf(answer.getNow());
     } finally {
@@ -116,7 +116,7 @@ final class DnsQuery {
     }
   }
 
-  private static UnknownHostException unknown(
+  private static UnknownHostException resolutionFailure(
       String name, @Nullable InetSocketAddress server, Throwable cause) {
     var unknown =
         new UnknownHostException(

@@ -24,7 +24,7 @@ public final class FrameCompressor implements AutoCloseable {
   private static final int LEVEL = 1;
 
   private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(LEVEL);
-  private byte[] room = {};
+  private byte[] buffer = {};
 
   /// Returns whether zstd's native library loads on this platform. The first call takes a few
   /// milliseconds.
@@ -41,70 +41,70 @@ public final class FrameCompressor implements AutoCloseable {
   }
 
   /// @return `frame` itself if it is small or compresses poorly
-  public byte[] pack(byte[] frame) {
+  public byte[] compress(byte[] frame) {
     if (frame.length < FRAME_BYTES_MIN) {
       return frame;
     }
-    byte[] packed = zstd.compress(frame);
-    boolean helps =
-        packed.length < frame.length - frame.length / 8 && frame.length / RATIO_MAX < packed.length;
-    if (!helps) {
+    byte[] compressed = zstd.compress(frame);
+    boolean worthwhile =
+        compressed.length < frame.length - frame.length / 8 && frame.length / RATIO_MAX < compressed.length;
+    if (!worthwhile) {
       return frame;
     }
-    var message = new byte[1 + packed.length];
+    var message = new byte[1 + compressed.length];
     message[0] = WireFormat.PACKED;
-    System.arraycopy(packed, 0, message, 1, packed.length);
+    System.arraycopy(compressed, 0, message, 1, compressed.length);
     return message;
   }
 
   /// Compresses a part of a file unconditionally. Allocates only the result.
   ///
   /// @param length the number of bytes to compress, from the start of the array
-  public byte[] packPart(byte[] part, int length) {
+  public byte[] compressPart(byte[] part, int length) {
     int bound = (int) Zstd.compressBound(length);
-    if (room.length < bound) {
-      room = new byte[bound];
+    if (buffer.length < bound) {
+      buffer = new byte[bound];
     }
-    return Arrays.copyOf(room, zstd.compressByteArray(room, 0, bound, part, 0, length));
+    return Arrays.copyOf(buffer, zstd.compressByteArray(buffer, 0, bound, part, 0, length));
   }
 
-  /// Reverses [#packPart]. Thread-safe.
+  /// Reverses [#compressPart]. Thread-safe.
   ///
   /// @param bytesMax the maximum decompressed size
-  public static byte[] unpackPart(byte[] packed, int bytesMax) throws MalformedMessage {
-    return unpack(packed, 0, Zstd.getFrameContentSize(packed), bytesMax);
+  public static byte[] decompressPart(byte[] compressed, int bytesMax) throws MalformedMessage {
+    return decompress(compressed, 0, Zstd.getFrameContentSize(compressed), bytesMax);
   }
 
-  /// Reverses [#pack]. Thread-safe.
+  /// Reverses [#compress]. Thread-safe.
   ///
   /// @param bytesMax the maximum decompressed size @return `frame` itself if it is not compressed
-  public static byte[] unpack(byte[] frame, int bytesMax) throws MalformedMessage {
+  public static byte[] decompress(byte[] frame, int bytesMax) throws MalformedMessage {
     if (frame.length == 0 || frame[0] != WireFormat.PACKED) {
       return frame;
     }
-    int packedBytes = frame.length - 1;
-    long size = packedBytes == 0 ? 0 : Zstd.getFrameContentSize(frame, 1, packedBytes);
-    if (size / RATIO_MAX > packedBytes) {
+    int compressedBytes = frame.length - 1;
+    long size = compressedBytes == 0 ? 0 : Zstd.getFrameContentSize(frame, 1, compressedBytes);
+    if (size / RATIO_MAX > compressedBytes) {
       throw new MalformedMessage("declared size of a compressed frame", size);
     }
-    return unpack(frame, 1, size, bytesMax);
+    return decompress(frame, 1, size, bytesMax);
   }
 
-  private static byte[] unpack(byte[] from, int at, long size, int bytesMax)
+  private static byte[] decompress(byte[] from, int offset, long size, int bytesMax)
       throws MalformedMessage {
     if (size <= 0 || size > bytesMax) {
       throw new MalformedMessage("declared size of a compressed frame", size);
     }
-    int packedBytes = from.length - at;
-    var whole = new byte[(int) size];
+    int compressedBytes = from.length - offset;
+    var decompressed = new byte[(int) size];
     try {
-      long written = Zstd.decompressByteArray(whole, 0, whole.length, from, at, packedBytes);
+      long written = Zstd.decompressByteArray(decompressed, 0, decompressed.length, from, offset, compressedBytes);
       if (written == size) {
-        return whole;
+        return decompressed;
       }
       throw new MalformedMessage("decompressed size of a frame", written);
-    } catch (ZstdException broken) {
-      throw new MalformedMessage("zstd frame (" + broken.getMessage() + ") of size", packedBytes);
+    } catch (ZstdException corrupt) {
+      throw new MalformedMessage("zstd frame (" + corrupt.getMessage() + ") of size", compressedBytes);
     }
   }
 

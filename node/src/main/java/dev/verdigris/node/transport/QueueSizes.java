@@ -11,26 +11,26 @@ public record QueueSizes(long heapBytes) {
   public static final QueueSizes OF_PROCESS = new QueueSizes(Runtime.getRuntime().maxMemory());
 
   /// The default limits apply at this heap size and above. Below it, they shrink proportionally.
-  private static final long AMPLE_HEAP_BYTES = 1L << 30;
+  private static final long FULL_SIZE_HEAP_BYTES = 1L << 30;
 
-  public ProtocolConfig fit(ProtocolConfig node) {
-    BroadcastLimits push = node.broadcast().limits();
-    IntakeConfig intake = node.intake();
-    return node.with(
-            node.broadcast()
+  public ProtocolConfig scale(ProtocolConfig config) {
+    BroadcastLimits push = config.broadcast().limits();
+    IntakeConfig intake = config.intake();
+    return config.with(
+            config.broadcast()
                 .with(
                     new BroadcastLimits(
                         push.bytesPerSecond(),
                         push.burstBytes(),
                         push.pendingMax(),
-                        share(push.pendingBytesMax()),
+                        scaleBytes(push.pendingBytesMax()),
                         push.peerBytesPerSecond(),
-                        share(push.peerBurstBytes()),
-                        share(push.peerWaitingBytesMax()),
+                        scaleBytes(push.peerBurstBytes()),
+                        scaleBytes(push.peerWaitingBytesMax()),
                         push.pushBytesMax(),
                         push.keptFor(),
                         push.keptMax(),
-                        share(push.keptBytesMax()),
+                        scaleBytes(push.keptBytesMax()),
                         push.answersMax(),
                         push.missingMax(),
                         push.missingPerPeerMax(),
@@ -38,30 +38,30 @@ public record QueueSizes(long heapBytes) {
         .with(
             new IntakeConfig(
                 intake.waitingChangesetsMax(),
-                share(intake.waitingBytesMax()),
+                scaleBytes(intake.waitingBytesMax()),
                 intake.batchChangesMax(),
                 intake.batchBytesMax()));
   }
 
-  public TransportLimits fit(TransportLimits all) {
+  public TransportLimits scale(TransportLimits limits) {
     return new TransportLimits(
-        all.peers(),
-        all.inboundConnections(),
-        all.uniStreams(),
-        all.biStreams(),
-        all.biStreamsTotal(),
-        all.uniFrameBytes(),
-        all.biFrameBytes(),
-        all.unfinishedBytes(),
-        all.queuedDatagrams(),
-        (int) share(all.queuedUniBytes()),
-        all.uniBytesInFlight(),
-        all.biBufferedBytes(),
-        all.waitingOpens(),
-        all.streamsPerConnection());
+        limits.peers(),
+        limits.inboundConnections(),
+        limits.uniStreams(),
+        limits.biStreams(),
+        limits.biStreamsTotal(),
+        limits.uniFrameBytes(),
+        limits.biFrameBytes(),
+        limits.unfinishedBytes(),
+        limits.queuedDatagrams(),
+        (int) scaleBytes(limits.queuedUniBytes()),
+        limits.uniBytesInFlight(),
+        limits.biBufferedBytes(),
+        limits.waitingOpens(),
+        limits.streamsPerConnection());
   }
 
-  private long share(long bytes) {
-    return bytes * Math.min(heapBytes, AMPLE_HEAP_BYTES) / AMPLE_HEAP_BYTES;
+  private long scaleBytes(long bytes) {
+    return bytes * Math.min(heapBytes, FULL_SIZE_HEAP_BYTES) / FULL_SIZE_HEAP_BYTES;
   }
 }

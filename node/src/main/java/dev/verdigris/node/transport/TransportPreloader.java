@@ -13,30 +13,30 @@ import java.util.concurrent.FutureTask;
 /// account for most of a node's startup time.
 public final class TransportPreloader implements AutoCloseable {
   /// @param identity the TLS identity that the transport presents
-  public record Made(TlsIdentity identity, TransportStart start) {}
+  public record Prepared(TlsIdentity identity, TransportStart start) {}
 
-  private final FutureTask<Made> made;
+  private final FutureTask<Prepared> task;
 
   private TransportPreloader(GossipSettings config, TransportHandler handler) {
-    made =
+    task =
         new FutureTask<>(
             () -> {
               TlsIdentity identity = Certificates.read(config.tls());
-              return new Made(identity, Transports.begin(config, identity, handler));
+              return new Prepared(identity, Transports.begin(config, identity, handler));
             });
   }
 
   /// Starts the preparation. The native libraries must be loadable by now.
   public static TransportPreloader begin(GossipSettings config, TransportHandler handler) {
-    var ahead = new TransportPreloader(config, handler);
-    Thread.ofPlatform().name("transport-preload").daemon().start(ahead.made);
-    return ahead;
+    var preloader = new TransportPreloader(config, handler);
+    Thread.ofPlatform().name("transport-preload").daemon().start(preloader.task);
+    return preloader;
   }
 
   /// Waits until the transport is prepared.
-  public Made get() throws TlsException, IOException, InterruptedException {
+  public Prepared get() throws TlsException, IOException, InterruptedException {
     try {
-      return made.get();
+      return task.get();
     } catch (ExecutionException failure) {
       switch (failure.getCause()) {
         case TlsException problem -> throw problem;
@@ -52,7 +52,7 @@ public final class TransportPreloader implements AutoCloseable {
   @Override
   public void close() {
     try {
-      made.get().start().close();
+      task.get().start().close();
     } catch (ExecutionException _) {
       // get() reports this failure to its caller.
     } catch (InterruptedException _) {

@@ -25,7 +25,7 @@ public final class Transports {
     return TransportStart.begin(config(config), identity, handler);
   }
 
-  public static boolean takesPacked(GossipSettings config) {
+  public static boolean acceptsCompression(GossipSettings config) {
     return config.link().compression() && FrameCompressor.isAvailable();
   }
 
@@ -40,17 +40,17 @@ public final class Transports {
         client,
         Objects.requireNonNullElse(config.link().maxMtu(), 0),
         TransportTimes.DEFAULT.withIdle(config.link().idleTimeout()),
-        QueueSizes.OF_PROCESS.fit(TransportLimits.DEFAULT),
-        takesPacked(config),
+        QueueSizes.OF_PROCESS.scale(TransportLimits.DEFAULT),
+        acceptsCompression(config),
         external == null ? null : external.getAddress());
   }
 
   /// Returns the protocol configuration with the configured broadcast mode, and with SWIM packets
   /// limited to a size that fits this transport's datagrams on every path.
-  public static ProtocolConfig fitting(ProtocolConfig node, GossipSettings config) {
+  public static ProtocolConfig adaptProtocolConfig(ProtocolConfig protocol, GossipSettings config) {
     int bytes = Math.min(WireFormat.DATAGRAM_BYTES_SAFE, config(config).datagramBytesMax());
-    return node.with(node.swim().withPacketBytesMax(bytes))
-        .with(node.broadcast().with(config.broadcast()));
+    return protocol.with(protocol.swim().withPacketBytesMax(bytes))
+        .with(protocol.broadcast().with(config.broadcast()));
   }
 
   /// Returns the address to advertise to peers.
@@ -73,6 +73,6 @@ public final class Transports {
     return !bound.getAddress().isAnyLocalAddress()
         ? bound
         : new InetSocketAddress(
-            Addresses.told(bound.getAddress(), HostAddresses.now()), bound.getPort());
+            Addresses.selectAdvertised(bound.getAddress(), HostAddresses.now()), bound.getPort());
   }
 }

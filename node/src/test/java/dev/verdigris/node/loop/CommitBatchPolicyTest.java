@@ -9,70 +9,70 @@ import org.junit.jupiter.api.Test;
 class CommitBatchPolicyTest {
   private static final Duration FAST = Duration.ofMillis(2);
   private static final Duration FLOOD =
-      CommitBatchPolicy.PERIOD.dividedBy(CommitBatchPolicy.FULL_FLOOD_COMMITS);
+      CommitBatchPolicy.WINDOW.dividedBy(CommitBatchPolicy.FULL_FLOOD_COMMITS);
   private static final Duration SMALL_FLOOD =
-      CommitBatchPolicy.PERIOD.dividedBy(CommitBatchPolicy.FLOOD_COMMITS);
+      CommitBatchPolicy.WINDOW.dividedBy(CommitBatchPolicy.FLOOD_COMMITS);
   private static final int NEVER = Integer.MAX_VALUE;
 
   private Moment now = Moment.START;
-  private final CommitBatchPolicy gathering = new CommitBatchPolicy(now);
+  private final CommitBatchPolicy policy = new CommitBatchPolicy(now);
 
   @Test
-  void whileTheThreadComesInTimeNotEvenAFloodWaits() {
-    assertThat(pauseAfter(FLOOD, NEVER)).isZero();
+  void floodIsNotDelayedWhileWakeUpsAreOnTime() {
+    assertThat(delayAfter(FLOOD, NEVER)).isZero();
   }
 
   @Test
-  void aThreadThatIsLateNowAndThenHasOnlyAFloodWait() {
-    assertThat(pauseAfter(FAST, 10)).isZero();
-    assertThat(pauseAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG);
-    assertThat(pauseAfter(FAST, 10)).isZero();
+  void occasionalLateWakeUpsDelayOnlyAFlood() {
+    assertThat(delayAfter(FAST, 10)).isZero();
+    assertThat(delayAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
+    assertThat(delayAfter(FAST, 10)).isZero();
   }
 
   @Test
-  void aThreadThatIsAlwaysLateHasCommitsWaitIfOthersAreToCome() {
-    assertThat(pauseAfter(FAST, 1)).isEqualTo(CommitBatchPolicy.SHORT);
-    assertThat(pauseAfter(CommitBatchPolicy.LONG, 1)).isZero();
+  void constantlyLateWakeUpsDelayOnlyFrequentCommits() {
+    assertThat(delayAfter(FAST, 1)).isEqualTo(CommitBatchPolicy.SHORT_DELAY);
+    assertThat(delayAfter(CommitBatchPolicy.LONG_DELAY, 1)).isZero();
   }
 
   @Test
-  void aSmallFloodWaitsLessUnlessTheThreadIsMostlyLate() {
-    assertThat(pauseAfter(SMALL_FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG.dividedBy(4));
-    assertThat(pauseAfter(SMALL_FLOOD, 1)).isEqualTo(CommitBatchPolicy.LONG);
+  void smallFloodHasShorterDelayUnlessMostWakeUpsAreLate() {
+    assertThat(delayAfter(SMALL_FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG_DELAY.dividedBy(4));
+    assertThat(delayAfter(SMALL_FLOOD, 1)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
   }
 
   @Test
-  void aFullFloodGoesOnGatheringForAWhileAfterTheThreadWasLate() {
-    assertThat(pauseAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG);
-    Moment end = now.plus(CommitBatchPolicy.FULL_FLOOD_PERIOD);
+  void fullFloodKeepsBatchingTemporarilyAfterLateWakeUp() {
+    assertThat(delayAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
+    Moment end = now.plus(CommitBatchPolicy.FULL_FLOOD_WINDOW);
 
-    assertThat(pauseAfter(FLOOD, NEVER)).isEqualTo(CommitBatchPolicy.LONG);
+    assertThat(delayAfter(FLOOD, NEVER)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
     while (end.isAfter(now)) {
-      pauseAfter(FLOOD, NEVER);
+      delayAfter(FLOOD, NEVER);
     }
-    assertThat(pauseAfter(FLOOD, NEVER)).isZero();
+    assertThat(delayAfter(FLOOD, NEVER)).isZero();
   }
 
   @Test
-  void aFloodThatIsOverHasNobodyWait() {
-    assertThat(pauseAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG);
-    Moment called = now;
-    now = now.plus(CommitBatchPolicy.PERIOD.multipliedBy(2));
-    gathering.woken(called, now);
-    gathering.taken(1, now);
-    assertThat(gathering.nextLook(now)).isNull();
+  void batchingStopsAfterFloodEnds() {
+    assertThat(delayAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
+    Moment requestedAt = now;
+    now = now.plus(CommitBatchPolicy.WINDOW.multipliedBy(2));
+    policy.recordWakeUp(requestedAt, now);
+    policy.recordCommits(1, now);
+    assertThat(policy.nextPoll(now)).isNull();
   }
 
   /// Returns the batching delay after 500 commits at the given interval, with one in `lateOneIn`
   /// wake-ups late.
-  private Duration pauseAfter(Duration apart, int lateOneIn) {
+  private Duration delayAfter(Duration interval, int lateOneIn) {
     for (int commit = 1; commit <= 500; commit++) {
-      now = now.plus(apart);
-      gathering.woken(
-          commit % lateOneIn == 0 ? now.plus(CommitBatchPolicy.LATE.negated()) : now, now);
-      gathering.taken(1, now);
+      now = now.plus(interval);
+      policy.recordWakeUp(
+          commit % lateOneIn == 0 ? now.plus(CommitBatchPolicy.LATE_THRESHOLD.negated()) : now, now);
+      policy.recordCommits(1, now);
     }
-    Moment look = gathering.nextLook(now);
-    return look == null ? Duration.ZERO : look.since(now);
+    Moment pollAt = policy.nextPoll(now);
+    return pollAt == null ? Duration.ZERO : pollAt.since(now);
   }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class InboxTest {
   private final Inbox inbox = new Inbox();
-  private final AtomicInteger woken = new AtomicInteger();
+  private final AtomicInteger wakeUps = new AtomicInteger();
 
   private static Input.Received message(long sender) {
     return new Input.Received(
@@ -39,7 +39,7 @@ class InboxTest {
   }
 
   private Inbox.@Nullable Item take() {
-    return inbox.take(woken::incrementAndGet, false, false);
+    return inbox.take(wakeUps::incrementAndGet, false, false);
   }
 
   private static Inbox.Item item(Input input) {
@@ -47,7 +47,7 @@ class InboxTest {
   }
 
   @Test
-  void inputsGoBeforeMessages() throws InterruptedException {
+  void inputsHavePriorityOverMessages() throws InterruptedException {
     inbox.offer(message(1));
     inbox.put(item(new Input.Leave()));
     assertThat(take()).isEqualTo(item(new Input.Leave()));
@@ -55,21 +55,21 @@ class InboxTest {
   }
 
   @Test
-  void aFloodOfInputsDoesNotStarveMessages() throws InterruptedException {
+  void floodOfInputsDoesNotStarveMessages() throws InterruptedException {
     for (int i = 0; i < 3; i++) {
       inbox.offer(message(i));
     }
     var taken = new ArrayList<Inbox.Item>();
-    for (int i = 0; i < 3 * (Inbox.INPUTS_IN_A_ROW_MAX + 1); i++) {
+    for (int i = 0; i < 3 * (Inbox.CONSECUTIVE_INPUTS_MAX + 1); i++) {
       inbox.put(item(new Input.Rejoin()));
       taken.add(take());
     }
     assertThat(taken).containsSubsequence(item(message(0)), item(message(1)), item(message(2)));
-    assertThat(taken.subList(0, Inbox.INPUTS_IN_A_ROW_MAX)).containsOnly(item(new Input.Rejoin()));
+    assertThat(taken.subList(0, Inbox.CONSECUTIVE_INPUTS_MAX)).containsOnly(item(new Input.Rejoin()));
   }
 
   @Test
-  void theOldestMessagesMakeRoomAtTheLimitAndAreCounted() throws InterruptedException {
+  void dropsAndCountsOldestMessagesWhenFull() throws InterruptedException {
     for (int i = 0; i < Inbox.MESSAGES_MAX + 3; i++) {
       inbox.offer(message(i));
     }
@@ -78,18 +78,18 @@ class InboxTest {
   }
 
   @Test
-  void anInputWaitsAtTheLimitUntilOneIsTaken() throws InterruptedException {
+  void putBlocksWhileInputQueueIsFull() throws InterruptedException {
     for (int i = 0; i < Inbox.INPUTS_MAX; i++) {
       inbox.put(item(new Input.Rejoin()));
     }
     Thread waiting = putInBackground();
-    await().atMost(Taken.SOON).until(() -> waiting.getState() == Thread.State.WAITING);
+    await().atMost(InboxReader.TIMEOUT).until(() -> waiting.getState() == Thread.State.WAITING);
     take();
     waiting.join();
   }
 
   @Test
-  void whoReadsBackLargeRowsWaitsUntilTheyAreTaken() throws Exception {
+  void putProducedBlocksAtByteLimit() throws Exception {
     var seqs = SeqRange.upTo(Seq.ZERO);
     var cell =
         new Change(
@@ -108,15 +108,15 @@ class InboxTest {
             seqs,
             seqs.last(),
             new Timestamp(1));
-    inbox.produced(large);
+    inbox.putProduced(large);
     var second =
         new FutureTask<>(
             () -> {
-              inbox.produced(version(2));
+              inbox.putProduced(version(2));
               return true;
             });
     Thread waiting = Thread.ofPlatform().start(second);
-    await().atMost(Taken.SOON).until(() -> waiting.getState() == Thread.State.WAITING);
+    await().atMost(InboxReader.TIMEOUT).until(() -> waiting.getState() == Thread.State.WAITING);
 
     assertThat(take()).isEqualTo(item(new Input.Produced(large)));
 
@@ -125,33 +125,33 @@ class InboxTest {
   }
 
   @Test
-  void whoFoundNothingIsWokenOnce() throws InterruptedException {
+  void idleConsumerIsWokenOnce() throws InterruptedException {
     assertThat(take()).isNull();
-    assertThat(woken).hasValue(0);
+    assertThat(wakeUps).hasValue(0);
     inbox.offer(message(1));
     inbox.put(item(new Input.Leave()));
-    assertThat(woken).hasValue(1);
+    assertThat(wakeUps).hasValue(1);
     assertThat(take()).isNotNull();
     inbox.close();
-    assertThat(woken).as("the loop is already awake").hasValue(1);
+    assertThat(wakeUps).as("the loop is already awake").hasValue(1);
   }
 
   @Test
-  void closingWakesWhoWaitsAndLeavesWhatIsIn() throws InterruptedException {
+  void closeReleasesProducersAndKeepsQueuedItems() throws InterruptedException {
     for (int i = 0; i < Inbox.INPUTS_MAX; i++) {
       inbox.put(item(new Input.Rejoin()));
     }
     Thread waiting = putInBackground();
-    await().atMost(Taken.SOON).until(() -> waiting.getState() == Thread.State.WAITING);
+    await().atMost(InboxReader.TIMEOUT).until(() -> waiting.getState() == Thread.State.WAITING);
     inbox.close();
     waiting.join();
     assertThat(inbox.put(item(new Input.Leave()))).isFalse();
-    assertThat(inbox.isOver()).as("queued items remain").isFalse();
+    assertThat(inbox.isDrained()).as("queued items remain").isFalse();
     for (int i = 0; i < Inbox.INPUTS_MAX; i++) {
       assertThat(take()).isEqualTo(item(new Input.Rejoin()));
     }
     assertThat(take()).isNull();
-    assertThat(inbox.isOver()).isTrue();
+    assertThat(inbox.isDrained()).isTrue();
   }
 
   private Thread putInBackground() {
@@ -179,12 +179,12 @@ class InboxTest {
   }
 
   @Test
-  void commitsThatWaitAreOneInput() throws InterruptedException {
-    inbox.committed(ActorVersions.EMPTY, version(1));
-    inbox.committed(ActorVersions.EMPTY, null);
-    inbox.committed(ActorVersions.EMPTY, version(3));
+  void combinesConsecutiveCommitsIntoOneInput() throws InterruptedException {
+    inbox.putCommit(ActorVersions.EMPTY, version(1));
+    inbox.putCommit(ActorVersions.EMPTY, null);
+    inbox.putCommit(ActorVersions.EMPTY, version(3));
     inbox.put(item(new Input.Rejoin()));
-    inbox.committed(ActorVersions.EMPTY, version(4));
+    inbox.putCommit(ActorVersions.EMPTY, version(4));
     assertThat(take())
         .isEqualTo(item(new Input.Committed(ActorVersions.EMPTY, List.of(version(1), version(3)))));
     assertThat(take()).isEqualTo(item(new Input.Rejoin()));
@@ -193,60 +193,60 @@ class InboxTest {
   }
 
   @Test
-  void whoLooksForCommitsByItselfIsWokenOnlyByMany() throws InterruptedException {
-    assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
-    for (int i = 1; i < Inbox.COMMITS_TOGETHER_MAX; i++) {
-      inbox.committed(ActorVersions.EMPTY, version(i));
+  void commitsWakePollingConsumerOnlyWhenBatchIsFull() throws InterruptedException {
+    assertThat(inbox.take(wakeUps::incrementAndGet, true, false)).isNull();
+    for (int i = 1; i < Inbox.COMMIT_BATCH_MAX; i++) {
+      inbox.putCommit(ActorVersions.EMPTY, version(i));
     }
-    assertThat(woken).hasValue(0);
-    inbox.committed(ActorVersions.EMPTY, version(Inbox.COMMITS_TOGETHER_MAX));
-    assertThat(woken).hasValue(1);
+    assertThat(wakeUps).hasValue(0);
+    inbox.putCommit(ActorVersions.EMPTY, version(Inbox.COMMIT_BATCH_MAX));
+    assertThat(wakeUps).hasValue(1);
   }
 
   @Test
-  void whoLooksForCommitsByItselfIsWokenByAllElse() throws InterruptedException {
-    assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
-    inbox.committed(ActorVersions.EMPTY, version(1));
+  void messageWakesPollingConsumer() throws InterruptedException {
+    assertThat(inbox.take(wakeUps::incrementAndGet, true, false)).isNull();
+    inbox.putCommit(ActorVersions.EMPTY, version(1));
     inbox.offer(message(1));
-    assertThat(woken).hasValue(1);
+    assertThat(wakeUps).hasValue(1);
   }
 
   @Test
-  void commitsThatGatherAreLeftUntilTheirTimeOrTheEnd() throws InterruptedException {
-    inbox.committed(ActorVersions.EMPTY, version(1));
-    assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
+  void closeFlushesOpenCommitBatch() throws InterruptedException {
+    inbox.putCommit(ActorVersions.EMPTY, version(1));
+    assertThat(inbox.take(wakeUps::incrementAndGet, true, false)).isNull();
 
     inbox.close();
 
-    assertThat(inbox.isOver()).isFalse();
-    assertThat(inbox.take(woken::incrementAndGet, true, false))
+    assertThat(inbox.isDrained()).isFalse();
+    assertThat(inbox.take(wakeUps::incrementAndGet, true, false))
         .isEqualTo(item(new Input.Committed(ActorVersions.EMPTY, List.of(version(1)))));
   }
 
   @Test
-  void aBatchThatNothingWaitsForIsFoundBeforeTheNextMessage() throws InterruptedException {
+  void unawaitedApplyResultIsDeliveredWithNextWakeUp() throws InterruptedException {
     assertThat(take()).isNull();
-    inbox.applied(applied(RangeSet.EMPTY));
-    assertThat(woken).hasValue(0);
+    inbox.putApplied(applied(RangeSet.EMPTY));
+    assertThat(wakeUps).hasValue(0);
 
     inbox.offer(message(1));
 
-    assertThat(woken).hasValue(1);
+    assertThat(wakeUps).hasValue(1);
     assertThat(take()).isEqualTo(item(applied(RangeSet.EMPTY)));
   }
 
   @Test
-  void aBatchThatIsWaitedForWakesTheLoop() throws InterruptedException {
-    assertThat(inbox.take(woken::incrementAndGet, false, true)).isNull();
-    inbox.applied(applied(RangeSet.EMPTY));
-    assertThat(woken).hasValue(1);
+  void awaitedApplyResultWakesTheLoop() throws InterruptedException {
+    assertThat(inbox.take(wakeUps::incrementAndGet, false, true)).isNull();
+    inbox.putApplied(applied(RangeSet.EMPTY));
+    assertThat(wakeUps).hasValue(1);
   }
 
   @Test
-  void aBatchThatLeavesAGapWakesTheLoop() throws InterruptedException {
+  void applyResultWithGapWakesTheLoop() throws InterruptedException {
     assertThat(take()).isNull();
-    inbox.applied(applied(RangeSet.of(1, 1)));
-    assertThat(woken).hasValue(1);
+    inbox.putApplied(applied(RangeSet.of(1, 1)));
+    assertThat(wakeUps).hasValue(1);
   }
 
   private static Input.Applied applied(RangeSet gaps) {

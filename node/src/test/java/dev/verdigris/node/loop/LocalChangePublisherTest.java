@@ -31,17 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class LocalChangePublisherTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final Inbox inbox = new Inbox();
   private final BlockingQueue<Commit> commits = new ArrayBlockingQueue<>(8);
 
   private Store open() throws IOException {
-    var config = StorageSettings.of(folder.resolve("db.sqlite"));
+    var config = StorageSettings.of(directory.resolve("db.sqlite"));
     return Stores.open(config, ReaperConfig.OFF, new HybridClock(() -> 1), commits::add);
   }
 
   @Test
-  void aVersionThatCannotBeReadIsSkippedAndTheNextIsBroadcast() throws Exception {
+  void skipsUnreadableVersionAndBroadcastsTheNext() throws Exception {
     Store closed = open();
     closed.close();
     var store = new AtomicReference<@Nullable Store>(closed);
@@ -50,40 +50,40 @@ class LocalChangePublisherTest {
           Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
       working.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
       Commit commit = commits.take();
-      var producer = new LocalChangePublisher(store, inbox);
-      producer.start();
-      producer.peerIsUp();
-      producer.committed(commit);
-      await().atMost(Taken.SOON).until(() -> producer.skipped() == 1);
+      var publisher = new LocalChangePublisher(store, inbox);
+      publisher.start();
+      publisher.onPeerUp();
+      publisher.committed(commit);
+      await().atMost(InboxReader.TIMEOUT).until(() -> publisher.skipped() == 1);
       store.set(working);
-      producer.committed(commit);
+      publisher.committed(commit);
       assertThat(input()).isInstanceOf(Input.Committed.class);
       assertThat(input()).isInstanceOf(Input.Produced.class);
-      producer.close();
+      publisher.close();
     }
   }
 
   @Test
-  void whatIsCommittedBeforeTheFirstPeerIsUpIsNotReadBack() throws Exception {
+  void doesNotReadBackCommitsBeforeFirstPeerIsUp() throws Exception {
     try (Store store = open()) {
       store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
       store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
       store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2)"));
-      var producer = new LocalChangePublisher(new AtomicReference<>(store), inbox);
-      producer.committed(commits.take());
-      producer.peerIsUp();
+      var publisher = new LocalChangePublisher(new AtomicReference<>(store), inbox);
+      publisher.committed(commits.take());
+      publisher.onPeerUp();
       Commit second = commits.take();
-      producer.committed(second);
-      producer.start();
+      publisher.committed(second);
+      publisher.start();
 
       assertThat(input()).isInstanceOf(Input.Committed.class);
       assertThat(((Input.Produced) input()).chunk().version()).isEqualTo(second.version());
-      producer.close();
+      publisher.close();
     }
   }
 
   @Test
-  void ofAVersionThatIsToldAgainOnlyTheEndIs() throws Exception {
+  void republishesOnlyTheLastChunk() throws Exception {
     try (Store store = open()) {
       store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
       store.transact(
@@ -94,30 +94,30 @@ class LocalChangePublisherTest {
                       + "(SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 5000) "
                       + "INSERT INTO t SELECT i FROM n"));
       Commit commit = commits.take();
-      var producer = new LocalChangePublisher(new AtomicReference<>(store), inbox);
-      producer.start();
-      producer.again(commit.version());
+      var publisher = new LocalChangePublisher(new AtomicReference<>(store), inbox);
+      publisher.start();
+      publisher.republishLastChunk(commit.version());
       Changeset.Full chunk = ((Input.Produced) input()).chunk();
       assertThat(chunk.seqs().last()).isEqualTo(chunk.lastSeq());
       assertThat(chunk.isWhole()).isFalse();
-      producer.close();
+      publisher.close();
     }
   }
 
   @Test
-  void aSmallVersionIsBroadcastWithoutBeingReadBack() throws Exception {
-    var producer = new LocalChangePublisher(new AtomicReference<>(), inbox); // no store
+  void broadcastsSmallVersionWithoutReadingItBack() throws Exception {
+    var publisher = new LocalChangePublisher(new AtomicReference<>(), inbox); // no store
     ActorId self = new ActorId(0, 1);
     var seqs = SeqRange.upTo(new Seq(0));
     var chunk =
         new Changeset.Full(self, new DbVersion(1), List.of(), seqs, seqs.last(), new Timestamp(1));
-    producer.committed(
+    publisher.committed(
         new Commit(
             ActorVersions.EMPTY, chunk.version(), chunk.lastSeq(), chunk.timestamp(), chunk));
     assertThat(input()).isEqualTo(new Input.Committed(ActorVersions.EMPTY, List.of(chunk)));
   }
 
   private Input input() throws InterruptedException {
-    return Taken.input(inbox);
+    return InboxReader.nextInput(inbox);
   }
 }

@@ -58,9 +58,9 @@ class LoopTest {
   }
 
   @Test
-  void whoWaitsForALoopThatFailsGoesOn() throws Exception {
+  void loopFailureReleasesWaitingCallers() throws Exception {
     var reached = new CountDownLatch(1);
-    var goOn = new CountDownLatch(1);
+    var proceed = new CountDownLatch(1);
     var loop =
         new Loop(
             node(),
@@ -70,7 +70,7 @@ class LoopTest {
             effect -> {
               if (effect instanceof Effect.ResolveBootstrap) {
                 reached.countDown();
-                await(goOn);
+                await(proceed);
                 throw new IllegalStateException("a bug");
               }
             },
@@ -80,10 +80,10 @@ class LoopTest {
     for (int i = 1; i < Inbox.INPUTS_MAX; i++) {
       inbox.put(new Inbox.Item.ForNode(new Input.Rejoin()));
     }
-    CompletableFuture<Object> asked = CompletableFuture.supplyAsync(() -> ask(loop));
-    goOn.countDown();
+    CompletableFuture<Object> result = CompletableFuture.supplyAsync(() -> inspectSelf(loop));
+    proceed.countDown();
     assertThat(failure.get()).hasMessage("a bug");
-    assertThat(asked.get()).isEqualTo("nothing");
+    assertThat(result.get()).isEqualTo("nothing");
     for (int i = 0; i < 2; i++) {
       assertThat(inbox.put(new Inbox.Item.ForNode(new Input.Leave()))).isFalse();
     }
@@ -91,40 +91,40 @@ class LoopTest {
   }
 
   @Test
-  void commitsThatComeFastGatherWhileTheThreadComesLate() throws Exception {
-    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE)).contains(CommitBatchPolicy.SHORT);
+  void batchesFrequentCommitsWhenWakeUpsAreLate() throws Exception {
+    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE_THRESHOLD)).contains(CommitBatchPolicy.SHORT_DELAY);
   }
 
   @Test
-  void commitsThatComeFastGoAtOnceWhileTheThreadComesInTime() throws Exception {
-    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE.minusNanos(1)))
-        .doesNotContain(CommitBatchPolicy.SHORT);
+  void doesNotBatchFrequentCommitsWhenWakeUpsAreOnTime() throws Exception {
+    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE_THRESHOLD.minusNanos(1)))
+        .doesNotContain(CommitBatchPolicy.SHORT_DELAY);
   }
 
   /// @param lateness the latency of each wake-up
   private List<Duration> alarmsAfterCommits(Duration lateness) throws Exception {
     var nanos = new AtomicLong();
-    try (var byHand = new ByHand()) {
-      new Loop(node(), inbox, () -> new Moment(nanos.get()), byHand, _ -> {}, failure::complete)
+    try (var executor = new ManualExecutor()) {
+      new Loop(node(), inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
           .start();
       for (int commits = 0; commits <= 20; commits++) {
-        byHand.run(() -> nanos.addAndGet(lateness.toNanos()));
-        inbox.committed(ActorVersions.EMPTY, null);
+        executor.run(() -> nanos.addAndGet(lateness.toNanos()));
+        inbox.putCommit(ActorVersions.EMPTY, null);
       }
-      return byHand.alarms;
+      return executor.alarms;
     }
   }
 
   @Test
-  void afterAPauseWhatHasComeGoesBeforeTimersThatAreDueButNotForEver() throws Exception {
+  void processesBoundedNumberOfItemsBeforeExpiredTimer() throws Exception {
     var nanos = new AtomicLong();
     var done = new ArrayList<String>();
-    try (var byHand = new ByHand()) {
+    try (var executor = new ManualExecutor()) {
       new Loop(
               node(),
               inbox,
               () -> new Moment(nanos.get()),
-              byHand,
+              executor,
               effect -> {
                 if (effect instanceof Effect.ResolveBootstrap) {
                   done.add("timer");
@@ -132,23 +132,23 @@ class LoopTest {
               },
               failure::complete)
           .start();
-      byHand.run(() -> {});
+      executor.run(() -> {});
       done.clear();
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-      for (int i = 0; i < Loop.BEFORE_TIMER_MAX + 1; i++) {
-        inbox.put(new Inbox.Item.Ask(() -> done.add("message")));
+      for (int i = 0; i < Loop.ITEMS_BEFORE_TIMER_MAX + 1; i++) {
+        inbox.put(new Inbox.Item.Query(() -> done.add("message")));
       }
-      byHand.run(() -> {});
+      executor.run(() -> {});
     }
-    assertThat(done.indexOf("timer")).isEqualTo(Loop.BEFORE_TIMER_MAX);
+    assertThat(done.indexOf("timer")).isEqualTo(Loop.ITEMS_BEFORE_TIMER_MAX);
   }
 
   @Test
-  void whatCameDuringABatchIsAppliedAsSoonAsThatIs() throws Exception {
+  void appliesQueuedChangesAsSoonAsPreviousBatchCompletes() throws Exception {
     var done = new ArrayList<Effect>();
     var writer = new ActorId(0, 2);
-    try (var byHand = new ByHand()) {
-      new Loop(node(), inbox, () -> Moment.START, byHand, done::add, failure::complete).start();
+    try (var executor = new ManualExecutor()) {
+      new Loop(node(), inbox, () -> Moment.START, executor, done::add, failure::complete).start();
       for (int version = 1; version <= 2; version++) {
         var changes =
             new Changeset.Full(
@@ -165,27 +165,27 @@ class LoopTest {
                     ClusterId.DEFAULT,
                     List.of(new Message.Rumor(changes, RelayInstruction.NONE)))));
       }
-      byHand.run(() -> {});
+      executor.run(() -> {});
       assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(1);
 
-      inbox.applied(new Input.Applied(new TreeMap<>()));
-      byHand.run(() -> {});
+      inbox.putApplied(new Input.Applied(new TreeMap<>()));
+      executor.run(() -> {});
     }
     assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(2);
   }
 
   /// Runs submitted tasks only on request, and records the delays of scheduled ones.
-  private static final class ByHand extends ScheduledThreadPoolExecutor {
+  private static final class ManualExecutor extends ScheduledThreadPoolExecutor {
     final List<Duration> alarms = new ArrayList<>();
-    private final ArrayDeque<Runnable> calls = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
-    ByHand() {
+    ManualExecutor() {
       super(1);
     }
 
     @Override
     public void execute(Runnable command) {
-      calls.add(command);
+      tasks.add(command);
     }
 
     @Override
@@ -195,9 +195,9 @@ class LoopTest {
     }
 
     void run(Runnable before) {
-      while (!calls.isEmpty()) {
+      while (!tasks.isEmpty()) {
         before.run();
-        calls.remove().run();
+        tasks.remove().run();
       }
     }
   }
@@ -210,10 +210,10 @@ class LoopTest {
     }
   }
 
-  private static Object ask(Loop loop) {
+  private static Object inspectSelf(Loop loop) {
     try {
-      Object answer = loop.ask(NodeStateMachine::self);
-      return answer == null ? "nothing" : answer;
+      Object self = loop.inspect(NodeStateMachine::self);
+      return self == null ? "nothing" : self;
     } catch (InterruptedException interrupted) {
       throw new AssertionError(interrupted);
     }

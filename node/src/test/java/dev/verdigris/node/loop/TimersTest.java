@@ -19,7 +19,7 @@ class TimersTest {
   }
 
   @Test
-  void theEarliestIsTakenFirstAndOnlyOnceDue() {
+  void returnsExpiredTimersEarliestFirst() {
     timers.start(PROBE, Duration.ofMillis(20), at(0));
     timers.start(PUSH, Duration.ofMillis(10), at(0));
     assertThat(timers.next()).isEqualTo(at(10));
@@ -40,7 +40,7 @@ class TimersTest {
   }
 
   @Test
-  void aStoppedTimerDoesNotFireAndStoppingAgainIsNothing() {
+  void stoppedTimerDoesNotFireAndStopIsIdempotent() {
     timers.start(PROBE, Duration.ofMillis(10), at(0));
     timers.stop(PROBE);
     timers.stop(PROBE);
@@ -48,7 +48,7 @@ class TimersTest {
   }
 
   @Test
-  void timersDueTogetherFireInTheOrderOfTheirStart() {
+  void timersWithEqualDeadlinesFireInStartOrder() {
     timers.start(ROUND, Duration.ofMillis(5), at(0));
     timers.start(PROBE, Duration.ofMillis(5), at(0));
     timers.start(PUSH, Duration.ofMillis(5), at(0));

@@ -36,118 +36,118 @@ class SnapshotReceiverTest {
   private static final long LARGE = 1L << 30;
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-  private final ShutdownStack parts = new ShutdownStack();
-  private final AtomicInteger begunAnew = new AtomicInteger();
-  @TempDir private Path folder;
+  private final ShutdownStack resources = new ShutdownStack();
+  private final AtomicInteger restartRequests = new AtomicInteger();
+  @TempDir private Path directory;
   private StorageSettings config;
   private Store store;
-  private SnapshotReceiver taker;
+  private SnapshotReceiver receiver;
 
   @BeforeEach
-  void aNewNode() throws Exception {
-    Path schema = Files.writeString(folder.resolve("schema.sql"), TABLE);
-    config = StorageSettings.of(folder.resolve("state.db"));
-    store = parts.add("store", Stores.open(config, ReaperConfig.OFF, clock, _ -> {}));
-    var keeper = new SchemaReconciler(store, SchemaSettings.of(List.of(schema)));
-    keeper.start();
-    taker = new SnapshotReceiver(config, keeper, clock, true, begunAnew::incrementAndGet);
+  void createEmptyNode() throws Exception {
+    Path schema = Files.writeString(directory.resolve("schema.sql"), TABLE);
+    config = StorageSettings.of(directory.resolve("state.db"));
+    store = resources.add("store", Stores.open(config, ReaperConfig.OFF, clock, _ -> {}));
+    var reconciler = new SchemaReconciler(store, SchemaSettings.of(List.of(schema)));
+    reconciler.start();
+    receiver = new SnapshotReceiver(config, reconciler, clock, true, restartRequests::incrementAndGet);
   }
 
   @AfterEach
   void stop() {
-    parts.close();
+    resources.close();
   }
 
   private byte[] snapshot(String schema) throws IOException {
-    Path database = folder.resolve("peer.db");
+    Path database = directory.resolve("peer.db");
     try (Replica peer = Replica.open(ReplicaConfig.file(database, PEER), clock)) {
       peer.applySchema(List.of(schema));
       peer.transact(session -> session.execute("INSERT INTO t VALUES (1, 'of the peer')"));
     }
-    Path made = folder.resolve("made.db");
-    PeerSnapshot.make(database, made, () -> false);
-    return Files.readAllBytes(made);
+    Path snapshotFile = directory.resolve("made.db");
+    PeerSnapshot.make(database, snapshotFile, () -> false);
+    return Files.readAllBytes(snapshotFile);
   }
 
-  private static void add(SnapshotReceiver.Arrival arrival, byte[] bytes) throws Exception {
-    try (var packer = new FrameCompressor()) {
-      for (int at = 0; at < bytes.length; at += 1 << 19) {
-        arrival.add(
-            packer.packPart(
-                Arrays.copyOfRange(bytes, at, at + (1 << 19)),
-                Math.min(bytes.length - at, 1 << 19)));
+  private static void add(SnapshotReceiver.Download download, byte[] bytes) throws Exception {
+    try (var compressor = new FrameCompressor()) {
+      for (int offset = 0; offset < bytes.length; offset += 1 << 19) {
+        download.add(
+            compressor.compressPart(
+                Arrays.copyOfRange(bytes, offset, offset + (1 << 19)),
+                Math.min(bytes.length - offset, 1 << 19)));
       }
     }
   }
 
   @Test
-  void aSnapshotThatIsWholeBecomesTheDatabaseOnceTheNodeIsClosed() throws Exception {
+  void installsCompleteSnapshotAfterNodeIsClosed() throws Exception {
     byte[] bytes = snapshot(TABLE);
-    assertThat(taker.wants(LARGE)).isTrue();
-    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
-      add(arrival, bytes);
-      assertThat(arrival.end(bytes.length)).isTrue();
+    assertThat(receiver.shouldRequest(LARGE)).isTrue();
+    try (SnapshotReceiver.Download download = receiver.new Download(LARGE)) {
+      add(download, bytes);
+      assertThat(download.finish(bytes.length)).isTrue();
     }
-    assertThat(begunAnew).hasValue(1);
-    assertThat(taker.wants(LARGE)).as("a snapshot is already waiting to be installed").isFalse();
+    assertThat(restartRequests).hasValue(1);
+    assertThat(receiver.shouldRequest(LARGE)).as("a snapshot is already waiting to be installed").isFalse();
     store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2, 'own')"));
-    parts.close();
-    taker.close();
-    assertThat(taker.putInPlace()).isTrue();
-    try (Replica fresh = Replica.open(ReplicaConfig.file(config.database(), null), clock)) {
-      assertThat(fresh.actor()).isNotEqualTo(store.actor());
-      assertThat(fresh.books()).containsOnlyKeys(PEER, store.actor());
+    resources.close();
+    receiver.close();
+    assertThat(receiver.install()).isTrue();
+    try (Replica installed = Replica.open(ReplicaConfig.file(config.database(), null), clock)) {
+      assertThat(installed.actor()).isNotEqualTo(store.actor());
+      assertThat(installed.books()).containsOnlyKeys(PEER, store.actor());
     }
-    assertThat(folder.resolve("state.db.taking")).doesNotExist();
+    assertThat(directory.resolve("state.db.taking")).doesNotExist();
   }
 
   @Test
-  void halfASnapshotLeavesNothing() throws Exception {
+  void deletesIncompleteSnapshot() throws Exception {
     byte[] bytes = snapshot(TABLE);
-    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
-      add(arrival, bytes);
-      assertThat(arrival.end(bytes.length + 1)).isFalse();
+    try (SnapshotReceiver.Download download = receiver.new Download(LARGE)) {
+      add(download, bytes);
+      assertThat(download.finish(bytes.length + 1)).isFalse();
     }
-    assertThat(folder.resolve("state.db.taking")).doesNotExist();
-    assertThat(taker.wants(LARGE)).as("the next download may succeed").isTrue();
-    assertThat(begunAnew).hasValue(0);
+    assertThat(directory.resolve("state.db.taking")).doesNotExist();
+    assertThat(receiver.shouldRequest(LARGE)).as("the next download may succeed").isTrue();
+    assertThat(restartRequests).hasValue(0);
   }
 
   @Test
-  void moreThanWasSaidIsCutOff() throws Exception {
-    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(1)) {
+  void abortsSnapshotLargerThanAnnounced() throws Exception {
+    try (SnapshotReceiver.Download download = receiver.new Download(1)) {
       assertThatThrownBy(
               () -> {
                 for (int part = 0; part < 200; part++) {
-                  add(arrival, new byte[1 << 19]);
+                  add(download, new byte[1 << 19]);
                 }
               })
           .isInstanceOf(IOException.class)
           .hasMessageContaining("larger");
     }
-    assertThat(folder.resolve("state.db.taking")).doesNotExist();
+    assertThat(directory.resolve("state.db.taking")).doesNotExist();
   }
 
   @Test
-  void tablesThatNoFileHereNamesStayWhereTheyAre() throws Exception {
+  void rejectsSnapshotWithTablesMissingFromLocalSchema() throws Exception {
     byte[] bytes = snapshot(TABLE + " CREATE TABLE other (id INTEGER NOT NULL PRIMARY KEY);");
-    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
-      add(arrival, bytes);
-      assertThat(arrival.end(bytes.length)).isFalse();
+    try (SnapshotReceiver.Download download = receiver.new Download(LARGE)) {
+      add(download, bytes);
+      assertThat(download.finish(bytes.length)).isFalse();
     }
-    assertThat(taker.wants(LARGE)).as("the next snapshot would have the same tables").isFalse();
-    assertThat(begunAnew).hasValue(0);
+    assertThat(receiver.shouldRequest(LARGE)).as("the next snapshot would have the same tables").isFalse();
+    assertThat(restartRequests).hasValue(0);
   }
 
   @Test
-  void whatOnlyThisNodeHasIsWorthMoreThanASnapshot() throws Exception {
+  void declinesSnapshotWhenLocalOnlyObjectsExist() throws Exception {
     store.transact(
         Deadline.NONE, session -> session.execute("CREATE VIEW seen AS SELECT * FROM t"));
-    assertThat(taker.wants(LARGE)).isFalse();
+    assertThat(receiver.shouldRequest(LARGE)).isFalse();
   }
 
   @Test
-  void whoHoldsMuchDoesNotBeginAnew() throws Exception {
-    assertThat(taker.wants(config.database().toFile().length() * 3)).isFalse();
+  void declinesSnapshotWhenLocalDatabaseIsLarge() throws Exception {
+    assertThat(receiver.shouldRequest(config.database().toFile().length() * 3)).isFalse();
   }
 }

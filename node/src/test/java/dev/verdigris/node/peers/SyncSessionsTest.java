@@ -25,7 +25,7 @@ import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.loop.Inbox;
-import dev.verdigris.node.loop.Taken;
+import dev.verdigris.node.loop.InboxReader;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Addresses;
@@ -58,13 +58,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class SyncSessionsTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final SyncMessage.Start START =
       new SyncMessage.Start(new ActorId(0, 7), ClusterId.DEFAULT, Timestamp.ZERO, 1);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final Inbox inbox = new Inbox();
-  private final ShutdownStack parts = new ShutdownStack();
+  private final ShutdownStack resources = new ShutdownStack();
   private SyncSessions sessions;
   private QuicTransport transport;
   private Store store;
@@ -73,72 +73,72 @@ class SyncSessionsTest {
   /// itself.
   @BeforeEach
   void start() throws Exception {
-    var config = StorageSettings.of(folder.resolve("db.sqlite"));
+    var config = StorageSettings.of(directory.resolve("db.sqlite"));
     store =
-        parts.add(
+        resources.add(
             "store", Stores.open(config, ReaperConfig.OFF, new HybridClock(() -> 1), _ -> {}));
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var link = new PeerLink(inbox);
     transport =
-        parts.add(
+        resources.add(
             "transport",
             QuicTransport.start(
                 new TransportConfig(
                     anyPort, anyPort, 0, TransportTimes.DEFAULT, TransportLimits.DEFAULT, true),
                 TlsIdentity.throwAway(),
                 link));
-    sessions = parts.add("syncs", Snapshots.none(transport, store, inbox));
+    sessions = resources.add("syncs", TestSyncSessions.withoutSnapshots(transport, store, inbox));
     link.attach(transport, sessions);
   }
 
   @AfterEach
   void stop() {
-    parts.close();
+    resources.close();
   }
 
   private Input next() throws InterruptedException {
-    return Taken.input(inbox);
+    return InboxReader.nextInput(inbox);
   }
 
-  private BiStream dial() throws Exception {
-    BiStream client = transport.openBi(transport.localAddress(), SOON);
-    client.write(SyncCodec.encode(START), SOON);
+  private BiStream connect() throws Exception {
+    BiStream client = transport.openBi(transport.localAddress(), TIMEOUT);
+    client.write(SyncCodec.encode(START), TIMEOUT);
     return client;
   }
 
   @Test
-  void aClientThatEndsItsHalfGetsOurLastWordsAndOurEndAtOnce() throws Exception {
-    try (BiStream client = dial()) {
+  void clientThatHalfClosesReceivesRemainingFramesAndEndOfStream() throws Exception {
+    try (BiStream client = connect()) {
       var id = ((Input.SyncAccepted) next()).session();
       sessions.send(id, new SyncMessage.State(Timestamp.ZERO, new SyncState(new TreeMap<>())));
       client.finish();
       assertThat(next()).isEqualTo(new Input.SyncClosed(id, SyncEnd.DONE));
-      assertThat(client.read(SOON)).isNotNull();
-      assertThat(client.read(SOON)).isNull();
+      assertThat(client.read(TIMEOUT)).isNotNull();
+      assertThat(client.read(TIMEOUT)).isNull();
     }
   }
 
   @Test
-  void aSyncThatCannotBeWrittenIsOverForBothEnds() throws Exception {
+  void encodingFailureEndsSessionOnBothSides() throws Exception {
     var partials = new TreeMap<DbVersion, Partial>();
     for (long version = 1; version <= WireFormat.PARTIALS_PER_STATE_MAX + 1; version++) {
       partials.put(new DbVersion(version), new Partial(RangeSet.EMPTY, Seq.ZERO));
     }
-    var books =
+    var versions =
         new TreeMap<>(
             Map.of(
                 new ActorId(0, 1),
                 new ActorVersions(partials.lastKey(), RangeSet.EMPTY, partials)));
-    try (BiStream client = dial()) {
+    try (BiStream client = connect()) {
       var id = ((Input.SyncAccepted) next()).session();
-      sessions.send(id, new SyncMessage.State(Timestamp.ZERO, new SyncState(books)));
+      sessions.send(id, new SyncMessage.State(Timestamp.ZERO, new SyncState(versions)));
       assertThat(next()).isEqualTo(new Input.SyncClosed(id, SyncEnd.STORE_FAILED));
-      assertThatThrownBy(() -> client.read(SOON)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> client.read(TIMEOUT)).isInstanceOf(IOException.class);
     }
   }
 
   @Test
-  void whatIsNotPaidForWaitsAndAChangesetLargerThanAllTheCreditGoesAlone() throws Exception {
+  void oversizedChangesetIsDeliveredAndNextOneWaitsForCredit() throws Exception {
     var client = new SyncId(SyncId.Role.CLIENT, 1);
     sessions.open(client, Addresses.of(transport.localAddress()), START);
     var server = ((Input.SyncAccepted) next()).session();
@@ -147,7 +147,7 @@ class SyncSessionsTest {
     sessions.send(server, large);
     sessions.send(server, small);
     assertThat(next()).isEqualTo(new Input.SyncReceived(client, large));
-    assertThat(Taken.within(Duration.ofMillis(200), inbox))
+    assertThat(InboxReader.poll(Duration.ofMillis(200), inbox))
         .as("the credit is exhausted")
         .isNull();
     sessions.grant(client, Effect.GrantSync.costOf(large.changeset()));
@@ -155,7 +155,7 @@ class SyncSessionsTest {
   }
 
   @Test
-  void aPeerThatTakesALargeTransactionFastGetsItInLargerAndLargerChunks() throws Exception {
+  void chunkSizeGrowsForFastPeer() throws Exception {
     store.applySchema(Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)"));
     store.transact(
         Deadline.NONE,
@@ -163,17 +163,17 @@ class SyncSessionsTest {
             session.execute(
                 "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 200000)"
                     + " INSERT INTO t SELECT i FROM n"));
-    try (BiStream client = dial()) {
+    try (BiStream client = connect()) {
       var id = ((Input.SyncAccepted) next()).session();
       sessions.serve(
           id, List.of(new Need.Whole(store.actor(), VersionRange.single(new DbVersion(1)))));
       int first = 0;
       int largest = 0;
-      byte[] frame = client.read(SOON);
+      byte[] frame = client.read(TIMEOUT);
       while (frame != null && frame.length > 1) { // the last frame is the one-byte RequestDone
         first = first == 0 ? frame.length : first;
         largest = Math.max(largest, frame.length);
-        frame = client.read(SOON);
+        frame = client.read(TIMEOUT);
       }
       assertThat(first).isPositive();
       assertThat(largest).isGreaterThan(3 * first);
@@ -181,16 +181,16 @@ class SyncSessionsTest {
   }
 
   @Test
-  void aSessionBrokenOffWhileItsStreamIsBeingOpenedNeverBegins() throws Exception {
-    var broken = new SyncId(SyncId.Role.CLIENT, 1);
+  void sessionAbortedWhileOpeningNeverStarts() throws Exception {
+    var aborted = new SyncId(SyncId.Role.CLIENT, 1);
     var to = Addresses.of(transport.localAddress());
-    sessions.open(broken, to, START);
-    sessions.close(broken, SyncEnd.TIMED_OUT);
+    sessions.open(aborted, to, START);
+    sessions.close(aborted, SyncEnd.TIMED_OUT);
     var other =
         new SyncMessage.Start(START.from(), START.cluster(), START.clock(), START.digest() + 1);
     sessions.open(new SyncId(SyncId.Role.CLIENT, 2), to, other);
     assertThat(((Input.SyncAccepted) next()).first()).isEqualTo(other);
-    assertThat(Taken.within(Duration.ofMillis(200), inbox)).as("no input from the aborted session").isNull();
+    assertThat(InboxReader.poll(Duration.ofMillis(200), inbox)).as("no input from the aborted session").isNull();
   }
 
   private static SyncMessage.Changes changes(long version, int bytes) {

@@ -23,9 +23,9 @@ import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.LocalChangePublisher;
-import dev.verdigris.node.loop.Taken;
+import dev.verdigris.node.loop.InboxReader;
 import dev.verdigris.node.peers.PeerLink;
-import dev.verdigris.node.peers.Snapshots;
+import dev.verdigris.node.peers.TestSyncSessions;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.Stores;
@@ -57,28 +57,28 @@ class DriverTest {
   private static final ActorId WRITER = new ActorId(0, 1);
   private static final ActorId RELAY = new ActorId(0, 2);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final Inbox inbox = new Inbox();
-  private final ShutdownStack parts = new ShutdownStack();
+  private final ShutdownStack resources = new ShutdownStack();
   private Store store;
-  private LocalChangePublisher producer;
+  private LocalChangePublisher publisher;
   private Driver driver;
 
   @BeforeEach
   void start() throws Exception {
-    var config = StorageSettings.of(folder.resolve("db.sqlite"));
+    var config = StorageSettings.of(directory.resolve("db.sqlite"));
     store =
-        parts.add(
+        resources.add(
             "store",
             Stores.open(
                 config,
                 ReaperConfig.OFF,
                 new HybridClock(() -> 1),
-                commit -> producer.committed(commit)));
-    producer = new LocalChangePublisher(new AtomicReference<>(store), inbox);
+                commit -> publisher.committed(commit)));
+    publisher = new LocalChangePublisher(new AtomicReference<>(store), inbox);
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     QuicTransport transport =
-        parts.add(
+        resources.add(
             "transport",
             QuicTransport.start(
                 new TransportConfig(
@@ -89,16 +89,16 @@ class DriverTest {
         new Driver(
             new Driver.Network(
                 transport,
-                Snapshots.none(transport, store, inbox),
+                TestSyncSessions.withoutSnapshots(transport, store, inbox),
                 new Bootstrap(List.of(), anyPort)),
-            new Driver.Storage(store, producer, new RetiredDatabases(folder.resolve("db.sqlite"))),
+            new Driver.Storage(store, publisher, new RetiredDatabases(directory.resolve("db.sqlite"))),
             new ChangeApplier(store, inbox, _ -> {}),
             inbox);
   }
 
   @AfterEach
   void stop() {
-    parts.close();
+    resources.close();
   }
 
   /// Returns a push of the maximum size. It has many column names, so that it reaches the frame
@@ -128,15 +128,15 @@ class DriverTest {
   }
 
   private static Message.Push push(List<Change> changes) {
-    var whole =
+    var changeset =
         new Changeset.Full(
             WRITER, new DbVersion(1), changes, SeqRange.upTo(Seq.ZERO), Seq.ZERO, Timestamp.ZERO);
-    var rumor = new Message.Rumor(whole, new RelayInstruction.Hops(3));
+    var rumor = new Message.Rumor(changeset, new RelayInstruction.Hops(3));
     return new Message.Push(WRITER, ClusterId.DEFAULT, List.of(rumor));
   }
 
   @Test
-  void whatCannotBePassedOnAsAPushIsLeftToSync() {
+  void oversizedRelayedPushIsSkippedWithoutFailing() {
     Message.Push received = largest();
     var to = new NodeAddress(0, 0xffff_7f00_0001L, 9);
     assertThatCode(() -> driver.accept(new Effect.Send(to, received)))
@@ -149,9 +149,9 @@ class DriverTest {
   }
 
   @Test
-  void onceAPeerIsUpOwnVersionsAreReadBackForIt() throws InterruptedException {
-    producer.start();
-    parts.add("publisher", producer::close);
+  void readsBackLocalVersionsOnceAPeerIsUp() throws InterruptedException {
+    publisher.start();
+    resources.add("publisher", publisher::close);
     store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
 
     driver.accept(
@@ -160,14 +160,14 @@ class DriverTest {
                 new Identity(RELAY, new NodeAddress(0, 1, 1), Timestamp.ZERO, ClusterId.DEFAULT))));
     store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
 
-    assertThat(Taken.input(inbox)).isInstanceOf(Input.Committed.class);
-    assertThat(Taken.input(inbox)).isInstanceOf(Input.Produced.class);
+    assertThat(InboxReader.nextInput(inbox)).isInstanceOf(Input.Committed.class);
+    assertThat(InboxReader.nextInput(inbox)).isInstanceOf(Input.Produced.class);
   }
 
   @Test
-  void aBatchThatTheStoreRefusesIsAnsweredAsFailed() throws InterruptedException {
+  void reportsFailureWhenStoreRejectsBatch() throws InterruptedException {
     store.close();
     driver.accept(new Effect.Apply(List.of(push(List.of()).rumors().getFirst().changeset())));
-    assertThat(Taken.input(inbox)).isEqualTo(new Input.ApplyFailed());
+    assertThat(InboxReader.nextInput(inbox)).isEqualTo(new Input.ApplyFailed());
   }
 }

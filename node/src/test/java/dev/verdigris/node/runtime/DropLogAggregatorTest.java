@@ -15,31 +15,31 @@ class DropLogAggregatorTest {
   private static final Event OTHER = new Event.Left();
 
   private final AtomicLong nanos = new AtomicLong(-7);
-  private final List<Event> told = new ArrayList<>();
-  private final DropLogAggregator sums = new DropLogAggregator(nanos::get, told::add);
+  private final List<Event> forwarded = new ArrayList<>();
+  private final DropLogAggregator aggregator = new DropLogAggregator(nanos::get, forwarded::add);
 
   @Test
-  void aFloodIsToldAtOnceAndThenAsOneSumForEachQueue() {
+  void forwardsFirstDropImmediatelyThenOneSumPerQueue() {
     for (int i = 0; i < 1_000; i++) {
-      sums.tell(new ChangesDropped(BROADCAST, 2));
-      sums.tell(new ChangesDropped(INTAKE, 1));
+      aggregator.accept(new ChangesDropped(BROADCAST, 2));
+      aggregator.accept(new ChangesDropped(INTAKE, 1));
     }
-    sums.tell(OTHER);
-    assertThat(told).containsExactly(new ChangesDropped(BROADCAST, 2), OTHER);
+    aggregator.accept(OTHER);
+    assertThat(forwarded).containsExactly(new ChangesDropped(BROADCAST, 2), OTHER);
 
-    told.clear();
-    nanos.addAndGet(DropLogAggregator.PAUSE.toNanos());
-    sums.tell(OTHER);
-    assertThat(told)
+    forwarded.clear();
+    nanos.addAndGet(DropLogAggregator.INTERVAL.toNanos());
+    aggregator.accept(OTHER);
+    assertThat(forwarded)
         .containsExactly(
             OTHER, new ChangesDropped(BROADCAST, 1_998), new ChangesDropped(INTAKE, 1_000));
   }
 
   @Test
-  void otherEventsBeginNoPause() {
-    sums.tell(OTHER);
-    sums.tell(new ChangesDropped(INTAKE, 3));
+  void otherEventsDoNotDelayFirstDrop() {
+    aggregator.accept(OTHER);
+    aggregator.accept(new ChangesDropped(INTAKE, 3));
 
-    assertThat(told).containsExactly(OTHER, new ChangesDropped(INTAKE, 3));
+    assertThat(forwarded).containsExactly(OTHER, new ChangesDropped(INTAKE, 3));
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class NodeSupervisorTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final List<String> events = new CopyOnWriteArrayList<>();
@@ -86,7 +86,7 @@ class NodeSupervisorTest {
     try (NodeSupervisor node = start(new RecordingHooks(0))) {
       NodeContext first = node.current();
       endActor(node);
-      await().atMost(SOON).until(() -> !node.current().equals(first));
+      await().atMost(TIMEOUT).until(() -> !node.current().equals(first));
       assertThat(node.failure()).isNull();
     }
     assertThat(events)

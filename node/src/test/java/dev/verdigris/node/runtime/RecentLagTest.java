@@ -19,7 +19,7 @@ class RecentLagTest {
   }
 
   @Test
-  void oneInAHundredMayBeSlower() {
+  void p99IgnoresSlowestOnePercent() {
     assertThat(lag.p99()).isNull();
     add(990, Duration.ofMillis(5));
     add(10, Duration.ofSeconds(9));
@@ -29,18 +29,18 @@ class RecentLagTest {
   }
 
   @Test
-  void aWritersClockThatIsWrongMakesNoLag() {
-    lag.behind(WRITER, Duration.ofHours(1));
+  void clockSkewDoesNotCountAsLag() {
+    lag.setClockOffset(WRITER, Duration.ofHours(1));
     add(10, Duration.ofHours(1).plusMillis(5));
     assertThat(lag.p99()).isBetween(Duration.ofMillis(5), Duration.ofNanos(5_500_000));
-    lag.behind(WRITER, Duration.ZERO);
+    lag.setClockOffset(WRITER, Duration.ZERO);
     add(10, Duration.ofHours(-1));
     add(1, Duration.ofSeconds(1));
     assertThat(lag.p99()).isBetween(Duration.ofSeconds(1), Duration.ofMillis(1_100));
   }
 
   @Test
-  void whatIsOlderThanTwoMinutesIsForgotten() {
+  void discardsSamplesOlderThanTwoMinutes() {
     add(1, Duration.ofSeconds(1));
     nanos.addAndGet(RecentLag.SLICE.multipliedBy(RecentLag.SLICES - 1).toNanos());
     assertThat(lag.p99()).isNotNull();

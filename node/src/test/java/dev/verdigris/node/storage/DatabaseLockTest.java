@@ -10,27 +10,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DatabaseLockTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void noLinkLeadsPastTheLock() throws IOException {
-    Path home = Files.createDirectory(folder.resolve("home"));
+  void symbolicLinksDoNotBypassTheLock() throws IOException {
+    Path home = Files.createDirectory(directory.resolve("home"));
     Path database = Files.createFile(home.resolve("state.db"));
-    Path link = Files.createSymbolicLink(folder.resolve("link.db"), database);
-    Path other = Files.createSymbolicLink(folder.resolve("other.db"), database);
-    try (DatabaseLock lock = DatabaseLock.take(database)) {
+    Path link = Files.createSymbolicLink(directory.resolve("link.db"), database);
+    Path other = Files.createSymbolicLink(directory.resolve("other.db"), database);
+    try (DatabaseLock lock = DatabaseLock.acquire(database)) {
       assertThat(lock.actorEnded()).isFalse();
       assertThatThrownBy(() -> DatabaseLock.takeToReplace(link))
           .hasMessageContaining("another node is running");
     }
-    try (DatabaseLock lock = DatabaseLock.take(link)) {
+    try (DatabaseLock lock = DatabaseLock.acquire(link)) {
       assertThat(lock.actorEnded()).isFalse();
-      assertThatThrownBy(() -> DatabaseLock.take(database))
+      assertThatThrownBy(() -> DatabaseLock.acquire(database))
           .hasMessageContaining("another node is running");
-      assertThatThrownBy(() -> DatabaseLock.take(other)).hasMessageContaining("another node is running");
+      assertThatThrownBy(() -> DatabaseLock.acquire(other)).hasMessageContaining("another node is running");
     }
-    Path sameHome = Files.createSymbolicLink(folder.resolve("same"), home);
-    try (DatabaseLock lock = DatabaseLock.take(sameHome.resolve("state.db"))) {
+    Path sameHome = Files.createSymbolicLink(directory.resolve("same"), home);
+    try (DatabaseLock lock = DatabaseLock.acquire(sameHome.resolve("state.db"))) {
       assertThat(lock.actorEnded()).as("a linked directory does not make the lock conflict with itself").isFalse();
     }
   }

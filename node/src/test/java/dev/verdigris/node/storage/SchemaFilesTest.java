@@ -12,45 +12,45 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SchemaFilesTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void foldersGiveTheirSqlFilesInOrderAndFilesAreTakenWhateverTheirName() throws IOException {
-    Files.writeString(folder.resolve("b.sql"), "B");
-    Files.writeString(folder.resolve("a.sql"), "A");
-    Files.writeString(folder.resolve("notes.txt"), "no");
-    Path other = Files.writeString(folder.resolve("schema.ddl"), "D");
-    assertThat(SchemaFiles.read(List.of(other, folder)).texts())
+  void readsDirectoriesInNameOrderAndExplicitFilesWithAnyExtension() throws IOException {
+    Files.writeString(directory.resolve("b.sql"), "B");
+    Files.writeString(directory.resolve("a.sql"), "A");
+    Files.writeString(directory.resolve("notes.txt"), "no");
+    Path other = Files.writeString(directory.resolve("schema.ddl"), "D");
+    assertThat(SchemaFiles.read(List.of(other, directory)).texts())
         .containsExactly(
             new SchemaText(other.toString(), "D"),
-            new SchemaText(folder.resolve("a.sql").toString(), "A"),
-            new SchemaText(folder.resolve("b.sql").toString(), "B"));
+            new SchemaText(directory.resolve("a.sql").toString(), "A"),
+            new SchemaText(directory.resolve("b.sql").toString(), "B"));
   }
 
   @Test
-  void aFileThatCannotBeReadIsNamedAndKeepsNoOtherOut() throws IOException {
-    Path latin = Files.write(folder.resolve("a.sql"), new byte[] {'\n', '-', '-', (byte) 0xfc});
-    Path gone = Files.createSymbolicLink(folder.resolve("b.sql"), folder.resolve("none"));
-    Files.createSymbolicLink(folder.resolve(".#c.sql"), folder.resolve("an.editor's.lock"));
-    Path good = Files.writeString(folder.resolve("c.sql"), "C");
-    SchemaFiles files = SchemaFiles.read(List.of(folder));
+  void reportsUnreadableFilesAndReadsTheRest() throws IOException {
+    Path latin = Files.write(directory.resolve("a.sql"), new byte[] {'\n', '-', '-', (byte) 0xfc});
+    Path dangling = Files.createSymbolicLink(directory.resolve("b.sql"), directory.resolve("none"));
+    Files.createSymbolicLink(directory.resolve(".#c.sql"), directory.resolve("an.editor's.lock"));
+    Path good = Files.writeString(directory.resolve("c.sql"), "C");
+    SchemaFiles files = SchemaFiles.read(List.of(directory));
     assertThat(files.texts()).containsExactly(new SchemaText(good.toString(), "C"));
     assertThat(files.unreadable())
         .containsExactly(
             latin + " line 2 contains invalid UTF-8; save the file as UTF-8",
-            gone + " does not exist");
+            dangling + " does not exist");
   }
 
   @Test
-  void filesOfOtherSystemsAreRead() throws IOException {
-    Files.write(folder.resolve("A.SQL"), "\ufeffCREATE\r\n".getBytes(StandardCharsets.UTF_16LE));
-    assertThat(SchemaFiles.read(List.of(folder)).texts())
-        .containsExactly(new SchemaText(folder.resolve("A.SQL").toString(), "CREATE\r\n"));
+  void readsUtf16FileWithUppercaseExtension() throws IOException {
+    Files.write(directory.resolve("A.SQL"), "\ufeffCREATE\r\n".getBytes(StandardCharsets.UTF_16LE));
+    assertThat(SchemaFiles.read(List.of(directory)).texts())
+        .containsExactly(new SchemaText(directory.resolve("A.SQL").toString(), "CREATE\r\n"));
   }
 
   @Test
-  void aMissingPathIsNamed() {
-    SchemaFiles files = SchemaFiles.read(List.of(folder.resolve("none")));
+  void reportsMissingPath() {
+    SchemaFiles files = SchemaFiles.read(List.of(directory.resolve("none")));
     assertThat(files.texts()).isEmpty();
     assertThat(files.unreadable()).singleElement().asString().contains("none");
   }

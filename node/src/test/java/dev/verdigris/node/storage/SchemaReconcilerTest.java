@@ -25,17 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemaReconcilerTest {
   private static final String T = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a)";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private Path schema;
   private Store store;
 
   @BeforeEach
   void open() throws IOException {
-    schema = Files.createDirectory(folder.resolve("schema"));
+    schema = Files.createDirectory(directory.resolve("schema"));
     store =
         Stores.open(
-            StorageSettings.of(folder.resolve("db.sqlite")),
+            StorageSettings.of(directory.resolve("db.sqlite")),
             ReaperConfig.OFF,
             new HybridClock(() -> 1),
             _ -> {});
@@ -55,33 +55,33 @@ class SchemaReconcilerTest {
   }
 
   @Test
-  void aRefusedSchemaLeavesTheOneBeforeAndStaysVisibleUntilOneIsApplied() throws Exception {
+  void rejectedSchemaKeepsPreviousOneAndIsReportedUntilFixed() throws Exception {
     write("a.sql", T + " -- the end");
     write("b.sql", "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL)");
-    var keeper = new SchemaReconciler(store, config(false));
-    keeper.start();
+    var reconciler = new SchemaReconciler(store, config(false));
+    reconciler.start();
     assertThat(store.schemaStock().tables()).containsExactly("t", "u");
 
     write(
         "b.sql",
         "CREATE TABLE v(id INTEGER PRIMARY KEY NOT NULL);\n" + "CREATE VIEW w AS SELECT 1");
     new SchemaReconciler(store, config(false)).start();
-    assertThatThrownBy(() -> keeper.apply(Permission.ADDITIVE))
+    assertThatThrownBy(() -> reconciler.apply(Permission.ADDITIVE))
         .isInstanceOf(SchemaRefused.class)
         .hasMessageContaining(schema.resolve("b.sql") + " line 2 (CREATE VIEW w");
-    SchemaRefused rejection = Objects.requireNonNull(keeper.refusal());
+    SchemaRefused rejection = Objects.requireNonNull(reconciler.refusal());
     assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.UNSUPPORTED_STATEMENT);
     assertThat(Objects.requireNonNull(rejection.place()).line()).isEqualTo(2);
     assertThat(store.schemaStock().tables()).containsExactly("t", "u");
 
     write("b.sql", "CREATE TABLE v(id INTEGER PRIMARY KEY NOT NULL)");
-    var result = Objects.requireNonNull(keeper.apply(Permission.ADDITIVE).result());
+    var result = Objects.requireNonNull(reconciler.apply(Permission.ADDITIVE).result());
     assertThat(result.outcome().unnamed()).containsExactly("u");
-    assertThat(keeper.refusal()).isNull();
+    assertThat(reconciler.refusal()).isNull();
   }
 
   @Test
-  void aStrictNodeDoesNotStartWithASchemaThatIsRefusedOrIncomplete() throws Exception {
+  void strictModeFailsStartOnRejectedOrUnreadableSchema() throws Exception {
     write("a.sql", "CREATE TABLE t(id)");
     assertThatThrownBy(() -> new SchemaReconciler(store, config(true)).start())
         .isInstanceOf(NodeException.class)
@@ -97,23 +97,23 @@ class SchemaReconcilerTest {
   }
 
   @Test
-  void nothingIsDroppedBecauseAFileIsMissing() throws Exception {
+  void missingSchemaFilesDoNotDropTables() throws Exception {
     write("a.sql", T);
-    var keeper = new SchemaReconciler(store, config(false));
-    keeper.start();
+    var reconciler = new SchemaReconciler(store, config(false));
+    reconciler.start();
     Files.delete(schema.resolve("a.sql"));
-    assertThatThrownBy(() -> keeper.apply(Permission.DESTRUCTIVE))
+    assertThatThrownBy(() -> reconciler.apply(Permission.DESTRUCTIVE))
         .isInstanceOf(SchemaRefused.class)
         .hasMessageContaining("no schema files");
     Files.delete(schema);
-    assertThatThrownBy(() -> keeper.apply(Permission.DESTRUCTIVE))
+    assertThatThrownBy(() -> reconciler.apply(Permission.DESTRUCTIVE))
         .isInstanceOf(SchemaRefused.class)
         .hasMessageContaining("cannot be read");
     assertThat(store.schemaStock().tables()).containsExactly("t");
 
     Files.createDirectory(schema);
     write("b.sql", "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL)");
-    keeper.apply(Permission.DESTRUCTIVE);
+    reconciler.apply(Permission.DESTRUCTIVE);
     assertThat(store.schemaStock().tables()).containsExactly("u");
     assertThat(store.schemaStock().absent())
         .singleElement()

@@ -11,32 +11,32 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class AddressesTest {
-  private static String told(String wildcard, String... host) throws NodeException {
-    var all =
+  private static String advertised(String wildcard, String... host) throws NodeException {
+    var hostAddresses =
         Arrays.stream(host)
             .map(InetAddress::ofLiteral)
             .collect(Collectors.toCollection(LinkedHashSet::new));
-    return Addresses.told(InetAddress.ofLiteral(wildcard), all).getHostAddress();
+    return Addresses.selectAdvertised(InetAddress.ofLiteral(wildcard), hostAddresses).getHostAddress();
   }
 
   @Test
-  void aNodeThatListensOnAllAddressesTellsTheOnlyOneThatPeersCanMean() throws Exception {
+  void wildcardAdvertisesTheOnlyRoutableAddress() throws Exception {
     var host = new String[] {"127.0.0.1", "::1", "169.254.1.1", "10.0.0.7", "fd00::7"};
-    assertThat(told("0.0.0.0", host)).isEqualTo("10.0.0.7");
-    assertThat(told("::", host)).isEqualTo("fd00:0:0:0:0:0:0:7");
-    assertThat(told("::", "127.0.0.1", "10.0.0.7")).isEqualTo("10.0.0.7");
+    assertThat(advertised("0.0.0.0", host)).isEqualTo("10.0.0.7");
+    assertThat(advertised("::", host)).isEqualTo("fd00:0:0:0:0:0:0:7");
+    assertThat(advertised("::", "127.0.0.1", "10.0.0.7")).isEqualTo("10.0.0.7");
   }
 
   @Test
-  void aNodeThatIsStartedBeforeTheNetworkDoesNotTellItsLoopbackAddress() {
-    assertThatThrownBy(() -> told("0.0.0.0", "127.0.0.1", "::1"))
+  void failsWhenHostHasOnlyLoopbackAddresses() {
+    assertThatThrownBy(() -> advertised("0.0.0.0", "127.0.0.1", "::1"))
         .isInstanceOf(NodeException.class)
         .hasMessageContaining("once the network is up");
   }
 
   @Test
-  void ofSeveralAddressesNoneIsGuessed() {
-    assertThatThrownBy(() -> told("0.0.0.0", "127.0.0.1", "10.0.0.7", "172.17.0.1"))
+  void failsWhenHostHasSeveralRoutableAddresses() {
+    assertThatThrownBy(() -> advertised("0.0.0.0", "127.0.0.1", "10.0.0.7", "172.17.0.1"))
         .isInstanceOf(NodeException.class)
         .hasMessageContaining("gossip.external_addr")
         .hasMessageContaining("10.0.0.7, 172.17.0.1");

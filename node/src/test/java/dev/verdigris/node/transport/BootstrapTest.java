@@ -10,17 +10,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BootstrapTest {
-  private static Input.BootstrapResolved ask(String self, int port, String... peers) {
+  private static Input.BootstrapResolved resolveAll(String self, int port, String... peers) {
     var address = new InetSocketAddress(InetAddress.ofLiteral(self), port);
     return new Bootstrap(List.of(peers), address).resolve();
   }
 
   private static List<String> resolve(String self, int port, String... peers) {
-    return ask(self, port, peers).addresses().stream().map(Object::toString).toList();
+    return resolveAll(self, port, peers).addresses().stream().map(Object::toString).toList();
   }
 
   @Test
-  void literalsAreTakenAsTheyAre() {
+  void acceptsIpLiterals() {
     assertThat(resolve("127.0.0.1", 1, "10.0.0.1:8787", "10.0.0.2"))
         .containsExactly("10.0.0.1:8787", "10.0.0.2:4001");
     assertThat(resolve("::1", 1, "[2001:db8::1]:9", "2001:db8::2"))
@@ -28,26 +28,26 @@ class BootstrapTest {
   }
 
   @Test
-  void aNameIsResolved() {
+  void resolvesHostName() {
     assertThat(resolve("127.0.0.2", 1, "localhost:7")).containsExactly("127.0.0.1:7");
   }
 
   @Test
-  void ourselvesAndTheOtherFamilyAreLeftOut() {
+  void excludesOwnAddressAndOtherIpFamily() {
     assertThat(resolve("127.0.0.1", 5, "127.0.0.1:5", "[::1]:6", "127.0.0.1:6"))
         .containsExactly("127.0.0.1:6");
   }
 
   @Test
-  void whatDoesNotResolveIsLeftOut() {
+  void skipsUnresolvableEntries() {
     assertThat(resolve("127.0.0.1", 5, "no.such.host.invalid:1", "127.0.0.1:port", "127.0.0.1:6"))
         .containsExactly("127.0.0.1:6");
   }
 
   @Test
-  void whatGivesNoAddressIsNamedWithTheCause() {
+  void reportsCauseForEachUnresolvedEntry() {
     var unresolved =
-        ask(
+        resolveAll(
                 "127.0.0.1",
                 5,
                 "127.0.0.1:5",
@@ -62,7 +62,7 @@ class BootstrapTest {
   }
 
   @Test
-  void aNameIsAskedOfTheResolverThatStandsBehindIt() throws IOException {
+  void queriesTheResolverSpecifiedInTheEntry() throws IOException {
     try (var dns = DnsServer.answering("10.0.0.7", "10.0.0.8", "10.0.0.9")) {
       assertThat(
               resolve(
@@ -77,21 +77,21 @@ class BootstrapTest {
               "10.0.0.7:4001",
               "10.0.0.8:4001",
               "10.0.0.9:4001");
-      assertThat(dns.asked()).containsOnly("nodes.cluster.test");
+      assertThat(dns.queriedNames()).containsOnly("nodes.cluster.test");
     }
   }
 
   @Test
-  void aServiceSaysWhichPortsItsNodesHave() throws IOException {
+  void usesPortsFromSrvRecords() throws IOException {
     try (var dns = DnsServer.answering("10.0.0.7", "10.0.0.8")) {
       assertThat(resolve("127.0.0.1", 1, "_gossip._udp.cluster.test@" + dns.address()))
           .containsExactlyInAnyOrder("10.0.0.7:7001", "10.0.0.8:7001");
-      assertThat(dns.asked()).containsOnly("_gossip._udp.cluster.test", "node-1.test");
+      assertThat(dns.queriedNames()).containsOnly("_gossip._udp.cluster.test", "node-1.test");
     }
   }
 
   @Test
-  void theResolverIsAskedForRecordsOfOurFamily() throws IOException {
+  void queriesRecordsOfTheLocalIpFamily() throws IOException {
     try (var dns = DnsServer.answering("2001:db8::7", "2001:db8::8")) {
       assertThat(resolve("::1", 1, "nodes.cluster.test@" + dns.address()))
           .containsExactlyInAnyOrder("[2001:db8:0:0:0:0:0:7]:4001", "[2001:db8:0:0:0:0:0:8]:4001");
@@ -99,7 +99,7 @@ class BootstrapTest {
   }
 
   @Test
-  void aResolverThatKnowsNothingOrMakesNoSenseLeavesTheOtherPeers() throws IOException {
+  void failingOrMalformedResolverDoesNotAffectOtherEntries() throws IOException {
     try (var dns = DnsServer.answering()) {
       assertThat(
               resolve(

@@ -12,34 +12,34 @@ import org.junit.jupiter.api.Test;
 
 class CertificateExpiryWarnerTest {
   @Test
-  void certificatesAreToldOfAMonthBeforeTheyEndAndAfterwards() {
-    Instant made = Instant.parse("2026-01-01T00:00:00Z");
-    CertificateAuthority authority = CertificateAuthority.create(made);
-    var server = authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), made);
-    var client = authority.issueClient(made.plus(Duration.ofDays(100)));
+  void reportsCertificatesFromThirtyDaysBeforeExpiry() {
+    Instant issuedAt = Instant.parse("2026-01-01T00:00:00Z");
+    CertificateAuthority authority = CertificateAuthority.create(issuedAt);
+    var server = authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), issuedAt);
+    var client = authority.issueClient(issuedAt.plus(Duration.ofDays(100)));
     var root = authority.credentials().certificate();
     var identity = new TlsIdentity(server, List.of(root), client);
 
-    Instant end = made.plus(CertificateAuthority.CERTIFICATE_LIFETIME);
-    assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(31)))).isEmpty();
-    assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(29))))
+    Instant end = issuedAt.plus(CertificateAuthority.CERTIFICATE_LIFETIME);
+    assertThat(CertificateExpiryWarner.expiring(identity, end.minus(Duration.ofDays(31)))).isEmpty();
+    assertThat(CertificateExpiryWarner.expiring(identity, end.minus(Duration.ofDays(29))))
         .containsExactly(server.certificate());
     assertThat(
-            CertificateExpiryWarner.ending(
-                identity, made.plus(CertificateAuthority.AUTHORITY_LIFETIME)))
+            CertificateExpiryWarner.expiring(
+                identity, issuedAt.plus(CertificateAuthority.AUTHORITY_LIFETIME)))
         .containsExactly(server.certificate(), client.certificate(), root);
   }
 
   @Test
-  void certificatesThatAreNotValidYetAreToldOfAtOnce() {
-    Instant made = Instant.parse("2026-01-01T00:00:00Z");
-    CertificateAuthority authority = CertificateAuthority.create(made);
+  void reportsCertificatesThatAreNotValidYet() {
+    Instant issuedAt = Instant.parse("2026-01-01T00:00:00Z");
+    CertificateAuthority authority = CertificateAuthority.create(issuedAt);
     var server =
         authority.issueServer(
-            List.of(InetAddress.getLoopbackAddress()), List.of(), made.plus(Duration.ofDays(1)));
+            List.of(InetAddress.getLoopbackAddress()), List.of(), issuedAt.plus(Duration.ofDays(1)));
     var identity = new TlsIdentity(server, List.of(authority.credentials().certificate()), null);
 
-    assertThat(CertificateExpiryWarner.early(identity, made)).containsExactly(server.certificate());
-    assertThat(CertificateExpiryWarner.early(identity, made.plus(Duration.ofDays(1)))).isEmpty();
+    assertThat(CertificateExpiryWarner.notYetValid(identity, issuedAt)).containsExactly(server.certificate());
+    assertThat(CertificateExpiryWarner.notYetValid(identity, issuedAt.plus(Duration.ofDays(1)))).isEmpty();
   }
 }

@@ -36,78 +36,78 @@ class CertificatesTest {
           lines.add(event.getLevel() + " " + event.getFormattedMessage());
         }
       };
-  private final List<TlsIdentity> used = new ArrayList<>();
+  private final List<TlsIdentity> reloaded = new ArrayList<>();
   private final Instant now = Instant.now();
   private final CertificateAuthority authority = CertificateAuthority.create(now);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
-  void listen() {
+  void attachAppender() {
     appender.start();
     logger.addAppender(appender);
     logger.setLevel(Level.INFO);
   }
 
   @AfterEach
-  void stopListening() {
+  void detachAppender() {
     logger.detachAppender(appender);
     logger.setLevel(null);
   }
 
   @Test
-  void renewedCertificatesAreTakenUpOnceBothFilesAreThere() throws Exception {
+  void reloadsOnceCertificateAndKeyAreBothRenewed() throws Exception {
     write(FileTime.from(now));
-    byte[] formerKey = Files.readAllBytes(folder.resolve("key"));
+    byte[] oldKey = Files.readAllBytes(directory.resolve("key"));
     Certificates certificates = certificates();
-    certificates.look();
+    certificates.poll();
 
     write(FileTime.from(now.plusSeconds(60)));
-    byte[] newKey = Files.readAllBytes(folder.resolve("key"));
-    Files.write(folder.resolve("key"), formerKey);
-    certificates.look();
-    assertThat(used).isEmpty();
-    certificates.look();
-    assertThat(used).isEmpty();
+    byte[] newKey = Files.readAllBytes(directory.resolve("key"));
+    Files.write(directory.resolve("key"), oldKey);
+    certificates.poll();
+    assertThat(reloaded).isEmpty();
+    certificates.poll();
+    assertThat(reloaded).isEmpty();
     assertThat(lines)
         .singleElement()
         .asString()
         .contains("keeping the previous ones")
         .contains("is not the key of the certificate");
 
-    Files.write(folder.resolve("key"), newKey);
-    Files.setLastModifiedTime(folder.resolve("key"), FileTime.from(now.plusSeconds(120)));
-    certificates.look();
-    certificates.look();
-    certificates.look();
-    assertThat(used).singleElement().isEqualTo(Certificates.read(files()));
+    Files.write(directory.resolve("key"), newKey);
+    Files.setLastModifiedTime(directory.resolve("key"), FileTime.from(now.plusSeconds(120)));
+    certificates.poll();
+    certificates.poll();
+    certificates.poll();
+    assertThat(reloaded).singleElement().isEqualTo(Certificates.read(files()));
   }
 
   @Test
-  void membersBeginAndEndToCheckEachOtherAsConfiguredAnew() throws Exception {
+  void reconfigurationEnablesAndDisablesPeerAuthentication() throws Exception {
     write(FileTime.from(now));
-    var checking = new TlsFiles(own(), folder.resolve("ca"), List.of(), false, null);
-    authority.credentials().save(folder.resolve("ca"), folder.resolve("ca-key"), Existing.REPLACE);
+    var withCa = new TlsFiles(serverFiles(), directory.resolve("ca"), List.of(), false, null);
+    authority.credentials().save(directory.resolve("ca"), directory.resolve("ca-key"), Existing.REPLACE);
     Certificates certificates = certificates();
-    certificates.use(checking);
-    certificates.use(null);
-    assertThat(used).extracting(TlsIdentity::authenticatesPeers).containsExactly(true, false);
+    certificates.reconfigure(withCa);
+    certificates.reconfigure(null);
+    assertThat(reloaded).extracting(TlsIdentity::authenticatesPeers).containsExactly(true, false);
     assertThat(lines).last().asString().startsWith("WARN peers are not authenticated");
   }
 
   private void write(FileTime changed) throws Exception {
     authority
         .issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now)
-        .save(folder.resolve("cert"), folder.resolve("key"), Existing.REPLACE);
-    Files.setLastModifiedTime(folder.resolve("cert"), changed);
-    Files.setLastModifiedTime(folder.resolve("key"), changed);
+        .save(directory.resolve("cert"), directory.resolve("key"), Existing.REPLACE);
+    Files.setLastModifiedTime(directory.resolve("cert"), changed);
+    Files.setLastModifiedTime(directory.resolve("key"), changed);
   }
 
-  private KeyFiles own() {
-    return new KeyFiles(folder.resolve("cert"), folder.resolve("key"));
+  private KeyFiles serverFiles() {
+    return new KeyFiles(directory.resolve("cert"), directory.resolve("key"));
   }
 
   private TlsFiles files() {
-    return new TlsFiles(own(), null, List.of(), true, null);
+    return new TlsFiles(serverFiles(), null, List.of(), true, null);
   }
 
   private Certificates certificates() throws Exception {
@@ -115,7 +115,7 @@ class CertificatesTest {
         files(),
         Certificates.read(files()),
         InetAddress.getLoopbackAddress(),
-        used::add,
+        reloaded::add,
         () -> now);
   }
 }

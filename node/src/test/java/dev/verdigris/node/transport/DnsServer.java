@@ -22,18 +22,18 @@ final class DnsServer implements AutoCloseable {
   private static final int TYPE_SRV = 33;
 
   /// The SRV record data: priority, weight, port 7001 and the target `node-1.test`.
-  private static final byte[] PLACE =
+  private static final byte[] SRV_DATA =
       "\0\1\0\1\u001b\u0059\6node-1\4test\0".getBytes(StandardCharsets.ISO_8859_1);
 
   private static final int NAME_ERROR = 3;
 
   private final DatagramSocket socket;
-  private final List<InetAddress> known;
-  private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  private final List<InetAddress> addresses;
+  private final Queue<String> queriedNames = new ConcurrentLinkedQueue<>();
 
-  private DnsServer(DatagramSocket socket, List<InetAddress> known) {
+  private DnsServer(DatagramSocket socket, List<InetAddress> addresses) {
     this.socket = socket;
-    this.known = known;
+    this.addresses = addresses;
   }
 
   static DnsServer answering(String... ips) throws IOException {
@@ -49,8 +49,8 @@ final class DnsServer implements AutoCloseable {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
-  List<String> asked() {
-    return List.copyOf(asked);
+  List<String> queriedNames() {
+    return List.copyOf(queriedNames);
   }
 
   private void serve() {
@@ -74,12 +74,12 @@ final class DnsServer implements AutoCloseable {
           .append(new String(query, end + 1, query[end], StandardCharsets.US_ASCII));
       end += query[end] + 1;
     }
-    asked.add(name.toString());
+    queriedNames.add(name.toString());
     int type = ByteBuffer.wrap(query).getShort(end + 1);
     List<byte[]> matching =
         type == TYPE_SRV
-            ? List.of(PLACE)
-            : known.stream()
+            ? List.of(SRV_DATA)
+            : addresses.stream()
                 .map(InetAddress::getAddress)
                 .filter(ip -> type == (ip.length == 4 ? TYPE_A : TYPE_AAAA))
                 .toList();

@@ -22,7 +22,7 @@ class FrameCompressorTest {
 
   /// The type byte, then [#ROWS] as compressed by zstd 1.5.7. Frames from earlier releases must
   /// remain readable.
-  private static final String PACKED =
+  private static final String COMPRESSED_HEX =
       "03"
           + "28b52ffd603e069d0f00b6e03e12b0a59003075492804d76eea4cc743c1277023b0039003700"
           + "345f9aec48919ac517b2f0c2a20b2e3669b1d1259643a9495228e499fe32115bc2c2db5666c7"
@@ -41,9 +41,9 @@ class FrameCompressorTest {
 
   private static final int BYTES_MAX = WireFormat.PUSH_BYTES_MAX;
 
-  private static byte[] pack(byte[] frame) {
-    try (var packer = new FrameCompressor()) {
-      return packer.pack(frame);
+  private static byte[] compress(byte[] frame) {
+    try (var compressor = new FrameCompressor()) {
+      return compressor.compress(frame);
     }
   }
 
@@ -55,48 +55,48 @@ class FrameCompressorTest {
   }
 
   @Test
-  void whatIsPackedComesOutAsItWas() throws MalformedMessage {
-    assertThat(pack(ROWS)).hasSizeLessThan(ROWS.length / 2);
-    assertThat(FrameCompressor.unpack(pack(ROWS), BYTES_MAX)).isEqualTo(ROWS);
-    assertThat(FrameCompressor.unpack(HexFormat.of().parseHex(PACKED), BYTES_MAX)).isEqualTo(ROWS);
+  void compressedFrameRoundTrips() throws MalformedMessage {
+    assertThat(compress(ROWS)).hasSizeLessThan(ROWS.length / 2);
+    assertThat(FrameCompressor.decompress(compress(ROWS), BYTES_MAX)).isEqualTo(ROWS);
+    assertThat(FrameCompressor.decompress(HexFormat.of().parseHex(COMPRESSED_HEX), BYTES_MAX)).isEqualTo(ROWS);
   }
 
   @Test
-  void framesThatAreSmallOrDoNotPackAreSentAsTheyAre() throws MalformedMessage {
+  void smallOrIncompressibleFramesAreSentUncompressed() throws MalformedMessage {
     byte[] small = Arrays.copyOf(ROWS, FrameCompressor.FRAME_BYTES_MIN - 1);
     byte[] noise = random(100_000);
-    assertThat(pack(small)).isSameAs(small);
-    assertThat(pack(noise)).isSameAs(noise);
-    assertThat(FrameCompressor.unpack(noise, BYTES_MAX)).isSameAs(noise);
+    assertThat(compress(small)).isSameAs(small);
+    assertThat(compress(noise)).isSameAs(noise);
+    assertThat(FrameCompressor.decompress(noise, BYTES_MAX)).isSameAs(noise);
   }
 
   @Test
-  void fewBytesCannotBecomeVeryMany() {
+  void rejectsDecompressionBombs() {
     var zeros = new byte[5_000_000];
-    assertThat(pack(zeros)).as("the receiver would reject this compression ratio").isSameAs(zeros);
+    assertThat(compress(zeros)).as("the receiver would reject this compression ratio").isSameAs(zeros);
     byte[] bomb = com.github.luben.zstd.Zstd.compress(zeros);
     var message = new byte[1 + bomb.length];
     message[0] = WireFormat.PACKED;
     System.arraycopy(bomb, 0, message, 1, bomb.length);
-    assertThatThrownBy(() -> FrameCompressor.unpack(message, BYTES_MAX))
+    assertThatThrownBy(() -> FrameCompressor.decompress(message, BYTES_MAX))
         .isInstanceOf(MalformedMessage.class);
-    assertThatThrownBy(() -> FrameCompressor.unpack(pack(ROWS), ROWS.length - 1))
+    assertThatThrownBy(() -> FrameCompressor.decompress(compress(ROWS), ROWS.length - 1))
         .isInstanceOf(MalformedMessage.class);
   }
 
   @Test
-  void brokenFramesAreMalformedAndNothingElse() {
-    byte[] packed = pack(ROWS);
+  void corruptFramesThrowOnlyMalformedMessage() {
+    byte[] compressed = compress(ROWS);
     var random = new SplittableRandom(7);
     for (int i = 0; i < 5_000; i++) {
-      byte[] broken = Arrays.copyOf(packed, 1 + random.nextInt(packed.length));
+      byte[] corrupt = Arrays.copyOf(compressed, 1 + random.nextInt(compressed.length));
       for (int flips = random.nextInt(4); flips >= 0; flips--) {
-        broken[random.nextInt(broken.length)] ^= (byte) (1 << random.nextInt(8));
+        corrupt[random.nextInt(corrupt.length)] ^= (byte) (1 << random.nextInt(8));
       }
-      broken[0] = WireFormat.PACKED;
+      corrupt[0] = WireFormat.PACKED;
       try {
-        assertThat(FrameCompressor.unpack(broken, BYTES_MAX))
-            .hasSizeLessThanOrEqualTo(FrameCompressor.RATIO_MAX * (broken.length + 1));
+        assertThat(FrameCompressor.decompress(corrupt, BYTES_MAX))
+            .hasSizeLessThanOrEqualTo(FrameCompressor.RATIO_MAX * (corrupt.length + 1));
       } catch (MalformedMessage _) {
         // Expected for most corruptions.
       }

@@ -12,11 +12,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueueSizesTest {
   @ParameterizedTest
   @ValueSource(longs = {128, 256, 512, 1_024})
-  void theQueuesOfANodeWithTwoPeersTakeLessThanAQuarterOfItsHeap(long heapMib) {
+  void queuesForTwoPeersUseLessThanAQuarterOfTheHeap(long heapMib) {
     var sizes = new QueueSizes(heapMib << 20);
-    ProtocolConfig node = sizes.fit(ProtocolConfig.DEFAULT);
+    ProtocolConfig node = sizes.scale(ProtocolConfig.DEFAULT);
     BroadcastLimits push = node.broadcast().limits();
-    long perPeer = push.peerWaitingBytesMax() + sizes.fit(TransportLimits.DEFAULT).queuedUniBytes();
+    long perPeer = push.peerWaitingBytesMax() + sizes.scale(TransportLimits.DEFAULT).queuedUniBytes();
 
     assertThat(
             push.pendingBytesMax()
@@ -27,10 +27,10 @@ class QueueSizesTest {
   }
 
   @Test
-  void aLargeHeapChangesNothing() {
+  void largeHeapKeepsDefaultLimits() {
     var sizes = new QueueSizes(Long.MAX_VALUE);
 
-    assertThat(sizes.fit(ProtocolConfig.DEFAULT)).isEqualTo(ProtocolConfig.DEFAULT);
-    assertThat(sizes.fit(TransportLimits.DEFAULT)).isEqualTo(TransportLimits.DEFAULT);
+    assertThat(sizes.scale(ProtocolConfig.DEFAULT)).isEqualTo(ProtocolConfig.DEFAULT);
+    assertThat(sizes.scale(TransportLimits.DEFAULT)).isEqualTo(TransportLimits.DEFAULT);
   }
 }

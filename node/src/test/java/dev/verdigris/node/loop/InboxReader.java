@@ -7,19 +7,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Takes items from an inbox in place of the event loop, blocking until one arrives.
-public final class Taken {
+public final class InboxReader {
   /// Long enough for a heavily loaded machine. A passing test does not wait this long.
-  public static final Duration SOON = Duration.ofSeconds(60);
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private Taken() {}
+  private InboxReader() {}
 
   /// Returns the next item, skipping notifications that a peer is reachable.
   ///
   /// @return null if nothing arrives within `limit`, or the inbox is closed and empty
-  public static Inbox.@Nullable Item within(Duration limit, Inbox inbox)
+  public static Inbox.@Nullable Item poll(Duration limit, Inbox inbox)
       throws InterruptedException {
     Inbox.Item item = next(limit, inbox);
-    return item instanceof Inbox.Item.ForNode(Input.Reached _) ? within(limit, inbox) : item;
+    return item instanceof Inbox.Item.ForNode(Input.Reached _) ? poll(limit, inbox) : item;
   }
 
   private static Inbox.@Nullable Item next(Duration limit, Inbox inbox)
@@ -32,8 +32,8 @@ public final class Taken {
   }
 
   /// Returns the next input for the state machine.
-  public static Input input(Inbox inbox) throws InterruptedException {
-    if (within(SOON, inbox) instanceof Inbox.Item.ForNode(var input)) {
+  public static Input nextInput(Inbox inbox) throws InterruptedException {
+    if (poll(TIMEOUT, inbox) instanceof Inbox.Item.ForNode(var input)) {
       return input;
     }
     throw new AssertionError("no input arrived before the timeout");

@@ -11,7 +11,7 @@ import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.loop.Inbox;
-import dev.verdigris.node.loop.Taken;
+import dev.verdigris.node.loop.InboxReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /// Tests the log output when nodes reject each other's certificates.
 @Isolated // a concurrent test could reconfigure logging and remove the appender
-class RefusedPeersTest {
+class CertificateRejectionLogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger("dev.verdigris.net");
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
   private final AppenderBase<ILoggingEvent> appender =
@@ -40,13 +40,13 @@ class RefusedPeersTest {
   private final CertificateAuthority authority = CertificateAuthority.create(now);
 
   @BeforeEach
-  void listen() {
+  void attachAppender() {
     appender.start();
     logger.addAppender(appender);
   }
 
   @AfterEach
-  void stopListening() {
+  void detachAppender() {
     logger.detachAppender(appender);
   }
 
@@ -63,23 +63,23 @@ class RefusedPeersTest {
   }
 
   /// Connects one node to another, and waits until every expected string has been logged.
-  private void dialled(TlsIdentity from, TlsIdentity to, String... expected) throws Exception {
-    try (var dialled = start(to);
-        var dialling = start(from)) {
-      dialling.sendUni(dialled.localAddress(), new byte[1]);
+  private void assertConnectLogs(TlsIdentity from, TlsIdentity to, String... expected) throws Exception {
+    try (var server = start(to);
+        var client = start(from)) {
+      client.sendUni(server.localAddress(), new byte[1]);
       await()
-          .atMost(Taken.SOON)
+          .atMost(InboxReader.TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(expected)
                       .allSatisfy(
-                          words -> assertThat(lines).anyMatch(line -> line.contains(words))));
+                          text -> assertThat(lines).anyMatch(line -> line.contains(text))));
     }
   }
 
   @Test
-  void aCertificateForAnotherAddressIsNamedByBothSides() throws Exception {
-    dialled(
+  void bothSidesLogCertificateForWrongAddress() throws Exception {
+    assertConnectLogs(
         identity(authority, "127.0.0.1"),
         identity(authority, "192.0.2.1"),
         "No subject alternative names matching IP address 127.0.0.1",
@@ -87,19 +87,19 @@ class RefusedPeersTest {
   }
 
   @Test
-  void aClientOfAnotherAuthorityIsNamedByBothSides() throws Exception {
-    var stranger = identity(CertificateAuthority.create(now), "127.0.0.1");
-    var own = identity(authority, "127.0.0.1");
-    dialled(
-        new TlsIdentity(stranger.server(), own.authorities(), stranger.client()),
-        own,
+  void bothSidesLogClientCertificateFromUntrustedCa() throws Exception {
+    var untrusted = identity(CertificateAuthority.create(now), "127.0.0.1");
+    var trusted = identity(authority, "127.0.0.1");
+    assertConnectLogs(
+        new TlsIdentity(untrusted.server(), trusted.authorities(), untrusted.client()),
+        trusted,
         "of a peer that dialled us",
         "does not accept our certificate");
   }
 
   @Test
-  void aPeerWithoutTheCertificateThatIsWantedIsToldSo() throws Exception {
-    dialled(
+  void logsMissingClientCertificate() throws Exception {
+    assertConnectLogs(
         TlsIdentity.throwAway(), identity(authority, "127.0.0.1"), "gossip.tls.client names none");
   }
 }

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Creates the sync sessions of a node that neither sends nor requests snapshots.
-public final class Snapshots {
-  private Snapshots() {}
+public final class TestSyncSessions {
+  private TestSyncSessions() {}
 
-  public static SyncSessions none(QuicTransport transport, Store store, Inbox inbox) {
+  public static SyncSessions withoutSnapshots(QuicTransport transport, Store store, Inbox inbox) {
     var config = StorageSettings.of(Path.of("none"));
     return new SyncSessions(
         transport,
