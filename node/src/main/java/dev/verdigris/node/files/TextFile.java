@@ -81,7 +81,8 @@ public final class TextFile {
           name,
           lineAt(text, text.length()),
           bomLength == 2
-              ? "is not valid UTF-16, although the file has a UTF-16 byte-order mark; save it as UTF-8"
+              ? "is not valid UTF-16, although the file has a UTF-16 byte-order mark; save it as"
+                    + " UTF-8"
               : "contains invalid UTF-8; save the file as UTF-8");
     }
     int nul = text.indexOf("\0");
@@ -89,7 +90,8 @@ public final class TextFile {
       throw new TextFileException(
           name,
           lineAt(text, nul),
-          "contains a NUL character, which suggests UTF-16 without a byte-order mark; save the file as UTF-8");
+          "contains a NUL character, which suggests UTF-16 without a byte-order mark; save the file"
+              + " as UTF-8");
     }
     return normalize(text);
   }

@@ -88,7 +88,9 @@ final class CommitBatchPolicy {
     }
     boolean isMostlyLate = Integer.bitCount(lateWakeUps) > Integer.SIZE / 2;
     if (commits >= FLOOD_COMMITS) {
-      return isMostlyLate ? LONG_DELAY : Duration.ofNanos(LONG_DELAY.toNanos() * commits / FULL_FLOOD_COMMITS);
+      return isMostlyLate
+          ? LONG_DELAY
+          : Duration.ofNanos(LONG_DELAY.toNanos() * commits / FULL_FLOOD_COMMITS);
     }
     return isMostlyLate && fastUntil.isAfter(now) ? SHORT_DELAY : Duration.ZERO;
   }

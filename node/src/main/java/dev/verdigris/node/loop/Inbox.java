@@ -135,7 +135,8 @@ public final class Inbox {
   ///
   /// @param localVersions the local actor's versions after this transaction @param changes null if
   ///     the changes will be read back from the database later
-  void putCommit(ActorVersions localVersions, Changeset.@Nullable Full changes) throws InterruptedException {
+  void putCommit(ActorVersions localVersions, Changeset.@Nullable Full changes)
+      throws InterruptedException {
     Runnable wakeUp = () -> {};
     lock.lockInterruptibly();
     try {

@@ -96,7 +96,8 @@ public final class LocalChangePublisher {
       skipped.increment();
       LOG.log(
           Level.WARNING,
-          "cannot read a local version for broadcast; peers will receive it through sync version={0} reason={1}",
+          "cannot read a local version for broadcast; peers will receive it through sync"
+              + " version={0} reason={1}",
           job.version(),
           failure);
     }

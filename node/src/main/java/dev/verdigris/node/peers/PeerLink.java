@@ -123,7 +123,8 @@ public final class PeerLink implements TransportHandler {
 
   private static String describe(Unreachable failure) {
     return switch (failure.reason()) {
-      case NO_ANSWER -> "no response; check that the node is running and that UDP traffic is allowed";
+      case NO_ANSWER ->
+          "no response; check that the node is running and that UDP traffic is allowed";
       case BAD_CERTIFICATE ->
           "this node rejected the peer's certificate; see certificate-refused in this node's log";
       case REFUSED -> failure.detail();

@@ -76,7 +76,9 @@ public final class SnapshotReceiver implements AutoCloseable {
       declineReason.ifPresent(
           reason ->
               LOG.log(
-                  Level.INFO, "declined a snapshot; syncing incrementally instead reason={0}", reason));
+                  Level.INFO,
+                  "declined a snapshot; syncing incrementally instead reason={0}",
+                  reason));
       return declineReason.isEmpty();
     } catch (IOException | SqliteException | IllegalStateException _) {
       return false; // the next write will report the database error
@@ -115,7 +117,8 @@ public final class SnapshotReceiver implements AutoCloseable {
               : FrameCompressor.decompressPart(compressed, WireFormat.SNAPSHOT_PART_BYTES_MAX);
       bytes += part.length;
       if (bytes > bytesMax) {
-        throw new IOException("the snapshot is much larger than announced; the limit is " + bytesMax + " bytes");
+        throw new IOException(
+            "the snapshot is much larger than announced; the limit is " + bytesMax + " bytes");
       }
       if (stagingArea == null) {
         if (!transferPermit.tryAcquire()) {

@@ -46,7 +46,9 @@ public final class SnapshotSender implements AutoCloseable {
     long fileBytes =
         database.toFile().length()
             + database.resolveSibling(database.getFileName() + "-wal").toFile().length();
-    if (fileBytes < BYTES_MIN || transferPermit.availablePermits() == 0 || !FrameCompressor.isAvailable()) {
+    if (fileBytes < BYTES_MIN
+        || transferPermit.availablePermits() == 0
+        || !FrameCompressor.isAvailable()) {
       return 0;
     }
     try {
@@ -71,8 +73,7 @@ public final class SnapshotSender implements AutoCloseable {
       try (SnapshotStagingArea stagingArea =
           SnapshotStagingArea.createFor(database, SnapshotStagingArea.Direction.TO_PEER)) {
         sent = sendSnapshot(stagingArea.file(), stream);
-        LOG.log(
-            Level.INFO, "sent a database snapshot to a peer bytes={0}", Long.toString(sent));
+        LOG.log(Level.INFO, "sent a database snapshot to a peer bytes={0}", Long.toString(sent));
       } catch (BackupRefused | SqliteException | IllegalStateException problem) {
         LOG.log(
             Level.WARNING,
@@ -85,7 +86,8 @@ public final class SnapshotSender implements AutoCloseable {
     write(stream, new SyncMessage.SnapshotDone(sent));
   }
 
-  private long sendSnapshot(Path snapshot, BiStream stream) throws IOException, InterruptedException {
+  private long sendSnapshot(Path snapshot, BiStream stream)
+      throws IOException, InterruptedException {
     SnapshotWork.run(
         stop -> {
           var pacer = new Pacer();
@@ -129,7 +131,8 @@ public final class SnapshotSender implements AutoCloseable {
 
   /// Inserts pauses that leave most of the CPU to clients while they are writing.
   private final class Pacer {
-    private final SyncThrottle throttle = new SyncThrottle(Runtime.getRuntime().availableProcessors());
+    private final SyncThrottle throttle =
+        new SyncThrottle(Runtime.getRuntime().availableProcessors());
     private long workingSince = System.nanoTime();
 
     /// Pauses in proportion to the work done since the last call.

@@ -112,7 +112,8 @@ public final class SyncSessions implements AutoCloseable {
     sessions.put(session.id, session);
     try {
       if (inbox.put(
-          new Inbox.Item.ForNode(new Input.SyncAccepted(session.id, start, snapshotSender.offer())))) {
+          new Inbox.Item.ForNode(
+              new Input.SyncAccepted(session.id, start, snapshotSender.offer())))) {
         session.run(stream);
       }
     } finally {
@@ -171,7 +172,8 @@ public final class SyncSessions implements AutoCloseable {
 
   private static @Nullable SyncMessage decode(byte[] frame) throws MalformedFrame {
     try {
-      return switch (SyncCodec.decode(FrameCompressor.decompress(frame, WireFormat.SYNC_BYTES_MAX))) {
+      return switch (SyncCodec.decode(
+          FrameCompressor.decompress(frame, WireFormat.SYNC_BYTES_MAX))) {
         case Decoded.Known<SyncMessage>(var message, _) -> message;
         case Decoded.Unknown<SyncMessage> _ -> null;
       };
@@ -339,7 +341,8 @@ public final class SyncSessions implements AutoCloseable {
         reportEnd(SyncEnd.BROKEN);
         open.reset();
       } catch (RuntimeException failure) { // the local data cannot be read or encoded
-        LOG.log(System.Logger.Level.WARNING, "cannot read or encode data for a sync session", failure);
+        LOG.log(
+            System.Logger.Level.WARNING, "cannot read or encode data for a sync session", failure);
         reportEnd(SyncEnd.STORE_FAILED);
         open.reset();
       } catch (InterruptedException _) {
@@ -398,7 +401,8 @@ public final class SyncSessions implements AutoCloseable {
     private final BiStream stream;
     private final @Nullable FrameCompressor compressor;
     private final ChunkSize chunkSize;
-    private final SyncThrottle throttle = new SyncThrottle(Runtime.getRuntime().availableProcessors());
+    private final SyncThrottle throttle =
+        new SyncThrottle(Runtime.getRuntime().availableProcessors());
     private long workingSince = System.nanoTime();
 
     ChangesetWriter(BiStream stream, @Nullable FrameCompressor compressor, ChunkSize chunkSize) {

@@ -35,7 +35,8 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
       } catch (IOException failure) { // the next sync raises the event again
         LOG.log(
             Level.ERROR,
-            "the node must restart as a new actor but could not record this in its lock file reason={0}",
+            "the node must restart as a new actor but could not record this in its lock file"
+                + " reason={0}",
             String.valueOf(failure.getMessage()));
       }
     }
@@ -51,7 +52,9 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
     } catch (IOException failure) {
       LOG.log(
           Level.ERROR,
-          "the node must restart as a new actor but could not record this in its lock file; write any text to DATABASE-lock before starting it again (see docs/operations/recovery.md) reason={0}",
+          "the node must restart as a new actor but could not record this in its lock file; write"
+              + " any text to DATABASE-lock before starting it again (see"
+              + " docs/operations/recovery.md) reason={0}",
           String.valueOf(failure.getMessage()));
     }
   }
@@ -62,14 +65,16 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
       endActor(Long.MAX_VALUE);
       termination.fail(
           new NodeException(
-              "fsync failed, so committed transactions may have been lost; check the disk. The node will use a new actor ID when it is started again",
+              "fsync failed, so committed transactions may have been lost; check the disk. The node"
+                  + " will use a new actor ID when it is started again",
               failed));
     } else if (cause instanceof SqliteException failed && failed.isFatal()) {
       termination.fail(
           new NodeException(
               "the database can no longer be written: "
                   + failed.message()
-                  + ". Run `verdigris db check`; if it finds corruption, restore a backup or start the node with an empty database",
+                  + ". Run `verdigris db check`; if it finds corruption, restore a backup or start"
+                  + " the node with an empty database",
               failed));
     } else {
       termination.fail(cause);

@@ -92,7 +92,8 @@ final class ActorRuntime implements NodeContext {
 
     // The transport is prepared on another thread while this one opens the database.
     var peerLink = new PeerLink(inbox);
-    var preloader = resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
+    var preloader =
+        resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
     Store store = storage.store();
     TransportPreloader.Prepared preloaded = preloader.get();
@@ -205,7 +206,8 @@ final class ActorRuntime implements NodeContext {
 
   private static ProtocolConfig protocolConfig(NodeSettings settings) {
     ProtocolConfig defaults = QueueSizes.OF_PROCESS.scale(ProtocolConfig.DEFAULT);
-    return Transports.adaptProtocolConfig(defaults.with(stability(settings.tombstoneGc())), settings.gossip());
+    return Transports.adaptProtocolConfig(
+        defaults.with(stability(settings.tombstoneGc())), settings.gossip());
   }
 
   /// The cluster waits for an offline member for as long as any table keeps its tombstones.

@@ -83,9 +83,13 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
           Thread.ofVirtual().name("save-gc-state").start(() -> saveGcState(gcState));
       case Effect.Forget(var before) -> store.forget(before);
       case Effect.BeginLives(var from) ->
-          Thread.ofVirtual().name("raise-causal-length").start(() -> raiseInitialCausalLength(from));
+          Thread.ofVirtual()
+              .name("raise-causal-length")
+              .start(() -> raiseInitialCausalLength(from));
       case Effect.Joined _ ->
-          Thread.ofPlatform().name("replay-writes").start(() -> retiredDatabases.replayWrites(store));
+          Thread.ofPlatform()
+              .name("replay-writes")
+              .start(() -> retiredDatabases.replayWrites(store));
       case Effect.Announce(var event) -> {
         eventLog.accept(event);
         if (event instanceof Event.ClockBehind(var peer, var offset)) {
@@ -109,7 +113,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     } catch (IllegalArgumentException tooLarge) {
       LOG.log(
           Level.WARNING,
-          "broadcast message is too large to send; the peer will receive its changes through sync to={0} reason={1}",
+          "broadcast message is too large to send; the peer will receive its changes through sync"
+              + " to={0} reason={1}",
           to,
           tooLarge.getMessage());
       return;
@@ -145,10 +150,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     try {
       store.keep(gcState);
     } catch (StoreException failure) {
-      LOG.log(
-          Level.WARNING,
-          "cannot save the tombstone GC state reason={0}",
-          failure.getMessage());
+      LOG.log(Level.WARNING, "cannot save the tombstone GC state reason={0}", failure.getMessage());
     }
   }
 
@@ -156,7 +158,11 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     try {
       submit(new Input.LivesBegin(store.beginLives(from)));
     } catch (StoreException failure) { // the next sync triggers a retry
-      LOG.log(Level.WARNING, "cannot raise the initial causal length, so the node has not joined yet; the next sync will retry reason={0}", failure.getMessage());
+      LOG.log(
+          Level.WARNING,
+          "cannot raise the initial causal length, so the node has not joined yet; the next sync"
+              + " will retry reason={0}",
+          failure.getMessage());
     }
   }
 

@@ -30,23 +30,29 @@ final class EventLogger {
           LOG.log(Level.INFO, "member down {0} reason={1}", memberFields(member), reason);
       case Event.SuspicionRefuted(var incarnation) ->
           LOG.log(
-              Level.INFO, "refuted a suspicion that this node is down incarnation={0}", incarnation);
+              Level.INFO,
+              "refuted a suspicion that this node is down incarnation={0}",
+              incarnation);
       case Event.Rejoined(var self) ->
           LOG.log(
               Level.WARNING,
-              "rejoined the cluster because peers declared this node down or a rejoin was requested {0} cluster={1}",
+              "rejoined the cluster because peers declared this node down or a rejoin was requested"
+                  + " {0} cluster={1}",
               memberFields(self),
               self.cluster().toString());
       case Event.ActorShared(var other) ->
           LOG.log(
               Level.ERROR,
-              "another node is using the same actor ID on a copy of this database, and peers accept writes from only one of the two; stop the copy (see docs/operations/recovery.md) {0}",
+              "another node is using the same actor ID on a copy of this database, and peers accept"
+                  + " writes from only one of the two; stop the copy (see"
+                  + " docs/operations/recovery.md) {0}",
               memberFields(other));
       case Event.Left _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
           LOG.log(
               Level.WARNING,
-              "dropped changesets because a queue is full; sync will recover them queue={0} count={1,number,#}",
+              "dropped changesets because a queue is full; sync will recover them queue={0}"
+                  + " count={1,number,#}",
               queue,
               count);
       case Event.SyncStarted(var session, var peer) ->
@@ -60,42 +66,55 @@ final class EventLogger {
               end,
               changesets);
       case Event.ClockDrift(var peer, var peerTime) ->
-          logPeerClockAhead(peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
+          logPeerClockAhead(
+              peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
       case Event.ClockBehind(var peer, var offset) -> logPeerClockBehind(peer, offset);
       case Event.OwnClockWrong(var ahead) ->
           LOG.log(
               Level.ERROR,
-              "the local clock is {0} the clocks of most peers; correct it and check time synchronization (NTP) seconds={1}",
+              "the local clock is {0} the clocks of most peers; correct it and check time"
+                  + " synchronization (NTP) seconds={1}",
               ahead.isNegative() ? "behind" : "ahead of",
               seconds(ahead.abs().toMillis()));
       case Event.ClockSetBack(var from, var to) ->
           LOG.log(
               Level.WARNING,
-              "the system clock moved back by more than a year, and the node reset its own clock to match; peers will accept the node if the new time is correct from={0} to={1}",
+              "the system clock moved back by more than a year, and the node reset its own clock to"
+                  + " match; peers will accept the node if the new time is correct from={0} to={1}",
               date(from),
               date(to));
       case Event.ClockUnset(var systemTime) ->
           LOG.log(
               Level.ERROR,
-              "the system clock is not set; the node ignores its peers until the clock is corrected clock={0}",
+              "the system clock is not set; the node ignores its peers until the clock is corrected"
+                  + " clock={0}",
               date(systemTime));
       case Event.HistoryLost(var peer, var peerVersion, var localVersion) ->
           LOG.log(
               Level.ERROR,
-              "a peer has versions of this actor that the local database lacks, so the database is an old copy or has lost transactions; restarting as a new actor (see docs/operations/recovery.md) peer={0} peer_version={1} local_version={2}",
+              "a peer has versions of this actor that the local database lacks, so the database is"
+                  + " an old copy or has lost transactions; restarting as a new actor (see"
+                  + " docs/operations/recovery.md) peer={0} peer_version={1} local_version={2}",
               peer,
               Long.toString(peerVersion.value()),
               Long.toString(localVersion.value()));
       case Event.LeftBehind(var peer, var unsent, _) ->
           LOG.log(
               Level.WARNING,
-              "this node is stale: it was offline for longer than the tombstone retention and has missed deletions; restarting as a new actor with an empty database, then replaying the writes that peers lack (see docs/operations/tombstones.md) peer={0} unsent={1}",
+              "this node is stale: it was offline for longer than the tombstone retention and has"
+                  + " missed deletions; restarting as a new actor with an empty database, then"
+                  + " replaying the writes that peers lack (see docs/operations/tombstones.md)"
+                  + " peer={0} unsent={1}",
               peer,
               Long.toString(unsent));
       case Event.SaidLeftBehind(var peer) ->
           LOG.log(
               Level.WARNING,
-              "a peer reports that this node is stale (offline for longer than the tombstone retention); changes from that peer are ignored until a second member confirms it, and this node then resets itself automatically. Start another member or, if there is none, stop this node, move its database away and start it again peer={0}",
+              "a peer reports that this node is stale (offline for longer than the tombstone"
+                  + " retention); changes from that peer are ignored until a second member confirms"
+                  + " it, and this node then resets itself automatically. Start another member or,"
+                  + " if there is none, stop this node, move its database away and start it again"
+                  + " peer={0}",
               peer);
       case Event.Unreachable(var address, var since, var reason) ->
           LOG.log(
@@ -126,7 +145,9 @@ final class EventLogger {
     }
     return attempt.whom()
         + (attempt.answers()
-            ? ": responds but does not accept this node as a member (it has a different cluster ID or gossip.member_id, its clock differs by more than a year, or it cannot reach this node's advertised address)"
+            ? ": responds but does not accept this node as a member (it has a different cluster ID"
+                  + " or gossip.member_id, its clock differs by more than a year, or it cannot"
+                  + " reach this node's advertised address)"
             : ": no response yet");
   }
 
@@ -135,7 +156,8 @@ final class EventLogger {
         Level.WARNING,
         offset.compareTo(YEAR) < 0
             ? "peer clock is ahead of the local clock peer={0} seconds={1}"
-            : "peer clock is more than a year ahead of the local clock, so the peer is not accepted as a member; correct whichever clock is wrong peer={0} seconds={1}",
+            : "peer clock is more than a year ahead of the local clock, so the peer is not accepted"
+                  + " as a member; correct whichever clock is wrong peer={0} seconds={1}",
         peer,
         seconds(offset.toMillis()));
   }
@@ -148,7 +170,8 @@ final class EventLogger {
           Level.WARNING,
           offset.compareTo(YEAR) < 0
               ? "peer clock is behind the local clock peer={0} seconds={1}"
-              : "peer clock is more than a year behind the local clock, so the peer ignores this node; correct whichever clock is wrong peer={0} seconds={1}",
+              : "peer clock is more than a year behind the local clock, so the peer ignores this"
+                    + " node; correct whichever clock is wrong peer={0} seconds={1}",
           peer,
           seconds(offset.toMillis()));
     }

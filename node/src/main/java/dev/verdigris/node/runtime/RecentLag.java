@@ -72,7 +72,9 @@ final class RecentLag {
 
   private static int bucketOf(Duration lag) {
     double micros = Math.max(1, lag.toNanos() / 1e3);
-    return Math.min((int) (Math.log(micros) / Math.log(2) * BUCKETS_PER_DOUBLING), BUCKETS_PER_DOUBLING * DOUBLINGS - 1);
+    return Math.min(
+        (int) (Math.log(micros) / Math.log(2) * BUCKETS_PER_DOUBLING),
+        BUCKETS_PER_DOUBLING * DOUBLINGS - 1);
   }
 
   /// Returns the 99th percentile, overestimated by at most 10 %, or null if there are no samples.

@@ -17,7 +17,8 @@ final class Termination {
   void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
       if (cause instanceof NodeException) {
-        LOG.log(Level.ERROR, "stopping the node after a fatal error reason={0}", cause.getMessage());
+        LOG.log(
+            Level.ERROR, "stopping the node after a fatal error reason={0}", cause.getMessage());
       } else {
         LOG.log(Level.ERROR, "stopping the node after an unexpected error", cause);
       }

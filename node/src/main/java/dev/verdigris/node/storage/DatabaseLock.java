@@ -55,7 +55,8 @@ public final class DatabaseLock implements AutoCloseable {
     file.read(buffer, 0);
     String content = new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
     Matcher ended = ENDED_PATTERN.matcher(content);
-    this.lastVersionOfEndedActor = ended.lookingAt() ? Long.parseLong(ended.group(1)) : Long.MAX_VALUE;
+    this.lastVersionOfEndedActor =
+        ended.lookingAt() ? Long.parseLong(ended.group(1)) : Long.MAX_VALUE;
     Matcher stale = STALE_PATTERN.matcher(content);
     this.gcWatermark = stale.lookingAt() ? Long.parseLong(stale.group(1)) : 0;
     this.actorEnded = !content.isEmpty() && !content.equals(bootId);
@@ -156,7 +157,8 @@ public final class DatabaseLock implements AutoCloseable {
       return null;
     }
     Path real = path.toRealPath();
-    boolean isLocked = Files.exists(lockFileOf(real)) && Files.isSameFile(lockFileOf(real), lockFileOf(path));
+    boolean isLocked =
+        Files.exists(lockFileOf(real)) && Files.isSameFile(lockFileOf(real), lockFileOf(path));
     return isLocked ? null : lock(real, advice);
   }
 
@@ -193,7 +195,8 @@ public final class DatabaseLock implements AutoCloseable {
       throw new IOException(
           "the directory of the database "
               + database
-              + " is not writable, but the node must create its write-ahead log and lock file there: "
+              + " is not writable, but the node must create its write-ahead log and lock file"
+              + " there: "
               + FileProblem.named(e),
           e);
     }

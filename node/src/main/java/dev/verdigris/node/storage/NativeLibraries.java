@@ -36,7 +36,8 @@ public final class NativeLibraries {
     }
     LOG.log(
         Level.INFO,
-        "cannot load native libraries from the temporary directory; using a fallback directory={0} temporary={1}",
+        "cannot load native libraries from the temporary directory; using a fallback directory={0}"
+            + " temporary={1}",
         directory,
         temporary);
     for (String property : PROPERTIES) {

@@ -50,7 +50,8 @@ public final class Replacement {
           installCopy(from);
         }
         case ResultCode.BUSY, ResultCode.LOCKED ->
-            throw new BackupRefused("another program has locked " + database + "; stop that program and try again");
+            throw new BackupRefused(
+                "another program has locked " + database + "; stop that program and try again");
         default -> throw e;
       }
     }

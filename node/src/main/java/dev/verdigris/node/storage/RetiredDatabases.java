@@ -45,7 +45,9 @@ public final class RetiredDatabases {
     open(database).close(); // checkpoints the write-ahead log
     Path retired =
         IntStream.rangeClosed(1, RETIRED_MAX)
-            .filter(i -> !Files.exists(retiredPath(i, "")) && !Files.exists(retiredPath(i, DONE_SUFFIX)))
+            .filter(
+                i ->
+                    !Files.exists(retiredPath(i, "")) && !Files.exists(retiredPath(i, DONE_SUFFIX)))
             .mapToObj(i -> retiredPath(i, ""))
             .findFirst()
             .orElseThrow(
@@ -58,14 +60,16 @@ public final class RetiredDatabases {
     Files.move(database, retired);
     LOG.log(
         Level.WARNING,
-        "starting with an empty database because this node was offline for longer than the tombstone retention; the previous database was kept file={0}",
+        "starting with an empty database because this node was offline for longer than the"
+            + " tombstone retention; the previous database was kept file={0}",
         retired);
   }
 
   /// Returns the first retired database that has not been replayed yet.
   private Optional<Path> nextPending() {
     String prefix = database.getFileName() + RETIRED_INFIX;
-    String[] names = database.resolveSibling("").toFile().list((_, name) -> name.startsWith(prefix));
+    String[] names =
+        database.resolveSibling("").toFile().list((_, name) -> name.startsWith(prefix));
     return names == null || names.length == 0
         ? Optional.empty()
         : IntStream.rangeClosed(1, RETIRED_MAX)
@@ -105,7 +109,8 @@ public final class RetiredDatabases {
     } catch (IOException | SqliteException | StoreException failure) {
       LOG.log(
           Level.ERROR,
-          "cannot replay all writes made while this node was offline; the next start will retry reason={0}",
+          "cannot replay all writes made while this node was offline; the next start will retry"
+              + " reason={0}",
           String.valueOf(failure.getMessage()));
     }
   }
@@ -119,7 +124,8 @@ public final class RetiredDatabases {
     if (outcome.refused() > 0) {
       LOG.log(
           Level.ERROR,
-          "some rows written while this node was offline no longer match the schema and remain only in the retired database rows={0} file={1} reason={2}",
+          "some rows written while this node was offline no longer match the schema and remain only"
+              + " in the retired database rows={0} file={1} reason={2}",
           Long.toString(outcome.refused()),
           done,
           String.valueOf(outcome.reason()));

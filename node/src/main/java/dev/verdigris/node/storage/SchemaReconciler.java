@@ -100,7 +100,9 @@ public final class SchemaReconciler {
   public Applied apply(Permission permission) {
     SchemaFiles files = SchemaFiles.read(paths);
     try {
-      files.unreadable().forEach(path -> LOG.log(Level.WARNING, "skipped a schema file reason={0}", path));
+      files
+          .unreadable()
+          .forEach(path -> LOG.log(Level.WARNING, "skipped a schema file reason={0}", path));
       if (permission == Permission.DESTRUCTIVE) {
         requireAllFiles(files);
       }
@@ -141,7 +143,8 @@ public final class SchemaReconciler {
     if (ddl != Ddl.CLUSTER && !undeclared.isEmpty()) {
       throw new SchemaRefused(
           SchemaRefused.Code.DESTRUCTIVE,
-          "the snapshot has tables that no local schema file defines: " + String.join(", ", undeclared));
+          "the snapshot has tables that no local schema file defines: "
+              + String.join(", ", undeclared));
     }
   }
 
@@ -160,7 +163,8 @@ public final class SchemaReconciler {
     if (files.texts().isEmpty()) {
       throw new SchemaRefused(
           SchemaRefused.Code.UNREADABLE,
-          "there are no schema files, so all tables would be dropped; list the files in db.schema_paths");
+          "there are no schema files, so all tables would be dropped; list the files in"
+              + " db.schema_paths");
     }
   }
 

@@ -33,7 +33,8 @@ public final class SnapshotStagingArea implements AutoCloseable {
   }
 
   /// @throws BackupRefused if a transfer in this direction is already in progress
-  public static SnapshotStagingArea createFor(Path database, Direction direction) throws IOException {
+  public static SnapshotStagingArea createFor(Path database, Direction direction)
+      throws IOException {
     Path resolved =
         Files.exists(database) // resolve a symbolic link so that it is not replaced
             ? database.toRealPath()

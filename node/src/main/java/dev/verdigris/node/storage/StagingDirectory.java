@@ -50,7 +50,8 @@ public final class StagingDirectory implements AutoCloseable {
       }
     }
     if (!locked) {
-      throw new BackupRefused("another process is working on " + target + "; wait for it to finish");
+      throw new BackupRefused(
+          "another process is working on " + target + "; wait for it to finish");
     }
     var staging = new StagingDirectory(absolute, directory, lock);
     staging.clear();

@@ -58,7 +58,8 @@ public final class Stores {
   /// lost locally, and their numbers must not be reused.
   ///
   /// @param lastVersionOfPreviousActor see [Replica#takeIdentity]
-  public static void assignNewActor(Path database, long lastVersionOfPreviousActor) throws IOException {
+  public static void assignNewActor(Path database, long lastVersionOfPreviousActor)
+      throws IOException {
     Path path = database.toAbsolutePath();
     if (!Files.exists(path)) {
       return;
@@ -70,16 +71,14 @@ public final class Stores {
       throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
       throw new IOException(
-          "cannot assign a new actor ID to the database "
-              + path
-              + ": "
-              + e.message()
-              + advice(e),
+          "cannot assign a new actor ID to the database " + path + ": " + e.message() + advice(e),
           e);
     }
     LOG.log(
         Level.WARNING,
-        "starting as a new actor because the host went down while the node was running, the disk failed, or the database is a copy; peers will restore any missing writes of the previous actor actor={0}",
+        "starting as a new actor because the host went down while the node was running, the disk"
+            + " failed, or the database is a copy; peers will restore any missing writes of the"
+            + " previous actor actor={0}",
         actor);
   }
 

@@ -25,7 +25,8 @@ public final class Addresses {
   ///
   /// @param hostAddresses all addresses of this host @throws NodeException if there is not exactly
   ///     one candidate
-  static InetAddress selectAdvertised(InetAddress wildcard, Set<InetAddress> hostAddresses) throws NodeException {
+  static InetAddress selectAdvertised(InetAddress wildcard, Set<InetAddress> hostAddresses)
+      throws NodeException {
     List<InetAddress> routable =
         hostAddresses.stream()
             .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
@@ -37,11 +38,14 @@ public final class Addresses {
     return switch (candidates.size()) {
       case 0 ->
           throw new NodeException(
-              "gossip.bind_addr is a wildcard address, but this host has no address that peers can reach yet; start the node once the network is up, or set gossip.external_addr");
+              "gossip.bind_addr is a wildcard address, but this host has no address that peers can"
+                  + " reach yet; start the node once the network is up, or set"
+                  + " gossip.external_addr");
       case 1 -> candidates.getFirst();
       default ->
           throw new NodeException(
-              "gossip.bind_addr is a wildcard address, and this host has several addresses; set gossip.external_addr to the one that peers can reach: "
+              "gossip.bind_addr is a wildcard address, and this host has several addresses; set"
+                  + " gossip.external_addr to the one that peers can reach: "
                   + candidates.stream()
                       .map(InetAddress::getHostAddress)
                       .collect(Collectors.joining(", ")));

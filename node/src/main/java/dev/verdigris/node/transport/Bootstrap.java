@@ -53,7 +53,11 @@ public final class Bootstrap {
             resolved.stream().filter(address -> isSameFamily(address.getAddress())).toList();
         if (sameFamily.isEmpty()) {
           unresolved.put(
-              peer, "has no " + family() + " address, which is required to match this node's address " + Addresses.of(self));
+              peer,
+              "has no "
+                  + family()
+                  + " address, which is required to match this node's address "
+                  + Addresses.of(self));
         }
         sameFamily.stream()
             .filter(address -> !address.equals(self))
@@ -67,7 +71,8 @@ public final class Bootstrap {
     if (found.size() > ADDRESSES_MAX) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "bootstrap peers resolve to too many addresses; ignoring the excess found={0,number,#}" + " used={1,number,#}",
+          "bootstrap peers resolve to too many addresses; ignoring the excess found={0,number,#}"
+              + " used={1,number,#}",
           found.size(),
           ADDRESSES_MAX);
     }

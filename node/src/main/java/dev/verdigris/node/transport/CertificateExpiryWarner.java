@@ -26,7 +26,8 @@ public final class CertificateExpiryWarner {
     for (X509Certificate certificate : notYetValid(identity, now)) {
       LOG.log(
           Level.ERROR,
-          "a gossip.tls certificate is not valid yet; correct the system clock or wait valid_from={0} now={1} subject={2}",
+          "a gossip.tls certificate is not valid yet; correct the system clock or wait"
+              + " valid_from={0} now={1} subject={2}",
           certificate.getNotBefore().toInstant(),
           now,
           certificate.getSubjectX500Principal());
@@ -36,7 +37,8 @@ public final class CertificateExpiryWarner {
       boolean expired = validUntil.isBefore(now);
       LOG.log(
           expired ? Level.ERROR : Level.WARNING,
-          "{0}; replace the certificate files (see docs/operations/certificates.md) valid_until={1} subject={2}",
+          "{0}; replace the certificate files (see docs/operations/certificates.md) valid_until={1}"
+              + " subject={2}",
           expired
               ? "a gossip.tls certificate has expired, and peers reject it"
               : "a gossip.tls certificate expires soon",
@@ -51,7 +53,8 @@ public final class CertificateExpiryWarner {
       if (list.isLate(now)) {
         LOG.log(
             Level.ERROR,
-            "a revocation list is out of date, so certificates revoked since it was issued are still accepted; replace it with the latest one file={0} next_update={1}",
+            "a revocation list is out of date, so certificates revoked since it was issued are"
+                + " still accepted; replace it with the latest one file={0} next_update={1}",
             list.file(),
             list.renewal());
       }
@@ -68,7 +71,8 @@ public final class CertificateExpiryWarner {
   /// Returns the node and CA certificates that have expired or will expire soon.
   static List<X509Certificate> expiring(TlsIdentity identity, Instant now) {
     return identity.certificates().stream()
-        .filter(certificate -> certificate.getNotAfter().toInstant().isBefore(now.plus(WARNING_PERIOD)))
+        .filter(
+            certificate -> certificate.getNotAfter().toInstant().isBefore(now.plus(WARNING_PERIOD)))
         .toList();
   }
 }

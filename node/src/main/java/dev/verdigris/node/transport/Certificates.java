@@ -54,8 +54,12 @@ public final class Certificates implements AutoCloseable {
 
   /// Logs any reason why peers would reject the certificates, and watches the files until closed.
   public static Certificates watch(
-      @Nullable TlsFiles files, TlsIdentity identity, InetAddress advertised, QuicTransport listener) {
-    return new Certificates(files, identity, advertised, listener::use, InstantSource.system()).start();
+      @Nullable TlsFiles files,
+      TlsIdentity identity,
+      InetAddress advertised,
+      QuicTransport listener) {
+    return new Certificates(files, identity, advertised, listener::use, InstantSource.system())
+        .start();
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
@@ -121,7 +125,8 @@ public final class Certificates implements AutoCloseable {
     if (!identity.authenticatesPeers()) {
       LOG.log(
           Level.WARNING,
-          "peers are not authenticated, so anyone who can reach this node can join the cluster; configure gossip.tls address={0}",
+          "peers are not authenticated, so anyone who can reach this node can join the cluster;"
+              + " configure gossip.tls address={0}",
           advertised.getHostAddress());
     }
     for (String problem : CertificateValidator.ofPeers(identity, advertised)) {

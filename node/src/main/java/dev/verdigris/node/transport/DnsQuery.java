@@ -78,7 +78,8 @@ final class DnsQuery {
         ByteBuf content = srv.content().skipBytes(PRIORITY_AND_WEIGHT_BYTES);
         int port = content.readUnsignedShort();
         String host = DefaultDnsRecordDecoder.decodeName(content);
-        targets.add(new SrvTarget(host.substring(0, host.length() - 1), port)); // drop the trailing dot
+        targets.add(
+            new SrvTarget(host.substring(0, host.length() - 1), port)); // drop the trailing dot
       }
       ReferenceCountUtil.release(answer);
     }
@@ -120,7 +121,8 @@ final class DnsQuery {
       String name, @Nullable InetSocketAddress server, Throwable cause) {
     var unknown =
         new UnknownHostException(
-            name + " could not be resolved by "
+            name
+                + " could not be resolved by "
                 + (server == null ? "the system resolver" : server)
                 + ": "
                 + cause.getMessage());

@@ -34,7 +34,8 @@ public final class FrameCompressor implements AutoCloseable {
     } catch (LinkageError missing) {
       LOG.log(
           Level.WARNING,
-          "gossip.compression has no effect because zstd cannot be loaded on this platform reason={0}",
+          "gossip.compression has no effect because zstd cannot be loaded on this platform"
+              + " reason={0}",
           missing.getMessage());
       return false;
     }
@@ -47,7 +48,8 @@ public final class FrameCompressor implements AutoCloseable {
     }
     byte[] compressed = zstd.compress(frame);
     boolean worthwhile =
-        compressed.length < frame.length - frame.length / 8 && frame.length / RATIO_MAX < compressed.length;
+        compressed.length < frame.length - frame.length / 8
+            && frame.length / RATIO_MAX < compressed.length;
     if (!worthwhile) {
       return frame;
     }
@@ -98,13 +100,16 @@ public final class FrameCompressor implements AutoCloseable {
     int compressedBytes = from.length - offset;
     var decompressed = new byte[(int) size];
     try {
-      long written = Zstd.decompressByteArray(decompressed, 0, decompressed.length, from, offset, compressedBytes);
+      long written =
+          Zstd.decompressByteArray(
+              decompressed, 0, decompressed.length, from, offset, compressedBytes);
       if (written == size) {
         return decompressed;
       }
       throw new MalformedMessage("decompressed size of a frame", written);
     } catch (ZstdException corrupt) {
-      throw new MalformedMessage("zstd frame (" + corrupt.getMessage() + ") of size", compressedBytes);
+      throw new MalformedMessage(
+          "zstd frame (" + corrupt.getMessage() + ") of size", compressedBytes);
     }
   }
 

@@ -16,8 +16,10 @@ public record QueueSizes(long heapBytes) {
   public ProtocolConfig scale(ProtocolConfig config) {
     BroadcastLimits push = config.broadcast().limits();
     IntakeConfig intake = config.intake();
-    return config.with(
-            config.broadcast()
+    return config
+        .with(
+            config
+                .broadcast()
                 .with(
                     new BroadcastLimits(
                         push.bytesPerSecond(),

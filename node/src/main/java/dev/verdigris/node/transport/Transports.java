@@ -49,7 +49,8 @@ public final class Transports {
   /// limited to a size that fits this transport's datagrams on every path.
   public static ProtocolConfig adaptProtocolConfig(ProtocolConfig protocol, GossipSettings config) {
     int bytes = Math.min(WireFormat.DATAGRAM_BYTES_SAFE, config(config).datagramBytesMax());
-    return protocol.with(protocol.swim().withPacketBytesMax(bytes))
+    return protocol
+        .with(protocol.swim().withPacketBytesMax(bytes))
         .with(protocol.broadcast().with(config.broadcast()));
   }
 
@@ -65,7 +66,8 @@ public final class Transports {
         throw new NodeException(
             "gossip.external_addr "
                 + Addresses.of(external)
-                + " is not an address that peers can connect to; use a specific address of this host and the port of gossip.bind_addr");
+                + " is not an address that peers can connect to; use a specific address of this"
+                + " host and the port of gossip.bind_addr");
       }
       return external;
     }

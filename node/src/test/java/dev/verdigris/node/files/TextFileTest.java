@@ -32,7 +32,9 @@ class TextFileTest {
         new Charset[] {
           StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE
         }) {
-      assertThat(TextFile.decode(encode(bom, TEXT, charset), "f")).as(charset.name()).isEqualTo(TEXT);
+      assertThat(TextFile.decode(encode(bom, TEXT, charset), "f"))
+          .as(charset.name())
+          .isEqualTo(TEXT);
       assertThat(TextFile.decode(encode(bom, "", charset), "f")).isEmpty();
     }
   }
@@ -42,8 +44,7 @@ class TextFileTest {
     byte[] latin = encode("", "a = 1\n\n# Zürich\n", StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> TextFile.decode(latin, "node.toml"))
         .isInstanceOf(TextFileException.class)
-        .hasMessage(
-            "node.toml line 3 contains invalid UTF-8; save the file as UTF-8");
+        .hasMessage("node.toml line 3 contains invalid UTF-8; save the file as UTF-8");
     byte[] unmarked = encode("", "a = 1\n", StandardCharsets.UTF_16LE);
     assertThatThrownBy(() -> TextFile.decode(unmarked, "node.toml"))
         .hasMessageContaining("node.toml line 1 contains a NUL character")
@@ -63,7 +64,8 @@ class TextFileTest {
 
   @Test
   void reportsPathAndCauseOfUnreadableFile() {
-    assertThatThrownBy(() -> TextFile.read(directory)).hasMessage(directory + " is a directory, not a file");
+    assertThatThrownBy(() -> TextFile.read(directory))
+        .hasMessage(directory + " is a directory, not a file");
     Path missing = directory.resolve("none");
     assertThatThrownBy(() -> TextFile.read(missing)).hasMessage(missing + " does not exist");
     assertThat(Files.exists(missing)).isFalse();

@@ -69,7 +69,8 @@ class CommitBatchPolicyTest {
     for (int commit = 1; commit <= 500; commit++) {
       now = now.plus(interval);
       policy.recordWakeUp(
-          commit % lateOneIn == 0 ? now.plus(CommitBatchPolicy.LATE_THRESHOLD.negated()) : now, now);
+          commit % lateOneIn == 0 ? now.plus(CommitBatchPolicy.LATE_THRESHOLD.negated()) : now,
+          now);
       policy.recordCommits(1, now);
     }
     Moment pollAt = policy.nextPoll(now);

@@ -16,8 +16,7 @@ public final class InboxReader {
   /// Returns the next item, skipping notifications that a peer is reachable.
   ///
   /// @return null if nothing arrives within `limit`, or the inbox is closed and empty
-  public static Inbox.@Nullable Item poll(Duration limit, Inbox inbox)
-      throws InterruptedException {
+  public static Inbox.@Nullable Item poll(Duration limit, Inbox inbox) throws InterruptedException {
     Inbox.Item item = next(limit, inbox);
     return item instanceof Inbox.Item.ForNode(Input.Reached _) ? poll(limit, inbox) : item;
   }

@@ -65,7 +65,8 @@ class InboxTest {
       taken.add(take());
     }
     assertThat(taken).containsSubsequence(item(message(0)), item(message(1)), item(message(2)));
-    assertThat(taken.subList(0, Inbox.CONSECUTIVE_INPUTS_MAX)).containsOnly(item(new Input.Rejoin()));
+    assertThat(taken.subList(0, Inbox.CONSECUTIVE_INPUTS_MAX))
+        .containsOnly(item(new Input.Rejoin()));
   }
 
   @Test

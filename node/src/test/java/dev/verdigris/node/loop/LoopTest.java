@@ -92,7 +92,8 @@ class LoopTest {
 
   @Test
   void batchesFrequentCommitsWhenWakeUpsAreLate() throws Exception {
-    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE_THRESHOLD)).contains(CommitBatchPolicy.SHORT_DELAY);
+    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE_THRESHOLD))
+        .contains(CommitBatchPolicy.SHORT_DELAY);
   }
 
   @Test

@@ -63,7 +63,8 @@ class CertificateRejectionLogTest {
   }
 
   /// Connects one node to another, and waits until every expected string has been logged.
-  private void assertConnectLogs(TlsIdentity from, TlsIdentity to, String... expected) throws Exception {
+  private void assertConnectLogs(TlsIdentity from, TlsIdentity to, String... expected)
+      throws Exception {
     try (var server = start(to);
         var client = start(from)) {
       client.sendUni(server.localAddress(), new byte[1]);
@@ -72,8 +73,7 @@ class CertificateRejectionLogTest {
           .untilAsserted(
               () ->
                   assertThat(expected)
-                      .allSatisfy(
-                          text -> assertThat(lines).anyMatch(line -> line.contains(text))));
+                      .allSatisfy(text -> assertThat(lines).anyMatch(line -> line.contains(text))));
     }
   }
 

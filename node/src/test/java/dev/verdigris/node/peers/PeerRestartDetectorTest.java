@@ -34,7 +34,9 @@ class PeerRestartDetectorTest {
   void newGenerationOnSameConnectionIsNotARestart() {
     assertThat(detector.hasRestarted(identity(1, 10), 1)).isFalse();
     assertThat(detector.hasRestarted(identity(1, 11), 1)).isFalse();
-    assertThat(detector.hasRestarted(identity(1, 11), 2)).as("the peer has only reconnected").isFalse();
+    assertThat(detector.hasRestarted(identity(1, 11), 2))
+        .as("the peer has only reconnected")
+        .isFalse();
     assertThat(detector.hasRestarted(identity(1, 12), 2)).isFalse();
     assertThat(detector.hasRestarted(identity(1, 13), 3)).isTrue();
   }

@@ -50,7 +50,8 @@ class SnapshotReceiverTest {
     store = resources.add("store", Stores.open(config, ReaperConfig.OFF, clock, _ -> {}));
     var reconciler = new SchemaReconciler(store, SchemaSettings.of(List.of(schema)));
     reconciler.start();
-    receiver = new SnapshotReceiver(config, reconciler, clock, true, restartRequests::incrementAndGet);
+    receiver =
+        new SnapshotReceiver(config, reconciler, clock, true, restartRequests::incrementAndGet);
   }
 
   @AfterEach
@@ -89,7 +90,9 @@ class SnapshotReceiverTest {
       assertThat(download.finish(bytes.length)).isTrue();
     }
     assertThat(restartRequests).hasValue(1);
-    assertThat(receiver.shouldRequest(LARGE)).as("a snapshot is already waiting to be installed").isFalse();
+    assertThat(receiver.shouldRequest(LARGE))
+        .as("a snapshot is already waiting to be installed")
+        .isFalse();
     store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2, 'own')"));
     resources.close();
     receiver.close();
@@ -135,7 +138,9 @@ class SnapshotReceiverTest {
       add(download, bytes);
       assertThat(download.finish(bytes.length)).isFalse();
     }
-    assertThat(receiver.shouldRequest(LARGE)).as("the next snapshot would have the same tables").isFalse();
+    assertThat(receiver.shouldRequest(LARGE))
+        .as("the next snapshot would have the same tables")
+        .isFalse();
     assertThat(restartRequests).hasValue(0);
   }
 

@@ -190,7 +190,9 @@ class SyncSessionsTest {
         new SyncMessage.Start(START.from(), START.cluster(), START.clock(), START.digest() + 1);
     sessions.open(new SyncId(SyncId.Role.CLIENT, 2), to, other);
     assertThat(((Input.SyncAccepted) next()).first()).isEqualTo(other);
-    assertThat(InboxReader.poll(Duration.ofMillis(200), inbox)).as("no input from the aborted session").isNull();
+    assertThat(InboxReader.poll(Duration.ofMillis(200), inbox))
+        .as("no input from the aborted session")
+        .isNull();
   }
 
   private static SyncMessage.Changes changes(long version, int bytes) {

@@ -22,8 +22,8 @@ import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.loop.Inbox;
-import dev.verdigris.node.loop.LocalChangePublisher;
 import dev.verdigris.node.loop.InboxReader;
+import dev.verdigris.node.loop.LocalChangePublisher;
 import dev.verdigris.node.peers.PeerLink;
 import dev.verdigris.node.peers.TestSyncSessions;
 import dev.verdigris.node.settings.StorageSettings;
@@ -91,7 +91,8 @@ class DriverTest {
                 transport,
                 TestSyncSessions.withoutSnapshots(transport, store, inbox),
                 new Bootstrap(List.of(), anyPort)),
-            new Driver.Storage(store, publisher, new RetiredDatabases(directory.resolve("db.sqlite"))),
+            new Driver.Storage(
+                store, publisher, new RetiredDatabases(directory.resolve("db.sqlite"))),
             new ChangeApplier(store, inbox, _ -> {}),
             inbox);
   }

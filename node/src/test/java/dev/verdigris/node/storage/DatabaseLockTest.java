@@ -27,11 +27,14 @@ class DatabaseLockTest {
       assertThat(lock.actorEnded()).isFalse();
       assertThatThrownBy(() -> DatabaseLock.acquire(database))
           .hasMessageContaining("another node is running");
-      assertThatThrownBy(() -> DatabaseLock.acquire(other)).hasMessageContaining("another node is running");
+      assertThatThrownBy(() -> DatabaseLock.acquire(other))
+          .hasMessageContaining("another node is running");
     }
     Path sameHome = Files.createSymbolicLink(directory.resolve("same"), home);
     try (DatabaseLock lock = DatabaseLock.acquire(sameHome.resolve("state.db"))) {
-      assertThat(lock.actorEnded()).as("a linked directory does not make the lock conflict with itself").isFalse();
+      assertThat(lock.actorEnded())
+          .as("a linked directory does not make the lock conflict with itself")
+          .isFalse();
     }
   }
 }

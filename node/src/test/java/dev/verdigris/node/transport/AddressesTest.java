@@ -16,7 +16,8 @@ class AddressesTest {
         Arrays.stream(host)
             .map(InetAddress::ofLiteral)
             .collect(Collectors.toCollection(LinkedHashSet::new));
-    return Addresses.selectAdvertised(InetAddress.ofLiteral(wildcard), hostAddresses).getHostAddress();
+    return Addresses.selectAdvertised(InetAddress.ofLiteral(wildcard), hostAddresses)
+        .getHostAddress();
   }
 
   @Test

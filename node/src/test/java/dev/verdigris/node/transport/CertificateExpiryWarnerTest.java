@@ -15,13 +15,15 @@ class CertificateExpiryWarnerTest {
   void reportsCertificatesFromThirtyDaysBeforeExpiry() {
     Instant issuedAt = Instant.parse("2026-01-01T00:00:00Z");
     CertificateAuthority authority = CertificateAuthority.create(issuedAt);
-    var server = authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), issuedAt);
+    var server =
+        authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), issuedAt);
     var client = authority.issueClient(issuedAt.plus(Duration.ofDays(100)));
     var root = authority.credentials().certificate();
     var identity = new TlsIdentity(server, List.of(root), client);
 
     Instant end = issuedAt.plus(CertificateAuthority.CERTIFICATE_LIFETIME);
-    assertThat(CertificateExpiryWarner.expiring(identity, end.minus(Duration.ofDays(31)))).isEmpty();
+    assertThat(CertificateExpiryWarner.expiring(identity, end.minus(Duration.ofDays(31))))
+        .isEmpty();
     assertThat(CertificateExpiryWarner.expiring(identity, end.minus(Duration.ofDays(29))))
         .containsExactly(server.certificate());
     assertThat(
@@ -36,10 +38,14 @@ class CertificateExpiryWarnerTest {
     CertificateAuthority authority = CertificateAuthority.create(issuedAt);
     var server =
         authority.issueServer(
-            List.of(InetAddress.getLoopbackAddress()), List.of(), issuedAt.plus(Duration.ofDays(1)));
+            List.of(InetAddress.getLoopbackAddress()),
+            List.of(),
+            issuedAt.plus(Duration.ofDays(1)));
     var identity = new TlsIdentity(server, List.of(authority.credentials().certificate()), null);
 
-    assertThat(CertificateExpiryWarner.notYetValid(identity, issuedAt)).containsExactly(server.certificate());
-    assertThat(CertificateExpiryWarner.notYetValid(identity, issuedAt.plus(Duration.ofDays(1)))).isEmpty();
+    assertThat(CertificateExpiryWarner.notYetValid(identity, issuedAt))
+        .containsExactly(server.certificate());
+    assertThat(CertificateExpiryWarner.notYetValid(identity, issuedAt.plus(Duration.ofDays(1))))
+        .isEmpty();
   }
 }

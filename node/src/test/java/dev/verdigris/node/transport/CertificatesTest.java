@@ -86,7 +86,9 @@ class CertificatesTest {
   void reconfigurationEnablesAndDisablesPeerAuthentication() throws Exception {
     write(FileTime.from(now));
     var withCa = new TlsFiles(serverFiles(), directory.resolve("ca"), List.of(), false, null);
-    authority.credentials().save(directory.resolve("ca"), directory.resolve("ca-key"), Existing.REPLACE);
+    authority
+        .credentials()
+        .save(directory.resolve("ca"), directory.resolve("ca-key"), Existing.REPLACE);
     Certificates certificates = certificates();
     certificates.reconfigure(withCa);
     certificates.reconfigure(null);

@@ -58,7 +58,8 @@ class FrameCompressorTest {
   void compressedFrameRoundTrips() throws MalformedMessage {
     assertThat(compress(ROWS)).hasSizeLessThan(ROWS.length / 2);
     assertThat(FrameCompressor.decompress(compress(ROWS), BYTES_MAX)).isEqualTo(ROWS);
-    assertThat(FrameCompressor.decompress(HexFormat.of().parseHex(COMPRESSED_HEX), BYTES_MAX)).isEqualTo(ROWS);
+    assertThat(FrameCompressor.decompress(HexFormat.of().parseHex(COMPRESSED_HEX), BYTES_MAX))
+        .isEqualTo(ROWS);
   }
 
   @Test
@@ -73,7 +74,9 @@ class FrameCompressorTest {
   @Test
   void rejectsDecompressionBombs() {
     var zeros = new byte[5_000_000];
-    assertThat(compress(zeros)).as("the receiver would reject this compression ratio").isSameAs(zeros);
+    assertThat(compress(zeros))
+        .as("the receiver would reject this compression ratio")
+        .isSameAs(zeros);
     byte[] bomb = com.github.luben.zstd.Zstd.compress(zeros);
     var message = new byte[1 + bomb.length];
     message[0] = WireFormat.PACKED;

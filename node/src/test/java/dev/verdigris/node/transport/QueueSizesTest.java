@@ -16,7 +16,8 @@ class QueueSizesTest {
     var sizes = new QueueSizes(heapMib << 20);
     ProtocolConfig node = sizes.scale(ProtocolConfig.DEFAULT);
     BroadcastLimits push = node.broadcast().limits();
-    long perPeer = push.peerWaitingBytesMax() + sizes.scale(TransportLimits.DEFAULT).queuedUniBytes();
+    long perPeer =
+        push.peerWaitingBytesMax() + sizes.scale(TransportLimits.DEFAULT).queuedUniBytes();
 
     assertThat(
             push.pendingBytesMax()
