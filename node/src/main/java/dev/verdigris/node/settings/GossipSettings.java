@@ -26,7 +26,7 @@ public record GossipSettings(
   /// The addresses of a node.
   ///
   /// @param bind the UDP address to listen on; port 0 selects a free port
-  /// @param external the address that peers are told to connect to; null for the bound address
+  /// @param external the address advertised to peers; null for the bound address
   /// @param client the source address of outgoing connections; null for any port on `bind`
   public record Endpoints(
       InetSocketAddress bind,

@@ -83,7 +83,7 @@ class CertificateRejectionLogTest {
         identity(authority, "127.0.0.1"),
         identity(authority, "192.0.2.1"),
         "No subject alternative names matching IP address 127.0.0.1",
-        "may not accept our certificate");
+        "it stopped, or it rejected this node's certificate");
   }
 
   @Test
@@ -93,13 +93,13 @@ class CertificateRejectionLogTest {
     assertConnectLogs(
         new TlsIdentity(untrusted.server(), trusted.authorities(), untrusted.client()),
         trusted,
-        "of a peer that dialled us",
-        "does not accept our certificate");
+        "certificate-refused direction=inbound",
+        "aborted the handshake: it rejected this node's certificate");
   }
 
   @Test
   void logsMissingClientCertificate() throws Exception {
     assertConnectLogs(
-        TlsIdentity.throwAway(), identity(authority, "127.0.0.1"), "gossip.tls.client names none");
+        TlsIdentity.throwAway(), identity(authority, "127.0.0.1"), "requires a client certificate; set gossip.tls.client");
   }
 }

@@ -72,7 +72,7 @@ class CertificatesTest {
         .singleElement()
         .asString()
         .contains("keeping the previous ones")
-        .contains("is not the key of the certificate");
+        .contains("does not match the certificate");
 
     Files.write(directory.resolve("key"), newKey);
     Files.setLastModifiedTime(directory.resolve("key"), FileTime.from(now.plusSeconds(120)));
