@@ -142,7 +142,8 @@ class DevNodeTest {
                 "--api-addr",
                 node.api))
         .isEqualTo(1);
-    assertThat(latin1.err()).contains("the standard input line 1 holds a character", "as UTF-8");
+    assertThat(latin1.err())
+        .contains("the standard input line 1 contains invalid UTF-8", "as UTF-8");
     assertThat(cli.executeWithInput(new byte[0], "query", "--api-addr", node.api)).isEqualTo(1);
     assertThat(cli.err()).contains("there is no SQL on standard input");
   }

@@ -100,7 +100,7 @@ class BackupCommandsTest {
       assertThat(samples.resolve(agent.actor() + "_2_0.bin")).isNotEmptyFile();
       assertThat(verdigris("db", "lock", "--", "sh", "-c", "exit 7")).isEqualTo(7);
       assertThat(verdigris("restore", backup)).isEqualTo(1);
-      assertThat(cli.err()).endsWith("state.db: stop it first\n");
+      assertThat(cli.err()).endsWith("state.db; stop it first\n");
       assertThat(rows(agent)).isEqualTo("1|one\n2|two\n");
     }
     assertThat(results).exists();

@@ -49,7 +49,7 @@ class TableTextTest {
   @CsvSource({
     "PK\u0003\u0004xlsx, 'x is a spreadsheet or a ZIP archive; save the table as CSV'",
     "'\u001f\u008b\u0008', x is compressed with gzip; decompress it first",
-    "'a\u0000b', x line 1 holds a NUL character",
+    "'a\u0000b', x line 1 contains a NUL character",
     "'\u0081', save the file as UTF-8",
   })
   void rejectsBinaryInputWithReason(String bytes, String reason) {

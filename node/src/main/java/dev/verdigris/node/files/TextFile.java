@@ -82,7 +82,7 @@ public final class TextFile {
           lineAt(text, text.length()),
           bomLength == 2
               ? "is not valid UTF-16, although the file has a UTF-16 byte-order mark; save it as"
-                    + " UTF-8"
+                  + " UTF-8"
               : "contains invalid UTF-8; save the file as UTF-8");
     }
     int nul = text.indexOf("\0");

@@ -146,8 +146,8 @@ final class EventLogger {
     return attempt.whom()
         + (attempt.answers()
             ? ": responds but does not accept this node as a member (it has a different cluster ID"
-                  + " or gossip.member_id, its clock differs by more than a year, or it cannot"
-                  + " reach this node's advertised address)"
+                + " or gossip.member_id, its clock differs by more than a year, or it cannot"
+                + " reach this node's advertised address)"
             : ": no response yet");
   }
 
@@ -157,7 +157,7 @@ final class EventLogger {
         offset.compareTo(YEAR) < 0
             ? "peer clock is ahead of the local clock peer={0} seconds={1}"
             : "peer clock is more than a year ahead of the local clock, so the peer is not accepted"
-                  + " as a member; correct whichever clock is wrong peer={0} seconds={1}",
+                + " as a member; correct whichever clock is wrong peer={0} seconds={1}",
         peer,
         seconds(offset.toMillis()));
   }
@@ -171,7 +171,7 @@ final class EventLogger {
           offset.compareTo(YEAR) < 0
               ? "peer clock is behind the local clock peer={0} seconds={1}"
               : "peer clock is more than a year behind the local clock, so the peer ignores this"
-                    + " node; correct whichever clock is wrong peer={0} seconds={1}",
+                  + " node; correct whichever clock is wrong peer={0} seconds={1}",
           peer,
           seconds(offset.toMillis()));
     }

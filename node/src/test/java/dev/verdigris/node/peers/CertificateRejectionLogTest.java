@@ -100,6 +100,8 @@ class CertificateRejectionLogTest {
   @Test
   void logsMissingClientCertificate() throws Exception {
     assertConnectLogs(
-        TlsIdentity.throwAway(), identity(authority, "127.0.0.1"), "requires a client certificate; set gossip.tls.client");
+        TlsIdentity.throwAway(),
+        identity(authority, "127.0.0.1"),
+        "requires a client certificate; set gossip.tls.client");
   }
 }

@@ -116,14 +116,14 @@ class AdminSocketTest {
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
     Object kind = Files.getAttribute(pipe, "unix:mode");
     assertThatThrownBy(() -> AdminSocket.open(pipe, ACCEPT_ALL))
-        .hasMessageContaining(pipe + " is there already, as something else");
+        .hasMessageContaining(pipe + " already exists as a different type of file");
     assertThat(Files.getAttribute(pipe, "unix:mode")).isEqualTo(kind);
 
     Path file = Files.writeString(folder.resolve("state.db"), "rows");
     for (Path place : List.of(file, file.resolve("admin.sock"))) {
       assertThatThrownBy(() -> AdminSocket.open(place, ACCEPT_ALL))
           .hasMessageContaining("Set admin.uds_path")
-          .hasMessageContaining(file + " is there already, as something else");
+          .hasMessageContaining(file + " already exists as a different type of file");
     }
     assertThat(file).hasContent("rows");
   }
