@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-backup</artifactId>
   <name>Verdigris backup</name>
-  <description>Backups of a node's database, and what brings them back.</description>
+  <description>Backup and restore of a node's database.</description>
 
   <dependencies>
     <dependency>
@@ -44,8 +44,8 @@
 
   <profiles>
     <profile>
-      <!-- `mvn test -pl server/backup -am -Ps3`: backups to a server that speaks the protocol of S3, which
-           is 150 jars and so not part of the default run. -->
+      <!-- `mvn test -pl server/backup -am -Ps3`: tests backups against an S3-compatible server, which
+           needs 150 jars and is therefore not part of the default build. -->
       <id>s3</id>
       <dependencies>
         <dependency>
@@ -55,7 +55,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Of the several that S3Proxy asks for, Maven would take one that is too old. -->
+          <!-- S3Proxy depends on several versions, and Maven would select one that is too old. -->
           <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>jackson-annotations</artifactId>
           <version>2.22</version>

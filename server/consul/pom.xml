@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-consul</artifactId>
   <name>Verdigris consul</name>
-  <description>Services and checks of a Consul agent, as rows.</description>
+  <description>Copies the services and checks of a Consul agent into tables.</description>
 
   <dependencies>
     <dependency>
@@ -31,7 +31,7 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
-    <!-- The tables, as a node has them. -->
+    <!-- Provides the SQLite tables for the tests. -->
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-sqlite</artifactId>

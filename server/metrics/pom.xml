@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-metrics</artifactId>
   <name>Verdigris metrics</name>
-  <description>Metrics for Prometheus, traces for OpenTelemetry.</description>
+  <description>Prometheus metrics and OpenTelemetry traces.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-templates</artifactId>
   <name>Verdigris templates</name>
-  <description>Files that are written anew when data changes.</description>
+  <description>Renders files from templates whenever their data changes.</description>
 
   <dependencies>
     <dependency>
