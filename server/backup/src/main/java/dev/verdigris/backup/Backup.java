@@ -15,42 +15,43 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Makes a snapshot of a node's database: one file that is no node's, from which any number of
-/// nodes can begin.
+/// Creates a snapshot of a node's database: a single file without an actor ID, from which any
+/// number of nodes can start.
 ///
-/// It reads one state of the database and hinders nobody but the write-ahead log, which cannot
-/// shrink until the copy is made.
+/// The copy reads one consistent state and blocks neither readers nor writers. However, the
+/// write-ahead log cannot shrink until the copy is complete.
 public final class Backup {
   private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MIB = 1 << 20;
 
-  /// What must not be beside a file that takes the place of another: SQLite would take it for the
-  /// new one's.
+  /// Suffixes of files that must not exist next to the target, because SQLite would apply them to
+  /// the new file.
   private static final List<String> SIDE_FILES = List.of("-wal", "-journal");
 
-  static final String INTERRUPTED = "the backup was interrupted; nothing is left of it";
+  static final String INTERRUPTED = "the backup was interrupted and its partial data was removed";
 
-  /// What SQLite and the node have beside a database.
+  /// Suffixes of the files that SQLite and the node keep next to a database.
   private static final List<String> OF_DATABASE =
       List.of("-wal", "-shm", "-journal", "-lock", "-vacuum");
 
   private Backup() {}
 
-  /// What a snapshot keeps of the cluster.
+  /// Specifies whether a snapshot keeps the cluster's CRDT metadata.
   public enum Clocks {
-    /// All: nodes that begin from it go on in the same cluster.
+    /// Keeps the metadata. Nodes that start from the snapshot stay in the same cluster.
     KEEP,
-    /// None: it begins a new cluster, with all rows.
+    /// Resets the metadata. The snapshot starts a new cluster with all rows.
     RESET
   }
 
-  /// Makes a snapshot in a file.
+  /// Writes a snapshot to a file.
   ///
-  /// @param replace whether a file that is there may be replaced
-  /// @param stop is asked often; once it is true, the backup is given up
-  /// @return what the engine finds wrong with it, and so with the node's database
-  /// @throws BackupRefused if it is not possible; nothing was made or replaced
-  /// @throws IOException if a file could not be written; nothing was made or replaced
+  /// @param replace whether an existing file may be overwritten
+  /// @param stop polled frequently; the backup is cancelled once it returns true
+  /// @return the problems that the database check found in the snapshot, which the node's database
+  ///     also has
+  /// @throws BackupRefused if the backup is not possible; no file was created or replaced
+  /// @throws IOException if a file could not be written; no file was created or replaced
   public static List<Finding> run(
       Path database,
       Path to,
@@ -59,7 +60,7 @@ public final class Backup {
       BackupProgress progress,
       BooleanSupplier stop)
       throws IOException {
-    Path target = Files.exists(to) ? to.toRealPath() : to; // a link stays one
+    Path target = Files.exists(to) ? to.toRealPath() : to; // preserves a symbolic link
     requireFree(database, target, replace);
     Path folder = target.toAbsolutePath().getParent();
     if (folder != null) {
@@ -74,7 +75,8 @@ public final class Backup {
     }
   }
 
-  /// Makes and verifies a snapshot in a place of the caller's, who removes what a failure leaves.
+  /// Creates and verifies a snapshot at a path that the caller owns. After a failure, the caller
+  /// must delete any partial file.
   static List<Finding> make(
       Path database, Path made, Clocks clocks, BackupProgress progress, BooleanSupplier stop)
       throws IOException {
@@ -89,7 +91,7 @@ public final class Backup {
             if (now - nanos >= REPORT_NANOS) {
               nanos = now;
               progress.at(
-                  "MiB copied, of at most " + "%,d".formatted(all / MIB + 1),
+                  "MiB copied of at most " + "%,d".formatted(all / MIB + 1),
                   made.toFile().length() / MIB);
             }
             return stop.getAsBoolean();
@@ -98,7 +100,7 @@ public final class Backup {
     try {
       boolean isNodes = SnapshotFile.actor(database) != null;
       SnapshotFile.copy(database, made, told);
-      progress.at("taking the node's name out", 0);
+      progress.at("removing the actor ID", 0);
       if (clocks == Clocks.RESET) {
         SnapshotFile.beginAnew(made, stop);
       } else if (isNodes) {
@@ -135,8 +137,8 @@ public final class Backup {
                 + ": "
                 + e.message()
                 + switch (e.code()) {
-                  case ResultCode.FULL -> ". A backup takes as much room as the database";
-                  case ResultCode.CORRUPT -> ". Look with `verdigris db check`";
+                  case ResultCode.FULL -> ". A backup needs as much disk space as the database";
+                  case ResultCode.CORRUPT -> ". Run `verdigris db check` for details";
                   default -> "";
                 });
   }
@@ -148,30 +150,31 @@ public final class Backup {
   private static void requireFree(Path database, Path target, boolean replace) throws IOException {
     if (Files.isDirectory(target)) {
       throw new BackupRefused(
-          target + " is a folder: name a file in it, such as " + target.resolve("backup.db"));
+          target + " is a directory; specify a file, such as " + target.resolve("backup.db"));
     }
     Snapshots.requireReplaceable(target);
     if (Files.exists(target) && Files.isSameFile(database, target)) {
-      throw new BackupRefused(target + " is the node's database itself: name another file");
+      throw new BackupRefused(target + " is the node's database itself; specify a different file");
     }
     for (String suffix : OF_DATABASE) {
       Path beside = siblingOf(database, suffix);
       if (target.toAbsolutePath().normalize().equals(beside.toAbsolutePath().normalize())) {
-        throw new BackupRefused(target + " belongs to the node's database: name another" + " file");
+        throw new BackupRefused(
+            target + " belongs to the node's database; specify a different file");
       }
     }
     if (Files.exists(target) && Files.size(target) > 0 && !replace) {
       throw new BackupRefused(
-          target + " exists: name another file, or replace it with" + " --force");
+          target + " already exists; specify a different file, or use --force to overwrite it");
     }
     for (String suffix : SIDE_FILES) {
       Path beside = siblingOf(target, suffix);
       if (Files.exists(beside)) {
         throw new BackupRefused(
             target
-                + " seems to be a database in use, as there is "
+                + " appears to be a database in use, because "
                 + beside.getFileName()
-                + ": name another file");
+                + " exists; specify a different file");
       }
     }
   }

@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Where snapshots are kept, each under a name.
+/// A location that stores snapshots by name.
 public interface BackupTarget {
-  /// The names of all that is there, whoever put it there.
+  /// Returns the names of all files in the location, including those that are not snapshots.
   List<String> names() throws IOException;
 
-  /// Makes and verifies a snapshot of a node's database. It is there as a whole or not at all.
+  /// Creates, verifies and stores a snapshot of a node's database. The snapshot appears atomically.
   ///
-  /// @param stop as for [Backup#run]
-  /// @return as [Backup#run]
-  /// @throws BackupRefused if it is not possible
+  /// @param stop see [Backup#run]
+  /// @return see [Backup#run]
+  /// @throws BackupRefused if the backup is not possible
   List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException;
 
   void remove(String name) throws IOException;

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The first bytes of another stream.
+/// Reads at most a given number of bytes from another stream.
 final class BoundedInput extends FilterInputStream {
   private long left;
 

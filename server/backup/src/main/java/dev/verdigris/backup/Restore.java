@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-/// Puts a snapshot in the place of a node's database. The node must not run, which the caller sees
-/// to; other programs may have the database open.
+/// Replaces a node's database with a snapshot. The caller must ensure that the node is stopped.
+/// Other programs may have the database open.
 ///
-/// The snapshot is only read. Whatever ends the process, the node then has the former database or
-/// the new one, each as a whole.
+/// The snapshot is not modified. The replacement is atomic: if the process dies at any point, the
+/// node has either the previous database or the new one.
 public final class Restore {
   private final Path snapshot;
   private final Path database;
@@ -38,39 +38,39 @@ public final class Restore {
     this.progress = progress;
   }
 
-  /// As whom the node goes on.
+  /// The actor ID that the node uses after the restore.
   public sealed interface Identity {
-    /// As a new actor.
+    /// The node gets a new actor ID.
     record Fresh() implements Identity {}
 
-    /// As the actor that the database in place names.
+    /// The node keeps the actor ID of its current database.
     record Own() implements Identity {}
 
     record Of(ActorId actor) implements Identity {}
 
-    /// As a new actor in a new cluster, which begins with the rows of the snapshot. All nodes
-    /// that do this with one snapshot are in the same.
+    /// The node gets a new actor ID in a new cluster that starts with the snapshot's rows. All
+    /// nodes that restore the same snapshot this way join the same cluster.
     record NewCluster() implements Identity {}
   }
 
-  /// What was done.
+  /// The result of a restore.
   ///
-  /// @param notes what the operator should know
+  /// @param notes messages for the operator
   public record Report(List<String> notes) {
     public Report {
       notes = List.copyOf(notes);
     }
   }
 
-  /// Does it, on a platform thread.
+  /// Restores a snapshot. Must be called on a platform thread.
   ///
-  /// @param snapshot a backup of ours or of Corrosion, or a copy of a stopped node's database
-  /// @throws BackupRefused if it is not possible; nothing was changed
-  /// @throws IOException if a file could not be read or written; the former database is in place
+  /// @param snapshot a Verdigris or Corrosion backup, or a copy of a stopped node's database
+  /// @throws BackupRefused if the restore is not possible; nothing was changed
+  /// @throws IOException if a file could not be read or written; the previous database is intact
   public static Report run(Path snapshot, Path database, Identity identity, BackupProgress progress)
       throws IOException {
     Path place =
-        Files.exists(database) // a link stays one
+        Files.exists(database) // preserves a symbolic link
             ? database.toRealPath()
             : database.toAbsolutePath();
     return new Restore(snapshot, place, progress).run(identity);
@@ -96,15 +96,15 @@ public final class Restore {
       List<Finding> findings = Snapshots.verify(from, "the backup " + snapshot, progress);
       if (!findings.isEmpty()) {
         notes.add(
-            "`verdigris db check` finds something wrong with the backup, as with the"
-                + " database it is of: "
+            "`verdigris db check` found a problem in the backup, which the source database also"
+                + " has: "
                 + findings.getFirst());
       }
       if (actor != null) {
         resume(made, actor);
       }
       if (isReseed) {
-        progress.at("making the rows new ones", 0);
+        progress.at("resetting the CRDT metadata", 0);
         noteCluster(SnapshotFile.beginAnew(made, () -> false));
       }
       new Replacement(workplace, database, progress).by(from, notes);
@@ -114,52 +114,53 @@ public final class Restore {
     }
   }
 
-  /// One backup always gives one id, by which its nodes find each other. So those that got it
-  /// before are heard, with all that they have written since.
+  /// The cluster ID is derived from the backup, so that the nodes restored from it find each other.
+  /// As a result, nodes that restored the same backup earlier can also connect, and replicate
+  /// everything they have written since.
   private void noteCluster(int cluster) {
     notes.add(
         "the node is in cluster "
             + cluster
-            + " now, with those that get the same backup"
-            + " in the same way");
+            + " now, together with all nodes that restore the same backup in the same way");
     if (isInPlace(() -> SnapshotFile.cluster(database) == cluster)) {
       notes.add(
-          "it was in cluster "
+          "the node was in cluster "
               + cluster
-              + " before: a node of then that does not get"
-              + " the backup as well will bring its rows back. `verdigris cluster set-id`"
-              + " gives another id");
+              + " before: any node of that cluster that does not also restore the backup will"
+              + " replicate its old rows back. Use `verdigris cluster set-id` to choose a different"
+              + " cluster ID");
     }
   }
 
-  /// Corrosion may run on it, and nothing would tell.
+  /// Rejects a Corrosion database as the target, because there is no way to detect whether
+  /// Corrosion is using it.
   private void requireOurs() {
     boolean isTheirs;
     try {
       isTheirs = Files.isRegularFile(database) && SnapshotFile.isOfCorrosion(database);
     } catch (SqliteException _) {
-      return; // broken, which may be why it is to be replaced
+      return; // the database is corrupt, which may be the reason for the restore
     }
     if (isTheirs) {
       throw new BackupRefused(
           "the database "
               + database
-              + " is one of Corrosion, which may"
-              + " run on it: name another as db.path, or move it away");
+              + " is a Corrosion database and may be in use; set db.path to a different file, or"
+              + " move this one");
     }
   }
 
-  /// Makes a snapshot that is nobody's of what is none yet.
+  /// Converts the input to a snapshot without an actor ID, unless it already is one.
   ///
-  /// @return whether something had to be made
+  /// @return whether a converted copy was written to `staged`
   private boolean prepare(Path made) throws IOException {
-    progress.at("looking at the backup", 0);
+    progress.at("inspecting the backup", 0);
     ActorId of;
     try {
       of = SnapshotFile.actor(snapshot);
     } catch (ForeignDatabase e) {
       if (!SnapshotFile.isOfCorrosion(snapshot)) {
-        throw new BackupRefused(snapshot + " is no backup: " + e.getMessage());
+        throw new BackupRefused(snapshot + " is not a backup: " + e.getMessage());
       }
       takeFromCorrosion(made);
       of = SnapshotFile.actor(made);
@@ -188,7 +189,7 @@ public final class Restore {
                   snapshot, made, null, Snapshots.newActor(), Snapshots.clock().now()),
               progress::at);
       notes.add(
-          "it is a backup of Corrosion: %,d rows in %,d tables were taken over"
+          "imported %,d rows in %,d tables from a Corrosion backup"
               .formatted(report.rows(), report.tables().size()));
       notes.addAll(report.notes());
     } catch (ImportRefused e) {
@@ -201,8 +202,7 @@ public final class Restore {
       throw new BackupRefused(
           "there is no database at "
               + database
-              + " whose actor could go"
-              + " on: leave out --self-actor-id, and the node is a new one");
+              + " to take the actor ID from; omit --self-actor-id to restore with a new actor ID");
     }
     try {
       ActorId actor = SnapshotFile.actor(database);
@@ -213,17 +213,18 @@ public final class Restore {
       throw new BackupRefused(
           "the database "
               + database
-              + " does not say whose it is ("
+              + " has no readable actor ID ("
               + e.getMessage()
-              + "): leave out --self-actor-id, and the node is a new one");
+              + "); omit --self-actor-id to restore with a new actor ID");
     }
     throw new BackupRefused(
-        "the database " + database + " is no node's yet: leave out" + " --self-actor-id");
+        "the database " + database + " has no actor ID yet; omit --self-actor-id");
   }
 
-  /// Transactions that peers have not heard of yet are taken along.
+  /// Assigns the actor ID and carries over the actor's transactions since the backup, which peers
+  /// may not have received yet.
   private void resume(Path made, ActorId actor) {
-    progress.at("taking over what the node wrote since", 0);
+    progress.at("copying the node's writes since the backup", 0);
     boolean whole;
     try {
       whole =
@@ -235,27 +236,27 @@ public final class Restore {
               Snapshots.clock());
     } catch (SqliteException | IllegalStateException e) {
       throw new BackupRefused(
-          "what the node wrote since the backup cannot be read from "
+          "cannot read the node's writes since the backup from "
               + database
               + " ("
               + e.getMessage()
-              + "): restore without an actor's id, and"
-              + " the node is a new one");
+              + "); restore without specifying an actor ID, so that the node gets a new one");
     }
     if (!whole) {
       throw new BackupRefused(
-          "the backup lacks transactions of this actor, and peers do not"
-              + " send a node its own: restore without an actor's id, and the node is a new"
-              + " one that gets them all");
+          "the backup is missing transactions of this actor, and peers do not send a node its own"
+              + " transactions; restore without specifying an actor ID, so that the node gets a new"
+              + " one and receives all of them");
     }
   }
 
-  /// Whether that is so of the database in place, as far as it can be read.
+  /// Evaluates a condition on the current database. Returns false if that database is missing or
+  /// unreadable.
   private boolean isInPlace(BooleanSupplier fact) {
     try {
       return Files.exists(database) && fact.getAsBoolean();
     } catch (SqliteException | IllegalStateException _) {
-      return false; // it is to be replaced, perhaps for that
+      return false; // the database is unreadable, which may be the reason for the restore
     }
   }
 }

@@ -34,21 +34,21 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/// A bucket of S3, or of a store that speaks its protocol.
+/// Stores snapshots in a bucket of Amazon S3 or an S3-compatible object store.
 ///
-/// A snapshot is made beside the database first, and sent in parts that become an object when all
-/// are there.
+/// A snapshot is first written next to the database and then sent as a multipart upload, which
+/// becomes visible only when it is complete.
 public final class SnapshotBucket implements BackupTarget {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
 
-  /// The protocol allows 5 MiB and more, and 10,000 parts.
+  /// S3 requires parts of at least 5 MiB and allows at most 10,000 parts.
   private static final long PART_BYTES_MIN = 16 << 20;
 
   private static final int PARTS_MAX = 10_000;
 
-  /// Uploads that the store did not let go of, and is asked to with the next. Of more than these
-  /// the oldest are left to it.
+  /// The maximum number of failed uploads whose abort is retried with the next upload. Beyond this
+  /// limit, the oldest are left for the object store to clean up.
   private static final int BROKEN_OFF_MAX = 16;
 
   private final Bucket bucket;
@@ -58,22 +58,22 @@ public final class SnapshotBucket implements BackupTarget {
 
   private record Upload(String key, String id) {}
 
-  /// @param bucket where, and as whom. It is first asked when something is to be done there
-  /// @param authorities who may have signed the store's certificate; null for those that Java
-  ///     knows
+  /// @param bucket the location and credentials; no request is sent until the first operation
+  /// @param authorities the CAs trusted for the object store's certificate; null for the JVM's
+  ///     default trust store
   public SnapshotBucket(Bucket bucket, @Nullable Authorities authorities) {
     this.bucket = bucket;
     this.authorities = authorities;
   }
 
-  /// Asked at the first request, and again after one that failed.
+  /// Loads the trusted CAs. Called before the first request and again after a failed one.
   @FunctionalInterface
   public interface Authorities {
     TrustManager[] read() throws IOException;
   }
 
-  /// @param endpoint null for Amazon's own
-  /// @param prefix before the names of all snapshots, such as `node-1/`
+  /// @param endpoint the URL of the object store; null for Amazon S3
+  /// @param prefix the key prefix of all snapshots, such as `node-1/`
   public record Bucket(
       @Nullable URI endpoint,
       String region,
@@ -88,7 +88,8 @@ public final class SnapshotBucket implements BackupTarget {
     }
   }
 
-  /// Only what the configuration says counts: no profile, variable or service of the host.
+  /// Returns the client, which uses only the configured settings and ignores the host's AWS
+  /// profiles, environment variables and metadata service.
   private S3Client client() throws IOException {
     S3Client known = client;
     if (known != null) {
@@ -111,7 +112,7 @@ public final class SnapshotBucket implements BackupTarget {
             .httpClientBuilder(http)
             .overrideConfiguration(
                 options -> options.defaultProfileFile(ProfileFile.aggregator().build()))
-            // Other stores than Amazon's do not know its newer checksums and encodings.
+            // Other object stores do not support Amazon's newer checksums and encodings.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
@@ -128,7 +129,8 @@ public final class SnapshotBucket implements BackupTarget {
       return request.apply(client());
     } catch (SdkException | UncheckedIOException failure) {
       client = null;
-      throw new IOException("the bucket " + bucket + ": " + failure.getMessage(), failure);
+      throw new IOException(
+          "request to bucket " + bucket + " failed: " + failure.getMessage(), failure);
     }
   }
 
@@ -146,8 +148,8 @@ public final class SnapshotBucket implements BackupTarget {
                 .toList());
   }
 
-  /// The store is asked to take it first: the copy of a large database costs much, and would be
-  /// for nothing if the store refuses us or is away.
+  /// Starts the upload before copying the database. Copying a large database is expensive, and
+  /// would be wasted if the object store is unreachable or rejects the request.
   @Override
   public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
     Path folder = Objects.requireNonNull(database.toAbsolutePath().getParent());
@@ -222,7 +224,7 @@ public final class SnapshotBucket implements BackupTarget {
     return parts;
   }
 
-  /// Read again when the part has to be sent again.
+  /// Opens one part of the file. Called again if the part has to be resent.
   private static InputStream part(Path file, long from, long length) {
     try {
       FileChannel channel = FileChannel.open(file);
@@ -232,8 +234,8 @@ public final class SnapshotBucket implements BackupTarget {
     }
   }
 
-  /// The store would keep the parts, unseen, and have them paid for. If it does not answer now,
-  /// it is told when it does.
+  /// Aborts an upload, because the object store would otherwise keep and bill its hidden parts.
+  /// Returns false if the abort failed and must be retried.
   private boolean isGivenUp(Upload upload) {
     try {
       client()

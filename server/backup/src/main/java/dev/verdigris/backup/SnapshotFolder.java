@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// A folder, which is made when it is missing.
+/// Stores snapshots in a directory, which is created if it does not exist.
 public final class SnapshotFolder implements BackupTarget {
   private final Path folder;
 

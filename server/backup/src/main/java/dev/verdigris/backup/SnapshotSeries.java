@@ -12,8 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Snapshots of one database that are named after the time at which they were made, of which the
-/// latest are kept.
+/// Manages the timestamped snapshots of one database and retains the most recent ones.
 public final class SnapshotSeries {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -24,7 +23,7 @@ public final class SnapshotSeries {
   private final String prefix;
   private final Pattern ours;
 
-  /// @param keep how many, at least one
+  /// @param keep the number of snapshots to retain, at least 1
   public SnapshotSeries(Path database, BackupTarget place, int keep) {
     this.database = database;
     this.place = place;
@@ -33,10 +32,10 @@ public final class SnapshotSeries {
     this.ours = Pattern.compile(Pattern.quote(prefix) + "\\d{8}T\\d{6}Z\\.db");
   }
 
-  /// @param findings as of [Backup#run]
+  /// @param findings see [Backup#run]
   public record Made(String name, List<Finding> findings) {}
 
-  /// When the latest was made; null if there is none.
+  /// Returns the creation time of the latest snapshot, or null if there is none.
   public @Nullable Instant latest() throws IOException {
     List<String> names = names();
     return names.isEmpty()
@@ -46,17 +45,17 @@ public final class SnapshotSeries {
             Instant::from);
   }
 
-  /// @throws BackupRefused if it is not possible
+  /// @throws BackupRefused if the backup is not possible
   public Made add(Instant now, BooleanSupplier stop) throws IOException {
     String name = prefix + TIME.format(now) + ".db";
     return new Made(name, place.add(database, name, stop));
   }
 
-  /// Removes the oldest, if there are more than are to be kept.
+  /// Deletes the oldest snapshots that exceed the retention count.
   ///
-  /// @param newest the one that was just made. What has a later name is older all the same: the
-  ///     clock was set back
-  /// @return how many were removed
+  /// @param newest the snapshot that was just created. A snapshot with a later timestamp still
+  ///     counts as older, because the clock must have been set back
+  /// @return the number of deleted snapshots
   public int thin(String newest) throws IOException {
     List<String> old =
         names().stream()
@@ -70,7 +69,7 @@ public final class SnapshotSeries {
     return old.size();
   }
 
-  /// The latest comes first.
+  /// Returns the snapshot names, newest first.
   private List<String> names() throws IOException {
     return place.names().stream()
         .filter(name -> ours.matcher(name).matches())

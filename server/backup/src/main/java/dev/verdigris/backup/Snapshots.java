@@ -17,21 +17,21 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/// What making a backup and bringing it back share.
+/// Helpers shared by backup and restore.
 final class Snapshots {
-  /// What is to be free besides, so that the node can go on writing.
+  /// Disk space that must remain free so that the node can continue to write.
   private static final long RESERVE_MIB = 64;
 
   private Snapshots() {}
 
-  /// Has SQLite and the engine look through a file.
+  /// Checks a file with SQLite's integrity check and the engine's consistency checks.
   ///
-  /// @return what the engine finds wrong, which the node's own database has as well
-  /// @throws BackupRefused if the file itself is damaged
+  /// @return the engine's findings, which also apply to the source database
+  /// @throws BackupRefused if the file itself is corrupt
   static List<Finding> verify(Path file, String name, BackupProgress progress) {
     CheckReport report;
     try {
-      report = DatabaseCheck.run(file, (stage, done) -> progress.at("check of " + stage, done));
+      report = DatabaseCheck.run(file, (stage, done) -> progress.at("checking " + stage, done));
     } catch (SqliteException | IllegalStateException e) {
       throw new BackupRefused(name + " cannot be read: " + e.getMessage());
     }
@@ -43,28 +43,30 @@ final class Snapshots {
     return report.findings();
   }
 
-  /// SQLite names every page that is wrong, below a title.
+  /// Returns the first problem in SQLite's report, which lists every corrupt page under a heading.
   private static String firstOf(String message) {
     return message.lines().filter(line -> !line.startsWith("***")).findFirst().orElse(message);
   }
 
-  /// For backups that nobody watches: one that fills the disk keeps the node from writing.
+  /// Checks free space before an unattended backup, because a full disk would stop the node from
+  /// writing.
   ///
-  /// @throws BackupRefused if what a backup may take is not free in the folder
+  /// @throws BackupRefused if the directory has less free space than the backup may need
   static void requireRoom(Path database, Path folder) throws IOException {
     long needed = (Files.size(database) >> 20) + RESERVE_MIB;
     long free = folder.toFile().getUsableSpace() >> 20;
     if (free < needed) {
       throw new BackupRefused(
-          "%,d MiB are free in %s, and a backup may take up to %,d"
+          "only %,d MiB are free in %s, but a backup may need up to %,d MiB"
               .formatted(free, folder, needed));
     }
   }
 
-  /// A rename would put a file in the place of `/dev/null`, for all programs of the host.
+  /// Rejects special files. Otherwise a rename could replace `/dev/null` for every program on the
+  /// host.
   static void requireReplaceable(Path file) {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw new BackupRefused(file + " is a device, a pipe or a socket: name a file");
+      throw new BackupRefused(file + " is a device, pipe or socket; specify a regular file");
     }
   }
 
@@ -76,7 +78,7 @@ final class Snapshots {
         });
   }
 
-  /// One that nobody else is.
+  /// Generates a random, unique actor ID.
   static ActorId newActor() {
     UUID uuid = UUID.randomUUID();
     return ActorId.ofBytes(

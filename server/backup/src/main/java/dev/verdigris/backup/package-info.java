@@ -1,11 +1,10 @@
-/// Backups of a node's database: makes them while the node runs, and puts them in its place again.
+/// Backs up a node's database while the node runs, and restores it. Start with `Backup.run`, then
+/// `Restore.run`. Each call runs on the caller's thread, which must be a platform thread.
 ///
-/// - Not here: what a snapshot is inside (`SnapshotFile` in `verdigris.store`); the file that keeps
-///   a node off its database (`DatabaseLock` in `verdigris.agent`).
-/// - Imports: model, time, sqlite, crr, adopt, store. Imported by: the agent, the command.
-/// - Thread: any platform thread; one call is one thread's.
-/// - Start at: `Backup.run`, then `Restore.run`.
-/// - Sources: `docs/backup.md`; sqlite.org/howtocorrupt.html for what must never be done to a file.
+/// `SnapshotFile` in the store module defines the contents of a snapshot, and the node's
+/// `DatabaseLock` keeps a node from opening its database during a restore. See
+/// `docs/operations/backup.md`, and sqlite.org/howtocorrupt.html for the file operations that must
+/// be avoided.
 @NullMarked
 package dev.verdigris.backup;
 

@@ -5,20 +5,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Snapshots that the node makes by itself.
+/// Settings for scheduled backups.
 ///
-/// @param folder where they are kept; null if in a bucket, or if it makes none
-/// @param bucket where they are kept; null if in a folder, or if it makes none
-/// @param interval from one to the next
-/// @param keep how many there are at most
+/// @param folder the backup directory; null if a bucket is used or backups are disabled
+/// @param bucket the S3 bucket; null if a directory is used or backups are disabled
+/// @param interval the time between backups
+/// @param keep the maximum number of backups to retain
 public record BackupConfig(
     @Nullable Path folder, @Nullable Bucket bucket, Duration interval, int keep) {
   public static final Duration INTERVAL = Duration.ofDays(1);
   public static final int KEEP = 7;
 
-  /// @param endpoint of a store that speaks the protocol of S3; null for Amazon's own
-  /// @param caFile authorities that may sign its certificate; null for those that Java knows
-  /// @param prefix before the names of all snapshots
+  /// @param endpoint the URL of an S3-compatible object store; null for Amazon S3
+  /// @param caFile the CAs trusted for the object store's certificate; null for the JVM's default
+  ///     trust store
+  /// @param prefix the key prefix of all snapshots
   public record Bucket(
       @Nullable URI endpoint,
       @Nullable Path caFile,

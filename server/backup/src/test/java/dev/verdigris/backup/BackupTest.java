@@ -41,7 +41,7 @@ class BackupTest {
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .map(path -> path.getFileName().toString())
-          .filter(name -> !name.startsWith("state.db-")) // SQLite's
+          .filter(name -> !name.startsWith("state.db-")) // SQLite's auxiliary files
           .sorted()
           .toList();
     }
@@ -67,7 +67,7 @@ class BackupTest {
       int during = written.get();
       ended.set(true);
       writer.join();
-      assertThat(during).as("writes while it was made").isPositive();
+      assertThat(during).as("writes during the backup").isPositive();
     }
     Path copy = Files.copy(made, file("copy.db"));
     try (Node one = Node.start(made, ONE);
@@ -98,7 +98,7 @@ class BackupTest {
     assertThatThrownBy(() -> backUp(file("state.db"), file("state.db-wal"), true))
         .hasMessageContaining("belongs to the node's database");
     assertThatThrownBy(() -> backUp(file("state.db"), folder, true))
-        .hasMessageContaining("is a folder");
+        .hasMessageContaining("is a directory");
     assertThatThrownBy(
             () ->
                 Backup.run(
@@ -119,7 +119,7 @@ class BackupTest {
   @Test
   void onlyFilesAreReplacedAndLinksStayLinks() throws IOException {
     Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
-    Path device = file("device"); // a socket stands for it
+    Path device = file("device"); // a socket serves as the special file
     try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       socket.bind(UnixDomainSocketAddress.of(device));
       assertThatThrownBy(() -> backUp(file("state.db"), device, true))

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/// The store of a node that runs, with a table `t` of texts.
+/// An open node store with a single table `t` of strings.
 final class Node implements AutoCloseable {
   private static final long WAL_BYTES = 64 << 20;
 
@@ -32,7 +32,7 @@ final class Node implements AutoCloseable {
     return node;
   }
 
-  /// Runs a node with the table, has it write, and stops it.
+  /// Opens the store, executes the statements and closes it.
   static void make(Path database, ActorId actor, String... statements) {
     try (Node node = start(database, actor)) {
       for (String statement : statements) {
@@ -49,7 +49,7 @@ final class Node implements AutoCloseable {
     return store.actor();
   }
 
-  /// The ids and texts of all rows, shortened.
+  /// Returns the ID and a prefix of the string of every row.
   String rows() {
     return store.<String, RuntimeException>query(
         Deadline.NONE,

@@ -47,7 +47,7 @@ class RestoreTest {
     Restore.run(backup, database, identity, BackupProgress.NONE);
     assertThat(Files.readAllBytes(backup)).isEqualTo(before);
     try (Stream<Path> left = Files.list(folder)) {
-      assertThat(left).as("beside the backup").hasSize(2);
+      assertThat(left).as("files next to the backup").hasSize(2);
     }
   }
 
@@ -70,12 +70,12 @@ class RestoreTest {
     Files.delete(database);
     assertThatThrownBy(() -> restore(new Identity.Own()))
         .isInstanceOf(BackupRefused.class)
-        .hasMessageContaining("leave out --self-actor-id");
+        .hasMessageContaining("omit --self-actor-id");
     restore(new Identity.Of(NODE));
     assertThat(started(database)).isEqualTo("the node: 1first");
   }
 
-  /// Files as they are at some moment are what is left if the process is killed then.
+  /// A copy of the files at any moment equals what killing the process at that moment would leave.
   @Test
   void whateverMomentItIsKilledAtTheNodeHasTheFormerDatabaseOrTheNew() throws IOException {
     Path source = folder.resolve("large.db");
@@ -101,7 +101,7 @@ class RestoreTest {
     images.add(home);
     assertThat(stages)
         .filteredOn("pages to write"::equals)
-        .as("moments within the replacement")
+        .as("crash points during the replacement")
         .hasSizeGreaterThan(1);
     String last = "";
     for (Path image : images) {
@@ -185,7 +185,7 @@ class RestoreTest {
         .hasSize(2)
         .last()
         .asString()
-        .startsWith("it was in cluster 1 before");
+        .startsWith("the node was in cluster 1 before");
   }
 
   @Test

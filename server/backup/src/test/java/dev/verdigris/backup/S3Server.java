@@ -11,7 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// S3Proxy on loopback, in a process of its own, with one bucket that is a folder.
+/// Runs S3Proxy on the loopback interface in a separate process, with one bucket backed by a
+/// directory.
 final class S3Server implements AutoCloseable {
   private static final Duration START = Duration.ofSeconds(60);
 
@@ -64,7 +65,7 @@ final class S3Server implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + port);
   }
 
-  /// What is in the bucket.
+  /// Returns the directory that contains the bucket's objects.
   Path folder() {
     return folder;
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs with the profile `s3` only; see `pom.xml`.
+/// Runs only with the Maven profile `s3`; see `pom.xml`.
 class SnapshotBucketIT {
   private static final ActorId NODE = new ActorId(0, 1);
 

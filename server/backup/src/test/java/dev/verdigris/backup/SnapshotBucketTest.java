@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is asked of a store that refuses some of it.
+/// Tests the requests sent to an object store that rejects some of them.
 class SnapshotBucketTest {
   private static final int REFUSED = 403;
 
@@ -57,7 +57,7 @@ class SnapshotBucketTest {
     store.stop(0);
   }
 
-  /// Uploads are named by their number.
+  /// Responds to a request. Upload IDs are sequential numbers.
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       exchange.getRequestBody().readAllBytes();
@@ -76,7 +76,7 @@ class SnapshotBucketTest {
 
   @Test
   void aStoreThatRefusesDoesSoBeforeTheDatabaseIsCopied() {
-    var copied = new AtomicInteger(); // asked often while something is made
+    var copied = new AtomicInteger(); // the stop condition is polled frequently during a copy
     assertThatThrownBy(() -> bucket.add(database, "state.db", () -> copied.incrementAndGet() < 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("403");
@@ -85,7 +85,7 @@ class SnapshotBucketTest {
 
   @Test
   void partsThatAStoreKeepsAsItWasAwayAreRemovedTheNextTime() {
-    taken = Set.of("POST"); // it takes no part, and does not hear that the upload is given up
+    taken = Set.of("POST"); // the object store rejects both the part and the abort request
     assertThatThrownBy(() -> bucket.add(database, "state.db", () -> false))
         .isInstanceOf(IOException.class);
     taken = Set.of("POST", "DELETE");

@@ -5,15 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The Consul agent whose services and checks are kept as rows.
+/// Settings for the Consul agent whose services and checks are copied into tables.
 ///
-/// @param isWanted whether there is such a section
-/// @param address `HOST:PORT`, or `unix://` and the path of a socket
-/// @param tls null for none
-/// @param token and the next three: null for what Consul takes then
-/// @param node what the rows call this host; null for its name
-/// @param services names of those that are wanted; empty for all
-/// @param tags of which a service must have one; empty if it need not
+/// @param isWanted whether the configuration has a `[consul]` section
+/// @param address `HOST:PORT`, or `unix://` followed by a socket path
+/// @param tls the TLS settings; null for plain HTTP
+/// @param token the ACL token; null for Consul's default, as for `namespace`, `partition` and
+///     `datacenter`
+/// @param node the value of the `node` column; null for the host name
+/// @param services the names of the services to copy; empty for all
+/// @param tags a service must have one of these tags; empty for no tag filter
 public record ConsulConfig(
     boolean isWanted,
     String address,
@@ -28,8 +29,8 @@ public record ConsulConfig(
   public static final String ADDRESS = "127.0.0.1:8501";
   public static final String UNIX = "unix://";
 
-  /// @param caFile null for the authorities that Java knows
-  /// @param own null if Consul asks for none
+  /// @param caFile the trusted CAs; null for the JVM's default trust store
+  /// @param own the client certificate and key; null if Consul does not require them
   public record Tls(@Nullable Path caFile, @Nullable KeyFiles own) {}
 
   /// Keeps the token out of logs.

@@ -9,13 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// All services of the Consul agent, or all checks, read again only when they may have changed:
-/// with thousands of them that takes both sides some time. Belongs to one thread.
+/// Caches the Consul agent's list of services or checks. The list is fetched again only when it may
+/// have changed, because a list with thousands of entries is expensive for both sides. Not
+/// thread-safe.
 final class AgentList<E extends Entry> {
-  /// Of a question to the agent, which has the answer in its memory.
+  /// The timeout of a request to the agent, which responds from memory.
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
-  /// How old the list may be if some entries have been amended since.
+  /// The maximum age of the list after a partial update.
   static final Duration AMENDED_AGE_MAX = Duration.ofSeconds(1);
 
   private final ConsulClient consul;
@@ -28,8 +29,9 @@ final class AgentList<E extends Entry> {
   private boolean isOutdated;
   private boolean isAmended;
 
-  /// @param entry makes one of an id and what Consul says of it, or throws [Malformed]
-  /// @param watch tells of changes
+  /// @param entryParser creates an entry from its ID and JSON object, or throws
+  ///     [MalformedEntryException]
+  /// @param watch reports changes
   AgentList(ConsulClient consul, String path, BiFunction<String, Map<?, ?>, E> entry, Watch watch) {
     this.consul = consul;
     this.path = path;
@@ -37,15 +39,15 @@ final class AgentList<E extends Entry> {
     this.watch = watch;
   }
 
-  /// Whether somebody has told of a change since the agent was last asked.
+  /// Returns whether a change was reported since the list was last requested.
   boolean hasNews(Instant now) {
     isOutdated |= watch.takeNews(now);
     return isOutdated;
   }
 
-  /// Takes over entries that the agent was asked for alone. If one of them has changed and none
-  /// is new, that is what the news were about. Others may have changed too, so the agent is asked
-  /// for all soon.
+  /// Applies entries that were fetched separately. If one of them has changed and none is new, they
+  /// are assumed to account for the reported change. Other entries may have changed too, so the
+  /// full list is fetched again soon.
   void amend(List<E> some) {
     if (last == null) {
       return;
@@ -59,14 +61,14 @@ final class AgentList<E extends Entry> {
     }
   }
 
-  /// Whether the agent is to be asked soon.
+  /// Returns whether the list was partially updated and must be fetched again soon.
   boolean isAmended() {
     return isAmended;
   }
 
-  /// Asks the agent, unless what it said is good still.
+  /// Requests the list from the agent, unless the cached list is still valid.
   ///
-  /// @param ageMax how old that may be though nobody has told of a change
+  /// @param ageMax the maximum age of the cached list when no change was reported
   void ask(Instant now, Duration ageMax) {
     Duration age = Duration.between(readAt, now);
     if (hasNews(now)
@@ -82,15 +84,15 @@ final class AgentList<E extends Entry> {
     }
   }
 
-  /// What it said.
+  /// Returns the list, waiting for the pending request if there is one.
   ///
-  /// @throws IOException if it has nothing to say; then it is asked again the next time
+  /// @throws IOException if the request fails; the next [#refresh] then repeats it
   Listing<E> get() throws IOException, InterruptedException {
     if (last != null) {
       return last;
     }
     if (asked == null) {
-      throw new IllegalStateException("nobody has asked");
+      throw new IllegalStateException("refresh() must be called before get()");
     }
     Listing<E> listing = Listing.parse(consul.await(asked), entry);
     asked = null;
@@ -98,10 +100,10 @@ final class AgentList<E extends Entry> {
     return listing;
   }
 
-  /// Has changes noticed from now on.
+  /// Starts to watch for changes.
   ///
-  /// @param host what Consul calls this host
-  /// @return whether they will be
+  /// @param host the name of this host in Consul
+  /// @return whether changes will be detected
   boolean follow(String host, Instant now) {
     return watch.follow(host, now);
   }

@@ -4,17 +4,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What Consul says to one question.
+/// An HTTP response from Consul.
 ///
-/// @param status of HTTP
-/// @param index of `X-Consul-Index`, by which one can wait for the next change; 0 if there is none
+/// @param status the HTTP status code
+/// @param index the value of `X-Consul-Index`, for use in a blocking query; 0 if the header is
+///     absent
 record Answer(int status, long index, byte[] body) {
   static final int OK = 200;
 
   static final String INDEX_HEADER = "x-consul-index";
   private static final int SHOWN_CHARS_MAX = 200;
 
-  /// @param header null if it did not come
+  /// @param header the header value; null if it is absent
   static long index(@Nullable String header) {
     try {
       return header == null ? 0 : Math.max(0, Long.parseLong(header.strip()));
@@ -23,7 +24,7 @@ record Answer(int status, long index, byte[] body) {
     }
   }
 
-  /// For people, of an answer that is none.
+  /// Describes an error response for a log or error message.
   String refusal() {
     String said = new String(body, StandardCharsets.UTF_8).strip();
     return String.format(

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of a node as its HTTP API shows them.
+/// Accesses a node's tables through its HTTP API.
 public record ApiRows(VerdigrisClient node) implements Rows {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

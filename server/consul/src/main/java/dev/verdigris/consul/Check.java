@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A health check of the agent.
+/// A health check registered with the Consul agent.
 ///
-/// @param agent what Consul calls this host
-/// @param serviceId empty if it is of the node itself
-/// @param included what has to change for the row to be written: `status`, `output`, both or
-///     nothing
+/// @param agent the name of this host in Consul
+/// @param serviceId the ID of the checked service; empty for a node-level check
+/// @param hashedFields the fields whose changes cause the row to be rewritten: `status`, `output`,
+///     both or neither
 record Check(
     String agent,
     String id,
@@ -26,7 +26,7 @@ record Check(
   private static final String STATUS = "status";
   private static final String OUTPUT = "output";
 
-  /// @throws Malformed if it is none
+  /// @throws MalformedEntryException if the JSON is not a valid check
   static Check of(String id, Map<?, ?> json) {
     String status = Json.text(json, "Status");
     if (!STATUSES.contains(status)) {
@@ -43,8 +43,8 @@ record Check(
         included(Json.text(json, "Notes")));
   }
 
-  /// Operators say it in the notes, as `{"hash_include": ["status", "output"]}`. Notes are for
-  /// people, too, and then mean nothing here.
+  /// Reads the hashed fields from the check's notes, where an operator can set `{"hash_include":
+  /// ["status", "output"]}`. Notes in any other format are free text and select the default.
   private static List<String> included(String notes) {
     try {
       if (notes.startsWith("{")
@@ -54,12 +54,13 @@ record Check(
         return list.stream().map(String::valueOf).toList();
       }
     } catch (IOException _) {
-      // For people, then.
+      // The notes are free text.
     }
     return List.of(STATUS);
   }
 
-  /// Whether the row is to follow the output, of which Consul tells nobody soon.
+  /// Returns whether the row must track the check's output, whose changes Consul does not report
+  /// promptly.
   boolean includesOutput() {
     return included.contains(OUTPUT);
   }

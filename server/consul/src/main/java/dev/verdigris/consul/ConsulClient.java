@@ -17,17 +17,16 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the Consul agent of this host.
-///
-/// Safe for any thread.
+/// An HTTP client for the local Consul agent. Thread-safe.
 public final class ConsulClient implements AutoCloseable {
-  /// What is before the path of a Unix socket.
+  /// The prefix of a Unix socket address.
   public static final String UNIX = "unix://";
 
-  /// What every question carries.
+  /// The credentials and scope that are sent with every request.
   ///
-  /// @param token of an ACL; null for the agent's own
-  /// @param namespace null for the token's own, as the others
+  /// @param token the ACL token; null for the agent's default token
+  /// @param namespace the namespace; null for the token's default, as for `partition` and
+  ///     `datacenter`
   public record Scope(
       @Nullable String token,
       @Nullable String namespace,
@@ -70,8 +69,8 @@ public final class ConsulClient implements AutoCloseable {
   private final Scope scope;
   private final Transport transport;
 
-  /// @param address `HOST:PORT`, or `unix://` and the path of a socket
-  /// @param tls null for none; a socket has none
+  /// @param address `HOST:PORT`, or `unix://` followed by a socket path
+  /// @param tls the TLS context; null for plain HTTP. Not used for a Unix socket
   public ConsulClient(String address, @Nullable SSLContext tls, Scope scope) {
     this.address = address;
     this.scope = scope;
@@ -81,8 +80,8 @@ public final class ConsulClient implements AutoCloseable {
             : new TcpTransport(address, tls);
   }
 
-  /// @param path below `/v1/`, encoded
-  /// @param limit after which the question is given up
+  /// @param path the URL-encoded path relative to `/v1/`
+  /// @param timeout the time after which the request is cancelled
   CompletableFuture<Answer> ask(String path, Map<String, String> parameters, Duration limit) {
     var all = scope.parameters();
     all.putAll(parameters);
@@ -99,29 +98,30 @@ public final class ConsulClient implements AutoCloseable {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /// Waits for an answer that is one.
+  /// Waits for a successful response and returns its body.
   ///
-  /// @throws IOException if Consul refuses, or cannot be reached
+  /// @throws IOException if Consul returns an error or is unreachable
   byte[] await(CompletableFuture<Answer> asked) throws IOException, InterruptedException {
     try {
       Answer answer = asked.get();
       if (answer.status() != Answer.OK) {
-        throw new IOException("Consul at " + address + " refuses: " + answer.refusal());
+        throw new IOException(
+            "Consul at " + address + " rejected the request: " + answer.refusal());
       }
       return answer.body();
     } catch (ExecutionException failure) {
       throw new IOException(
-          "cannot talk to Consul at " + address + ": " + reason(failure.getCause()), failure);
+          "cannot reach Consul at " + address + ": " + reason(failure.getCause()), failure);
     }
   }
 
   private static String reason(@Nullable Throwable cause) {
     return switch (cause) {
-      case TimeoutException _ -> "it does not answer";
-      case ConnectException refused when refused.getMessage() == null -> "nobody listens there";
+      case TimeoutException _ -> "the request timed out";
+      case ConnectException refused when refused.getMessage() == null -> "connection refused";
       case CompletionException wrapped when wrapped.getCause() != null ->
           reason(wrapped.getCause());
-      case null -> "for no reason";
+      case null -> "unknown cause";
       default -> cause.getMessage() == null ? cause.toString() : cause.getMessage();
     };
   }

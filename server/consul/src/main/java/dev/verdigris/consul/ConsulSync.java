@@ -17,32 +17,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the rows of this node equal to what its Consul agent has.
+/// Keeps this node's rows equal to the services and checks of its Consul agent.
 ///
-/// Looks when Consul's catalog says that something has changed, and now and then in any case. Each
-/// look compares with the last one and writes what differs in one transaction, or nothing; but
-/// checks that pass no longer, or again, are looked for and written before the rest. Some times an
-/// hour, at the start and after every doubt it compares with the rows themselves. While Consul or
-/// the node is away nothing is changed.
+/// The sync polls the agent when Consul's catalog reports a change, and also periodically. Each
+/// poll is compared with the previous one, and any differences are written in one transaction.
+/// Checks whose status has changed are fetched and written first. A full comparison with the stored
+/// rows runs at startup, several times per hour, and after any transaction with an unknown outcome.
+/// Nothing is changed while Consul or the node is unreachable.
 ///
-/// Belongs to one thread.
+/// Not thread-safe.
 public final class ConsulSync implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ConsulSync.class.getName());
 
-  /// Between two looks when nobody tells of changes.
+  /// The poll interval when changes are not reported.
   static final Duration UNWATCHED = Duration.ofSeconds(1);
 
-  /// Between two looks when somebody does: the catalog lacks what was registered while Consul's
-  /// servers had no leader.
+  /// The poll interval when changes are reported. Polling is still needed, because the catalog
+  /// misses registrations made while Consul's servers had no leader.
   static final Duration WATCHED = Duration.ofSeconds(10);
 
-  /// Between two comparisons with the rows, more or less.
+  /// The average interval between full comparisons with the stored rows.
   static final Duration BETWEEN_FULL = Duration.ofMinutes(15);
 
   static final Duration RETRY_MAX = Duration.ofSeconds(15);
 
-  /// Before a look that follows at once upon the last one, so that an agent whose services change
-  /// all the time is not asked all the time.
+  /// The pause between back-to-back polls, which limits the load on an agent whose services change
+  /// continuously.
   private static final Duration BREATH = Duration.ofMillis(20);
 
   private final ConsulClient consul;
@@ -65,7 +65,7 @@ public final class ConsulSync implements AutoCloseable {
   private Duration retry = UNWATCHED;
   private @Nullable String problem;
 
-  /// @param consul is closed with this
+  /// @param consul the client, which is closed when this sync is closed
   public ConsulSync(ConsulClient consul, Rows rows, SyncOptions options) {
     this(consul, rows, options, InstantSource.system(), RandomGenerator.getDefault());
   }
@@ -98,11 +98,11 @@ public final class ConsulSync implements AutoCloseable {
     alarms = new FailingChecksPoller(consul, AgentList.ANSWER_TIMEOUT);
   }
 
-  /// Goes on until the thread is interrupted.
+  /// Syncs until the thread is interrupted.
   public void run() {
     LOG.log(
         Level.INFO,
-        "services and checks are taken from Consul address={0} node={1}",
+        "syncing services and checks from Consul address={0} node={1}",
         consul,
         options.node());
     try {
@@ -114,24 +114,24 @@ public final class ConsulSync implements AutoCloseable {
     }
   }
 
-  /// Returns when something may have changed, or `limit` is over.
+  /// Waits until something may have changed or `limit` has elapsed.
   void awaitNews(Duration limit) throws InterruptedException {
     if (news.tryAcquire()) {
       Thread.sleep(BREATH);
     } else if (!news.tryAcquire(limit.toMillis(), TimeUnit.MILLISECONDS)) {
       return;
     }
-    news.drainPermits(); // one look is enough for all of them
+    news.drainPermits(); // one poll covers all pending notifications
   }
 
-  /// As [#once], and has the log say what cannot be done.
+  /// Like [#once], but logs a failure instead of throwing it.
   ///
-  /// @return how long to wait for news until the next look
+  /// @return the maximum time to wait for a change before the next poll
   Duration look() throws InterruptedException {
     try {
       sync();
       if (problem != null) {
-        LOG.log(Level.INFO, "services and checks are taken from Consul again");
+        LOG.log(Level.INFO, "Consul sync recovered");
       }
       problem = null;
       retry = UNWATCHED;
@@ -139,10 +139,7 @@ public final class ConsulSync implements AutoCloseable {
     } catch (IOException failure) {
       String reason = String.valueOf(failure.getMessage());
       if (!reason.equals(problem)) {
-        LOG.log(
-            Level.WARNING,
-            "services and checks stay as they are, and this is tried" + " again: {0}",
-            reason);
+        LOG.log(Level.WARNING, "Consul sync failed, will retry reason={0}", reason);
       }
       problem = reason;
       Duration rest = retry.dividedBy(2).plusMillis(random.nextLong(retry.toMillis() / 2));
@@ -152,10 +149,10 @@ public final class ConsulSync implements AutoCloseable {
     }
   }
 
-  /// Makes the rows equal to what Consul has now.
+  /// Updates the rows to match Consul's current state.
   ///
-  /// @throws IOException if Consul or the node is away or refuses; then nothing was changed,
-  ///     unless the node went away in between
+  /// @throws IOException if Consul or the node is unreachable or rejects a request. Nothing was
+  ///     changed in that case, unless the connection to the node was lost during the transaction
   public void once() throws IOException, InterruptedException {
     pause = Duration.ZERO;
     sync();
@@ -183,13 +180,13 @@ public final class ConsulSync implements AutoCloseable {
             : UNWATCHED;
   }
 
-  /// Writes checks that have another status before all else is looked at, which takes longer.
+  /// Writes the checks whose status has changed, ahead of the slower poll of the full lists.
   private void writeStatuses(Instant now) throws IOException, InterruptedException {
     List<Check> changed;
     try {
       changed = alarms.ask();
     } catch (IOException _) {
-      return; // The list of all checks has them too, or says what is wrong.
+      return; // The request for all checks will return these changes or report the error.
     }
     agentChecks.amend(changed);
     List<Check> theirs =
@@ -199,7 +196,7 @@ public final class ConsulSync implements AutoCloseable {
         checks.someSince(theirs, now.toEpochMilli()));
   }
 
-  /// Once for each entry, until it is another problem.
+  /// Logs each malformed entry once, and again only if its problem changes.
   private void complain(Listing<Service> services, Listing<Check> checks) {
     var problems = new HashMap<String, String>();
     services.malformed().forEach((id, why) -> problems.put("service " + id, why));
@@ -207,7 +204,8 @@ public final class ConsulSync implements AutoCloseable {
     problems.forEach(
         (entry, why) -> {
           if (!why.equals(malformed.get(entry))) {
-            LOG.log(Level.WARNING, "{0} of Consul is left as it was: its {1}", entry, why);
+            LOG.log(
+                Level.WARNING, "skipped a malformed Consul entry entry={0} reason={1}", entry, why);
           }
         });
     malformed = problems;
@@ -245,26 +243,24 @@ public final class ConsulSync implements AutoCloseable {
     var statements = new ArrayList<Statement>(ofServices.statements());
     statements.addAll(ofChecks.statements());
     if (!statements.isEmpty()) {
-      areRowsKnown = false; // unless this returns
+      areRowsKnown = false; // stays false if the transaction throws
       rows.transact(statements);
       LOG.log(
-          Level.INFO,
-          "took over what changed in Consul services={0} checks={1}",
-          ofServices,
-          ofChecks);
+          Level.INFO, "applied changes from Consul services={0} checks={1}", ofServices, ofChecks);
     }
     services.written(ofServices);
     checks.written(ofChecks);
     areRowsKnown = true;
   }
 
-  /// Also if the clock was set back.
+  /// Returns whether a full comparison is due, which is also the case if the clock was set back.
   private boolean isFullDue(Instant now) {
     Duration since = Duration.between(comparedAt, now);
     return since.isNegative() || since.compareTo(untilFull) >= 0;
   }
 
-  /// Consul says with each check what it calls this host. Without any, nobody tells of changes.
+  /// Starts the watches and returns whether both are active. The host's name in Consul comes from
+  /// its checks, so an agent without checks cannot be watched.
   private boolean follow(Listing<Check> all, Instant now) {
     String host =
         all.entries().values().stream()

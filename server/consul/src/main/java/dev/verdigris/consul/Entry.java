@@ -2,17 +2,18 @@ package dev.verdigris.consul;
 
 import java.util.List;
 
-/// What a Consul agent has registered, as a row has it.
+/// A service or check registered with the Consul agent, in the form of a table row.
 sealed interface Entry permits Service, Check {
-  /// Unique in its table among those of the node.
+  /// Returns the ID, which is unique among this node's rows in the table.
   String id();
 
   String name();
 
-  /// The values of [Table#columns].
+  /// Returns the values for [Table#columns].
   List<Object> values();
 
-  /// Equal to Corrosion's. While it and the name stay, the row is as good as new; what else has
-  /// changed by then, such as a check's output, is written by the next full comparison.
+  /// Returns the same hash that Corrosion computes. The row counts as current while the hash and
+  /// the name are unchanged. Other changes, such as a check's output, are written by the next full
+  /// comparison.
   long fingerprint();
 }

@@ -9,42 +9,44 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Asks the agent only for checks that fail, or have failed when it was last asked: whatever has
-/// got another status is among them.
+/// Fetches only the checks that are failing now or were failing at the last poll. This set contains
+/// every check whose status has changed.
 ///
-/// An agent with thousands of checks writes these few in a tenth of the time that it takes for all.
-/// Which checks are new or gone is not told here. Belongs to one thread.
+/// An agent with thousands of checks returns these few in a tenth of the time needed for the full
+/// list. Added and removed checks are not detected here. Not thread-safe.
 final class FailingChecksPoller {
   private static final String PATH = "agent/checks";
   private static final String PASSING = "passing";
 
-  /// The agent compares each of its checks with each of these.
+  /// Limits the size of the filter, because the agent compares each of its checks with every ID in
+  /// it.
   private static final int RECOVERED_MAX = 20;
 
   private final ConsulClient consul;
   private final Duration timeout;
   private Set<String> failing = Set.of();
 
-  /// @param timeout of each question
+  /// @param timeout the timeout of each request
   FailingChecksPoller(ConsulClient consul, Duration timeout) {
     this.consul = consul;
     this.timeout = timeout;
   }
 
-  /// Takes from the list of all checks which of them fail.
+  /// Updates the set of failing checks from the full list.
   void learn(Listing<Check> all) {
     failing = all.only(check -> !check.status().equals(PASSING)).ids();
   }
 
-  /// All that fail now, and those that do no longer, unless these are many.
+  /// Returns the failing checks, plus the recovered ones unless there are too many.
   ///
-  /// @throws IOException if the agent does not say it
+  /// @throws IOException if a request fails
   List<Check> ask() throws IOException, InterruptedException {
     Listing<Check> now = ask("Status != `" + PASSING + "`");
     var changed = new ArrayList<Check>(now.entries().values());
     var recovered = new LinkedHashSet<>(failing);
     recovered.removeAll(now.ids());
-    recovered.removeIf(id -> id.indexOf('`') >= 0 || id.indexOf('\r') >= 0); // cannot be quoted
+    // cannot be quoted in a filter
+    recovered.removeIf(id -> id.indexOf('`') >= 0 || id.indexOf('\r') >= 0);
     if (!recovered.isEmpty() && recovered.size() <= RECOVERED_MAX) {
       changed.addAll(
           ask(recovered.stream()

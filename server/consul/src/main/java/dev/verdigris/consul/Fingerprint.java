@@ -4,13 +4,14 @@ import dev.verdigris.hash.SeaHash;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// Takes values in the form in which Rust hashes them, and so Corrosion does.
+/// Computes a SeaHash over values encoded as Rust's `Hash` trait encodes them, so that the result
+/// equals Corrosion's.
 final class Fingerprint {
   private static final int END_OF_TEXT = 0xff;
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-  /// Text with a mark at its end.
+  /// Appends a string followed by a terminator byte.
   Fingerprint text(String text) {
     raw(text);
     bytes.write(END_OF_TEXT);
@@ -22,7 +23,7 @@ final class Fingerprint {
     return this;
   }
 
-  /// The least significant byte first.
+  /// Appends an integer in little-endian byte order.
   Fingerprint number(long value, int length) {
     for (int i = 0; i < length; i++) {
       bytes.write((int) (value >>> 8 * i));

@@ -12,13 +12,14 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// JSON as maps, lists and scalars, and the two forms in which it stands in the tables.
+/// Parses JSON into maps, lists and scalars, and serializes the string arrays and objects that the
+/// tables store.
 final class Json {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private Json() {}
 
-  /// @throws IOException if it is not one whole value
+  /// @throws IOException if the input is not exactly one complete JSON value
   static @Nullable Object parse(byte[] json) throws IOException {
     try {
       return JsonTree.parse(json);
@@ -57,7 +58,8 @@ final class Json {
     return text.toString();
   }
 
-  /// The list at `name`; empty if there is none, as Consul writes some of them.
+  /// Returns the list in field `name`. Returns an empty list if the field is null or absent, which
+  /// is how Consul encodes some empty lists.
   static List<?> list(Map<?, ?> json, String name) {
     return switch (json.get(name)) {
       case null -> List.of();
@@ -74,7 +76,7 @@ final class Json {
     };
   }
 
-  /// The text at `name`; empty if there is none.
+  /// Returns the string in field `name`, or an empty string if the field is null or absent.
   static String text(Map<?, ?> json, String name) {
     return json.get(name) == null ? "" : text(name, json.get(name));
   }

@@ -10,17 +10,18 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/// All services of an agent, or all checks.
+/// All services or all checks of a Consul agent.
 ///
-/// @param entries by id
-/// @param malformed why the others cannot be read, by id
+/// @param entries the valid entries by ID
+/// @param malformed the parse error of each invalid entry by ID
 record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malformed) {
-  /// @param entry makes one of an id and what Consul says of it, or throws [Malformed]
-  /// @throws IOException if it is no listing at all
+  /// @param entryParser creates an entry from its ID and JSON object, or throws
+  ///     [MalformedEntryException]
+  /// @throws IOException if the response is not a JSON object
   static <E extends Entry> Listing<E> parse(byte[] json, BiFunction<String, Map<?, ?>, E> entry)
       throws IOException {
     if (!(Json.parse(json) instanceof Map<?, ?> all)) {
-      throw new IOException("not a map of ids, as an agent answers");
+      throw new IOException("the response from Consul is not a map of IDs to entries");
     }
     var entries = new LinkedHashMap<String, E>();
     var malformed = new TreeMap<String, String>();
@@ -29,7 +30,7 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
           String id = String.valueOf(key);
           try {
             if (!(value instanceof Map<?, ?> one)) {
-              throw new Malformed("it", value);
+              throw new Malformed("the entry", value);
             }
             entries.put(id, entry.apply(id, one));
           } catch (Malformed problem) {
@@ -45,7 +46,7 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
     return new Listing<>(some, malformed);
   }
 
-  /// The same with some entries in a new state, or new.
+  /// Returns a copy with the given entries added or replaced.
   Listing<E> with(List<E> changed) {
     var all = new LinkedHashMap<>(entries);
     var unread = new TreeMap<>(malformed);
@@ -56,7 +57,7 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
     return new Listing<>(all, unread);
   }
 
-  /// Whatever Consul has, readable or not.
+  /// Returns the IDs of all entries, including the malformed ones.
   Set<String> ids() {
     var ids = new LinkedHashSet<>(entries.keySet());
     ids.addAll(malformed.keySet());

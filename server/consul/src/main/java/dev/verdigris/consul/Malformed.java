@@ -2,7 +2,8 @@ package dev.verdigris.consul;
 
 import org.jspecify.annotations.Nullable;
 
-/// A service or check that is not as Consul documents them. It is left out, and the others are not.
+/// Thrown when a service or check does not match Consul's documented format. Only that entry is
+/// skipped.
 final class Malformed extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final int SHOWN_CHARS_MAX = 80;

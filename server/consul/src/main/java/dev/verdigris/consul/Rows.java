@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The node's tables, over its API or from within.
+/// Access to the node's tables, either through its HTTP API or in-process.
 public interface Rows {
-  /// @throws IOException if the node refuses, or cannot be reached
+  /// @throws IOException if the node rejects the query or is unreachable
   List<List<@Nullable Object>> query(Statement query) throws IOException;
 
-  /// Runs all of them in one transaction.
+  /// Executes the statements in one transaction.
   ///
-  /// @throws IOException if the node refuses, and nothing was changed; or if it cannot be
-  ///     reached, and nobody knows
+  /// @throws IOException if the node rejects the transaction, in which case nothing was changed, or
+  ///     if the node is unreachable, in which case the outcome is unknown
   void transact(List<Statement> statements) throws IOException;
 }

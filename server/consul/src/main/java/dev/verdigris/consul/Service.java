@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A service of the agent.
+/// A service registered with the Consul agent.
 ///
-/// @param meta in the order of the keys' bytes
+/// @param meta the metadata, sorted by the UTF-8 bytes of its keys
 record Service(
     String id,
     String name,
@@ -33,7 +33,7 @@ record Service(
     meta = Collections.unmodifiableSortedMap(sorted);
   }
 
-  /// @throws Malformed if it is none
+  /// @throws MalformedEntryException if the JSON is not a valid service
   static Service of(String id, Map<?, ?> json) {
     var meta = new TreeMap<String, String>();
     Json.map(json, "Meta")

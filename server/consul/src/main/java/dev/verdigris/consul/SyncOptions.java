@@ -3,11 +3,11 @@ package dev.verdigris.consul;
 import java.util.Collections;
 import java.util.Set;
 
-/// What is taken from Consul, and whose it is.
+/// Selects the services to copy from Consul, and the node that owns their rows.
 ///
-/// @param node what the rows call this host: their first key
-/// @param services names of those that are wanted; empty for all
-/// @param tags of which a service must have one; empty if it need not
+/// @param node the value of the `node` column, the first part of the primary key
+/// @param services the names of the services to copy; empty for all
+/// @param tags a service must have one of these tags; empty for no tag filter
 public record SyncOptions(String node, Set<String> services, Set<String> tags) {
   public SyncOptions {
     services = Set.copyOf(services);
@@ -19,9 +19,10 @@ public record SyncOptions(String node, Set<String> services, Set<String> tags) {
         && (tags.isEmpty() || !Collections.disjoint(tags, service.tags()));
   }
 
-  /// Those of the host itself are always wanted, those of a service with it.
+  /// Returns whether to copy a check. Node-level checks are always copied, and a service's checks
+  /// are copied with the service.
   ///
-  /// @param wanted ids of services
+  /// @param serviceIds the IDs of the selected services
   boolean wants(Check check, Set<String> wanted) {
     return services.isEmpty() && tags.isEmpty()
         || check.serviceId().isEmpty()

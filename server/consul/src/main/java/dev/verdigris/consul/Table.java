@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// One of the two tables, which schema files define. A row belongs to the node that it names, and
-/// to us as long as its `source` is NULL.
+/// One of the two Consul tables, which the user's schema files define. A row belongs to the node in
+/// its `node` column, and the sync manages it only while its `source` is NULL.
 enum Table {
   SERVICES(
       "consul_services",
@@ -35,7 +35,8 @@ enum Table {
     INTEGER("INTEGER"),
     JSON("TEXT", "BLOB");
 
-    /// Others would have SQLite store another value than it was given.
+    /// The accepted declared types. With any other type, SQLite's type affinity would convert the
+    /// stored value.
     private final List<String> types;
 
     Kind(String... types) {
@@ -45,10 +46,10 @@ enum Table {
 
   private record Column(String name, Kind kind) {}
 
-  /// What a row has of ours.
+  /// The part of a stored row that the sync compares.
   ///
-  /// @param isOurs false if somebody else has put it there
-  /// @param values as [Entry#values]; null where a column is
+  /// @param isManaged false if another writer owns the row, that is, its `source` is not NULL
+  /// @param values in the order of [Entry#values]; null for SQL NULL
   record Row(boolean isOurs, List<@Nullable Object> values) {}
 
   private final String table;
@@ -83,7 +84,7 @@ enum Table {
             + ")";
   }
 
-  /// Writes a row unless it is there already, or belongs to somebody else.
+  /// Returns a statement that writes a row, unless the row is unchanged or another writer owns it.
   Statement upsert(String node, Entry entry, long updatedAtMillis) {
     var values = new ArrayList<@Nullable Object>(List.of(node, entry.id()));
     values.addAll(entry.values());
@@ -96,7 +97,7 @@ enum Table {
         "DELETE FROM " + table + " WHERE node = ? AND id = ? AND source IS NULL", node, id);
   }
 
-  /// The rows of a node, by id.
+  /// Reads the rows of a node, keyed by ID.
   Map<String, Row> read(Rows rows, String node) throws IOException {
     String names = columns.stream().map(Column::name).collect(Collectors.joining(", "));
     var byId = new TreeMap<String, Row>();
@@ -112,9 +113,9 @@ enum Table {
     return byId;
   }
 
-  /// Makes sure that the table is as it must be.
+  /// Verifies that the table has the required columns and primary key.
   ///
-  /// @throws IOException if it is not; the message says what to do
+  /// @throws IOException if it does not; the message explains the fix
   void check(Rows rows) throws IOException {
     var types = new TreeMap<String, String>();
     var key = new ArrayList<String>();
@@ -129,9 +130,10 @@ enum Table {
     }
     if (types.isEmpty()) {
       throw new IOException(
-          "there is no table "
+          "table "
               + table
-              + ": define it in the schema files, as docs/consul.md shows, and reload");
+              + " does not exist; define it in the schema files as shown in docs/guides/consul.md,"
+              + " then reload");
     }
     var needed =
         new ArrayList<>(

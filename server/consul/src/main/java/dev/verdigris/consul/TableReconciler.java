@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Decides what has to be written so that one table has of this node what Consul has. Keeps no
-/// more of an entry than it needs to see that it has changed.
+/// Computes the statements that make this node's rows in one table match Consul. For each entry, it
+/// retains only what is needed to detect a change.
 final class TableReconciler {
-  /// An entry as it was when its row was last known to be right.
+  /// The state of an entry when its row was last known to be correct.
   private record Known(long fingerprint, String name) {
     static Known of(Entry entry) {
       return new Known(entry.fingerprint(), entry.name());
     }
   }
 
-  /// What is to be written, and what is known once it is.
+  /// The statements to execute, and the known state after they commit.
   ///
-  /// @param upserts how many of the statements write a row; the others delete one
+  /// @param upserts the number of statements that write a row; the rest are deletes
   record Changes(List<Statement> statements, int upserts, Map<String, Known> then) {
-    /// As the log has it.
+    /// Formats the counts for the log.
     @Override
     public String toString() {
       return "+" + upserts + "-" + (statements.size() - upserts);
@@ -39,7 +39,7 @@ final class TableReconciler {
     this.node = node;
   }
 
-  /// By what was written before.
+  /// Computes the changes relative to the last committed state.
   Changes since(Listing<?> listing, long nowMillis) {
     var changed = new ArrayList<Entry>();
     var then = new HashMap<String, Known>();
@@ -53,7 +53,7 @@ final class TableReconciler {
     return changes(changed, known.keySet(), listing, then, nowMillis);
   }
 
-  /// As [#since], of some entries: nothing is said of the others.
+  /// Like [#diff], but for a subset of the entries. Other entries are not affected.
   Changes someSince(Collection<? extends Entry> some, long nowMillis) {
     var statements = new ArrayList<Statement>();
     var then = new HashMap<>(known);
@@ -66,7 +66,7 @@ final class TableReconciler {
     return new Changes(statements, statements.size(), then);
   }
 
-  /// By what the rows say, whoever has written them.
+  /// Computes the changes relative to the stored rows, regardless of who wrote them.
   Changes against(Map<String, Row> rows, Listing<?> listing, long nowMillis) {
     var changed = new ArrayList<Entry>();
     var then = new HashMap<String, Known>();
@@ -85,7 +85,8 @@ final class TableReconciler {
     return changes(changed, Set.copyOf(ours), listing, then, nowMillis);
   }
 
-  /// What Consul still has, though we cannot read it, stays as it was.
+  /// Builds the statements. The row of an entry that still exists in Consul but is malformed is
+  /// left unchanged.
   private Changes changes(
       List<Entry> changed,
       Set<String> held,
@@ -112,7 +113,7 @@ final class TableReconciler {
     return new Changes(statements, changed.size(), then);
   }
 
-  /// To be told once the changes are durable.
+  /// Must be called once the changes are durable.
   void written(Changes changes) {
     known = changes.then();
   }

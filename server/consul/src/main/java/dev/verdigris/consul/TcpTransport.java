@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Consul at a host and port, with TLS or without.
+/// Connects to Consul over TCP, with or without TLS.
 final class TcpTransport implements Transport {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -19,7 +19,7 @@ final class TcpTransport implements Transport {
   private final HttpClient client;
 
   /// @param address `HOST:PORT`
-  /// @param tls null for none
+  /// @param tls the TLS context; null for plain HTTP
   TcpTransport(String address, @Nullable SSLContext tls) {
     agent = URI.create((tls == null ? "http://" : "https://") + address);
     HttpClient.Builder builder =

@@ -3,13 +3,13 @@ package dev.verdigris.consul;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Carries questions to Consul, each by a `GET`.
+/// Sends `GET` requests to Consul.
 interface Transport extends AutoCloseable {
-  /// The longest answer there can be. 10,000 services have some 5 MiB.
+  /// The maximum response size. For comparison, 10,000 services take about 5 MiB.
   int ANSWER_BYTES_MAX = 256 << 20;
 
-  /// @param target path and query
-  /// @return cancelled, it gives the question up
+  /// @param target the path and query string
+  /// @return the response; cancelling the future aborts the request
   CompletableFuture<Answer> get(String target, Map<String, String> headers);
 
   @Override

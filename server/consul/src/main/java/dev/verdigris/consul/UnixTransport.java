@@ -15,9 +15,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Consul at a Unix socket, which the JDK's client cannot reach.
+/// Connects to Consul over a Unix socket, which the JDK's HTTP client does not support.
 ///
-/// Speaks HTTP/1.0: a connection for each question, whose end is the end of the answer.
+/// Uses HTTP/1.0 with one connection per request. The response ends when the connection closes.
 final class UnixTransport implements Transport {
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
@@ -41,7 +41,7 @@ final class UnixTransport implements Transport {
                     answer.completeExceptionally(failure);
                   }
                 });
-    answer.whenComplete((_, _) -> asking.interrupt()); // which closes its channel
+    answer.whenComplete((_, _) -> asking.interrupt()); // the interrupt closes the thread's channel
     return answer;
   }
 
@@ -65,7 +65,7 @@ final class UnixTransport implements Transport {
   private static Answer read(InputStream in) throws IOException {
     String[] status = line(in).split(" ", 3);
     if (status.length < 2 || !status[1].matches("\\d{3}")) {
-      throw new IOException("the answer is not HTTP");
+      throw new IOException("the response is not valid HTTP");
     }
     String index = null;
     long length = -1;
@@ -81,11 +81,11 @@ final class UnixTransport implements Transport {
     return new Answer(Integer.parseInt(status[1]), Answer.index(index), body(in, length));
   }
 
-  /// @param length -1 if it was not said
+  /// @param length the value of `Content-Length`; -1 if the header is absent
   private static byte[] body(InputStream in, long length) throws IOException {
     byte[] body = in.readNBytes(ANSWER_BYTES_MAX);
     if (length >= 0 && body.length != length) {
-      throw new IOException("the answer has " + body.length + " bytes of " + length);
+      throw new IOException("the response body has " + body.length + " bytes, expected " + length);
     }
     return body;
   }
@@ -94,14 +94,14 @@ final class UnixTransport implements Transport {
     var line = new ByteArrayOutputStream();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0 || line.size() == LINE_BYTES_MAX) {
-        throw new IOException("the answer ends in its head");
+        throw new IOException("the response headers are truncated or too long");
       }
       line.write(next);
     }
     return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
   }
 
-  /// Nothing is kept open.
+  /// Does nothing, because no connection is kept open.
   @Override
   public void close() {}
 }

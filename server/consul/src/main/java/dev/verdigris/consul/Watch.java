@@ -6,21 +6,22 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Waits with a blocking query until something has changed that Consul knows of this node.
+/// Uses a Consul blocking query to detect changes to this host's services or checks.
 ///
-/// An agent lets nobody wait for its own lists of services and checks, but for the catalog's, into
-/// which it takes each change at once. So the catalog says when to look, and the agent what there
-/// is. Belongs to one thread.
+/// The agent's own lists do not support blocking queries. The catalog does, and the agent copies
+/// each change to it immediately. The catalog therefore signals when to poll, and the agent
+/// supplies the data. Not thread-safe.
 final class Watch {
-  /// Consul adds up to a sixteenth.
+  /// The `wait` parameter of the query. Consul adds up to 1/16 of it as jitter.
   static final Duration WAIT = Duration.ofSeconds(60);
 
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  /// After a refusal, as when a token may not read the catalog.
+  /// The backoff after Consul rejects the query, for example because the token may not read the
+  /// catalog.
   static final Duration REST_WHEN_REFUSED = Duration.ofMinutes(5);
 
-  /// After anything else, as when Consul's servers have no leader.
+  /// The backoff after any other failure, for example when Consul's servers have no leader.
   static final Duration REST_WHEN_AWAY = Duration.ofSeconds(10);
 
   private static final int SERVER_ERROR = 500;
@@ -33,10 +34,10 @@ final class Watch {
   private long index;
   private Instant restsUntil = Instant.MIN;
 
-  /// @param path without the host at its end
-  /// @param id the name of a field that is never empty: the answer shall have an index, and no
-  ///     entries
-  /// @param news is called on any thread when there may be some
+  /// @param path the endpoint path, without the trailing host name
+  /// @param idField a field that is never empty. Filtering for an empty value yields a response
+  ///     with an index but no entries
+  /// @param onChange called on any thread when something may have changed
   Watch(ConsulClient consul, String path, String id, Runnable news) {
     this.consul = consul;
     this.path = path;
@@ -44,10 +45,10 @@ final class Watch {
     this.news = news;
   }
 
-  /// Takes the answer, if there is one.
+  /// Consumes the response, if one has arrived.
   ///
-  /// @return whether something may have changed; to be looked at after this, since only what
-  ///     changes from now on is told by the next answer
+  /// @return whether something may have changed. The caller must poll after this call, because the
+  ///     next response reports only later changes
   boolean takeNews(Instant now) {
     if (asked == null || !asked.isDone()) {
       return false;
@@ -57,10 +58,10 @@ final class Watch {
     return true;
   }
 
-  /// Waits for the next change, unless it does already.
+  /// Starts a blocking query, unless one is already pending.
   ///
-  /// @param host what Consul calls this host
-  /// @return whether changes will be noticed
+  /// @param host the name of this host in Consul
+  /// @return whether changes will be detected
   boolean follow(String host, Instant now) {
     if (asked == null && !now.isBefore(restsUntil)) {
       var parameters = new LinkedHashMap<String, String>();
@@ -79,7 +80,8 @@ final class Watch {
     return asked != null && index > 0;
   }
 
-  /// An index that goes back is of servers that have begun anew, and so do we.
+  /// Updates the index. If the index has decreased, Consul's servers were reset and the watch
+  /// starts over.
   private void take(CompletableFuture<Answer> answered, Instant now) {
     Answer answer = answered.isCompletedExceptionally() ? null : answered.join();
     if (answer != null && answer.status() == Answer.OK && answer.index() > 0) {

@@ -1,13 +1,10 @@
-/// Keeps the services and checks of the local Consul agent as rows of `consul_services` and
-/// `consul_checks`.
+/// Copies the services and checks of the local Consul agent into the tables `consul_services` and
+/// `consul_checks`, which the user's schema files define. Start with `ConsulSync.run`, then
+/// `TableReconciler`.
 ///
-/// - Not here: the tables, which the schema files define; `[consul]` and its files (`config`,
-///   `agent`).
-/// - Imports: client, unix. Imported by: agent, cli.
-/// - Thread: whoever runs a `ConsulSync`; answers of Consul come on others and only wake it.
-/// - Start at: `ConsulSync.run`, then `TableReconciler`.
-/// - Sources: `docs/consul.md`; Consul's documentation of its agent, catalog and health endpoints
-///   and of blocking queries.
+/// A `ConsulSync` is confined to the thread that runs it. Responses from Consul arrive on other
+/// threads and only wake that thread. See `docs/guides/consul.md`, and Consul's documentation of
+/// blocking queries and of the agent, catalog and health endpoints.
 @NullMarked
 package dev.verdigris.consul;
 

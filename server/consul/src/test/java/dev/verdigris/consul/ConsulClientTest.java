@@ -47,7 +47,7 @@ class ConsulClientTest {
       assertThatThrownBy(
               () -> link.await(link.ask("agent/services", Map.of(), Duration.ofMillis(20))))
           .isInstanceOf(IOException.class)
-          .hasMessage("cannot talk to Consul at " + consul.address() + ": it does not answer");
+          .hasMessage("cannot reach Consul at " + consul.address() + ": the request timed out");
     }
   }
 
@@ -74,11 +74,11 @@ class ConsulClientTest {
       consul.stall();
       assertThatThrownBy(
               () -> link.await(link.ask("agent/checks", Map.of(), Duration.ofMillis(20))))
-          .hasMessageContaining("it does not answer");
+          .hasMessageContaining("the request timed out");
     }
   }
 
-  /// Carries what comes at a socket to a port and back, a connection for each.
+  /// Forwards each connection on a Unix socket to a TCP port.
   private static final class Relay implements AutoCloseable {
     private final ServerSocketChannel server;
     private final InetSocketAddress port;
@@ -113,7 +113,7 @@ class ConsulClientTest {
           to) {
         Channels.newInputStream(from).transferTo(Channels.newOutputStream(to));
       } catch (IOException _) {
-        // The other direction has ended.
+        // The other direction was closed.
       }
     }
 

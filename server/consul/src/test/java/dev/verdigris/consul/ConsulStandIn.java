@@ -26,10 +26,11 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Behaves as a Consul agent that is its own server: what it answers, how it lets clients wait, and
-/// what goes wrong. `server/consul/src/test/go` holds it to a real one, by Consul's own client.
+/// A fake Consul agent that is also its own server. It imitates Consul's responses, blocking
+/// queries and failures. `server/consul/src/test/go` compares it with a real agent, using Consul's
+/// Go client.
 ///
-/// Nothing runs the checks; they are as they were last set.
+/// Checks are never executed and keep the status that was last set.
 final class ConsulStandIn implements AutoCloseable {
   static final String NODE = "host1";
   private static final long WAIT_SECONDS_MAX = 600;
@@ -50,7 +51,7 @@ final class ConsulStandIn implements AutoCloseable {
   private String refused = "";
   private boolean isSlow;
 
-  /// @param port 0 for any
+  /// @param port the port to bind; 0 for any free port
   ConsulStandIn(int port, @Nullable SSLContext tls) {
     this.tls = tls;
     server = listen(port);
@@ -62,7 +63,7 @@ final class ConsulStandIn implements AutoCloseable {
     this(0, null);
   }
 
-  /// Runs one for other programs, until it is ended.
+  /// Runs the fake agent for other programs until the process is terminated.
   static void main(String[] args) {
     System.out.println(
         "listening at " + new ConsulStandIn(Integer.parseInt(args[0]), null).address());
@@ -94,19 +95,19 @@ final class ConsulStandIn implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  /// What was asked: path and query, and the token if there was one.
+  /// Returns the received requests: the path and query, followed by the token if one was sent.
   List<String> asked() {
     return asked;
   }
 
-  /// Refuses what begins with `path` from now on, until [#recover].
+  /// Returns the given response to requests that start with `path`, until [#recover] is called.
   synchronized void refuse(String path, int status, String body) {
     refused = path;
     refusal = new Reply(status, 0, body);
     notifyAll();
   }
 
-  /// Answers with nothing but silence until [#recover].
+  /// Stops responding until [#recover] is called.
   synchronized void stall() {
     isSlow = true;
   }
@@ -122,7 +123,7 @@ final class ConsulStandIn implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /// With what was registered, and indexes that begin anew.
+  /// Restarts the agent with its registrations intact and its indexes reset.
   synchronized void start() {
     servicesIndex = 2;
     checksIndex = 2;
@@ -196,7 +197,7 @@ final class ConsulStandIn implements AutoCloseable {
     notifyAll();
   }
 
-  /// Sets one field of a check to whatever it is.
+  /// Sets one field of a check to an arbitrary, possibly invalid value.
   synchronized void spoil(String check, String field, Object value) {
     Objects.requireNonNull(checks.get(check)).put(field, value);
   }
@@ -226,7 +227,7 @@ final class ConsulStandIn implements AutoCloseable {
         reply = answer(path, parameters(exchange), body);
       }
     } catch (InterruptedException _) {
-      exchange.close(); // it stops
+      exchange.close(); // the server is stopping
       return;
     }
     if (reply.index() > 0) {
@@ -295,7 +296,7 @@ final class ConsulStandIn implements AutoCloseable {
     return new Reply(200, 0, text(all));
   }
 
-  /// Knows of Consul's filters those that compare fields with texts, joined by `or`.
+  /// Applies a Consul filter. Supports only comparisons of fields with strings, joined by `or`.
   private synchronized Map<String, Map<String, Object>> filtered(
       Map<String, Map<String, Object>> all, @Nullable String filter) {
     var some = new TreeMap<>(all);
@@ -335,7 +336,8 @@ final class ConsulStandIn implements AutoCloseable {
     long now();
   }
 
-  /// An index that is greater than ours is of servers that there were before, and waits as well.
+  /// Implements a blocking query. An index above the current one predates a server reset, and also
+  /// blocks.
   private void awaitChange(Map<String, String> parameters, Index index)
       throws InterruptedException {
     long known = Long.parseLong(parameters.getOrDefault("index", "0"));

@@ -210,13 +210,13 @@ class ConsulSyncTest {
   @Test
   void afterATransactionOfUnknownEndTheRowsAreLookedAt() throws Exception {
     rows.setAway(true);
-    assertThatThrownBy(sync::once).hasMessage("the node is away");
+    assertThatThrownBy(sync::once).hasMessage("the node is unreachable");
     rows.setAway(false);
     sync.once();
     consul.remove("db-1");
     rows.setAway(true);
-    assertThatThrownBy(sync::once).hasMessage("the node is away");
-    rows.exec("DELETE FROM consul_services WHERE id = 'db-1'"); // it was committed after all
+    assertThatThrownBy(sync::once).hasMessage("the node is unreachable");
+    rows.exec("DELETE FROM consul_services WHERE id = 'db-1'"); // the transaction did commit
     rows.setAway(false);
     int before = rows.transactions();
     sync.once();
@@ -229,7 +229,7 @@ class ConsulSyncTest {
     assertThatThrownBy(sync::once)
         .hasMessage("table consul_checks needs a column source of type TEXT");
     rows.exec("DROP TABLE consul_services");
-    assertThatThrownBy(sync::once).hasMessageContaining("there is no table consul_services");
+    assertThatThrownBy(sync::once).hasMessageContaining("table consul_services does not exist");
     rows.exec(
         "CREATE TABLE consul_services (node TEXT, id TEXT, name TEXT, tags TEXT,"
             + " meta TEXT, port TEXT, address TEXT, updated_at INTEGER, source TEXT)");
@@ -253,7 +253,7 @@ class ConsulSyncTest {
   @Test
   @Timeout(60)
   void aChangeIsNews() throws Exception {
-    assertThat(sync.look()).isEqualTo(ConsulSync.UNWATCHED); // nobody knows the index yet
+    assertThat(sync.look()).isEqualTo(ConsulSync.UNWATCHED); // the index is not known yet
     while (!sync.look().equals(ConsulSync.WATCHED)) {
       sync.awaitNews(Duration.ofMinutes(1));
     }
@@ -266,7 +266,7 @@ class ConsulSyncTest {
             asked -> asked.matches("/v1/health/node/host1\\?filter=[^&]+&index=\\d+&wait=60s"));
   }
 
-  /// The clock stands still, so that nothing but news is a reason to ask the agent.
+  /// The clock is frozen, so only a reported change causes a request to the agent.
   private void lookUntilThereIs(String row) throws Exception {
     while (rows.show(row).isEmpty()) {
       sync.awaitNews(Duration.ofMinutes(1));

@@ -56,7 +56,7 @@ class FingerprintTest {
       quoteCharacter = '\'',
       value = {
         "''|true|false",
-        "for people|true|false",
+        "free text|true|false",
         "{\"hash_include\": [\"status\", \"output\"]}|true|true",
         "{\"hash_include\": [\"output\"]}|false|true",
         "{\"hash_include\": []}|false|false",

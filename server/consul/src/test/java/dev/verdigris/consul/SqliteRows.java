@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tables in a database of their own, as `docs/consul.md` defines them.
+/// The Consul tables in an in-memory database, as `docs/guides/consul.md` defines them.
 final class SqliteRows implements Rows, AutoCloseable {
   static final String SCHEMA =
       """
@@ -34,12 +34,12 @@ final class SqliteRows implements Rows, AutoCloseable {
     database.exec(SCHEMA);
   }
 
-  /// How often something was written, or meant to be.
+  /// Returns the number of attempted transactions.
   int transactions() {
     return transactions;
   }
 
-  /// Whether the node is away: then it may have written what it was sent, or not.
+  /// Simulates an unreachable node, for which the outcome of a transaction is unknown.
   void setAway(boolean away) {
     isAway = away;
   }
@@ -48,7 +48,7 @@ final class SqliteRows implements Rows, AutoCloseable {
     database.exec(sql);
   }
 
-  /// As the command prints them.
+  /// Returns the rows as the `query` command prints them.
   List<String> show(String sql) throws IOException {
     return query(Statement.of(sql)).stream()
         .map(row -> String.join("|", row.stream().map(String::valueOf).toList()))
@@ -81,7 +81,7 @@ final class SqliteRows implements Rows, AutoCloseable {
   public void transact(List<Statement> statements) throws IOException {
     transactions++;
     if (isAway) {
-      throw new IOException("the node is away");
+      throw new IOException("the node is unreachable");
     }
     database.exec("BEGIN");
     for (Statement each : statements) {

@@ -4,13 +4,13 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
-/// What leaves the node for those who watch it.
+/// Settings for exporting metrics and traces.
 ///
-/// @param prometheusAddr where metrics can be asked for; null for nowhere
-/// @param traces where they are sent; null for nowhere
+/// @param prometheusAddr the address of the Prometheus endpoint; null to disable it
+/// @param traces the trace export settings; null to disable tracing
 public record Telemetry(@Nullable InetSocketAddress prometheusAddr, @Nullable Traces traces) {
-  /// Where traces are sent.
+  /// The destination of traces.
   ///
-  /// @param collector takes OTLP over HTTP; null for the one that the variables `OTEL_…` name
+  /// @param collector the OTLP/HTTP endpoint; null to use the `OTEL_` environment variables
   public record Traces(@Nullable URI collector) {}
 }

@@ -23,9 +23,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// All metrics of one node.
+/// The registry of all metrics of one node.
 public final class Metrics implements AutoCloseable {
-  /// What [#text] is.
+  /// The content type of [#text].
   static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final Pattern TYPE_OF_GAUGE =
@@ -36,18 +36,18 @@ public final class Metrics implements AutoCloseable {
   private final JvmGcMetrics collections = new JvmGcMetrics();
   private final Timings timings = new Timings(registry);
 
-  /// Counters whose names do not end with `_total`, as most of Corrosion's. The library would add
-  /// it, so that it takes them for gauges.
+  /// Counters whose names do not end in `_total`, like most of Corrosion's. Micrometer would append
+  /// that suffix, so they are registered as gauges and their type is corrected in the output.
   private final Set<String> plainCounters = new HashSet<>();
 
   private @Nullable MetricsSnapshot figures; // guarded by this
 
-  /// @param version of this program
+  /// @param version the Verdigris version
   public Metrics(String version) {
     registry.config().namingConvention(new Names());
     Gauge.builder("corro_build_info", () -> 1)
         .tag("version", version)
-        .description("1; the `version` that runs.")
+        .description("Always 1; the `version` label is the running version.")
         .register(registry);
     PolledMetrics.all(timings).forEach(this::register);
     new JvmMemoryMetrics().bindTo(registry);
@@ -58,7 +58,8 @@ public final class Metrics implements AutoCloseable {
     collections.bindTo(registry);
   }
 
-  /// Ours are written as they are exported; the library's own follow its rules.
+  /// Exports Verdigris metric names unchanged. Micrometer's built-in metrics follow its naming
+  /// convention.
   private static final class Names extends PrometheusNamingConvention {
     @Override
     public String name(String name, Meter.Type type, @Nullable String unit) {
@@ -68,7 +69,7 @@ public final class Metrics implements AutoCloseable {
     }
   }
 
-  /// Adds the metric of a component.
+  /// Registers a component's metric.
   public synchronized void add(Metric metric) {
     Tags labels = Tags.empty();
     for (Map.Entry<String, String> label : metric.labels().entrySet()) {
@@ -106,12 +107,12 @@ public final class Metrics implements AutoCloseable {
     return Objects.requireNonNull(figures);
   }
 
-  /// To be told how long things take.
+  /// Returns the recorder for durations.
   public Timings timings() {
     return timings;
   }
 
-  /// All metrics in the text format of Prometheus.
+  /// Returns all metrics in the Prometheus text format.
   synchronized String text(MetricsSnapshot now) {
     figures = now;
     return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::type);

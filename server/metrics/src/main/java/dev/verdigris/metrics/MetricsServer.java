@@ -18,13 +18,13 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Where Prometheus asks. Anyone who reaches the address may: there is no token, and no metric has
-/// anything that users have written.
+/// The HTTP endpoint that Prometheus scrapes. It requires no authentication, and no metric contains
+/// user data.
 public final class MetricsServer implements AutoCloseable {
-  /// Connections at a time; more are closed at once.
+  /// The maximum number of concurrent connections. Further connections are closed immediately.
   static final int CONNECTIONS_MAX = 32;
 
-  /// Within which a request has to be there, and an answer has to be made.
+  /// The time allowed to receive a request and to produce its response.
   private static final int PATIENCE_SECONDS = 30;
 
   private static final int BODY_BYTES_MAX = 4 * 1024;
@@ -37,8 +37,8 @@ public final class MetricsServer implements AutoCloseable {
   private final MetricsSnapshot.Source figures;
   private final Channel listener;
 
-  /// @param figures is asked at each scrape
-  /// @throws IOException if the address cannot be had
+  /// @param source called for each scrape
+  /// @throws IOException if the address cannot be bound
   public MetricsServer(InetSocketAddress address, Metrics metrics, MetricsSnapshot.Source figures)
       throws IOException {
     this.metrics = metrics;
@@ -78,7 +78,7 @@ public final class MetricsServer implements AutoCloseable {
     }
   }
 
-  /// Where it listens, with the port that was taken if 0 was asked for.
+  /// Returns the bound address, including the assigned port if port 0 was requested.
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }

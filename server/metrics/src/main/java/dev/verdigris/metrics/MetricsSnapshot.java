@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What all parts of a node have counted, as of one scrape.
+/// The statistics of all subsystems of a node at the time of one scrape.
 ///
-/// @param lag how far we are behind the others
-/// @param peers how far others are behind us
+/// @param lag how far this node lags behind its peers
+/// @param peers how far the peers lag behind this node
 /// @param live all live queries
-/// @param conflicts that nobody has settled
+/// @param conflicts the number of unresolved constraint conflicts
 public record MetricsSnapshot(
     ProtocolStats node,
     LagView lag,
@@ -28,25 +28,26 @@ public record MetricsSnapshot(
     live = List.copyOf(live);
   }
 
-  /// Members that are up and lacked something when they last said what they hold.
+  /// Summarizes the live members that were missing versions when they last reported their sync
+  /// state.
   ///
-  /// @param count how many
-  /// @param versionsMax that one of them lacked
-  /// @param ageMax for how long one of them has been seen behind
+  /// @param count the number of such members
+  /// @param versionsMax the largest number of versions that one member was missing
+  /// @param ageMax the longest time for which one member has been lagging
   public record PeersBehind(long count, long versionsMax, Duration ageMax) {}
 
-  /// What is counted at the node's edges.
+  /// Statistics of the database file and of the queues around the event loop.
   ///
-  /// @param databaseBytes size of the database's file
-  /// @param freePages of it that hold nothing
-  /// @param inboxDropped messages of peers that were dropped before the node saw them
-  /// @param commitsSkipped commits of our own that were left to sync instead of being broadcast
+  /// @param databaseBytes the size of the database file
+  /// @param freePages the number of unused pages in the database file
+  /// @param inboxDropped peer messages that were dropped before the node processed them
+  /// @param commitsSkipped local commits that were not broadcast and are replicated by sync instead
   public record Edges(long databaseBytes, long freePages, long inboxDropped, long commitsSkipped) {}
 
-  /// Who knows them.
+  /// Supplies snapshots.
   @FunctionalInterface
   public interface Source {
-    /// May wait; null if the node is stopping.
+    /// Collects a snapshot, which may block. Returns null if the node is stopping.
     @Nullable MetricsSnapshot take() throws InterruptedException;
   }
 }

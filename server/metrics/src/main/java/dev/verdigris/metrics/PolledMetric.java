@@ -6,9 +6,9 @@ import java.util.function.ToDoubleFunction;
 
 /// A metric whose value is read at each scrape.
 ///
-/// @param name as it is exported
-/// @param labels all there will ever be: none has a value that users choose
-/// @param help what it counts, in words that `docs/metrics.md` repeats
+/// @param name the exported name
+/// @param labels the fixed labels; no label value comes from user input
+/// @param help the description, which `docs/reference/metrics.md` must repeat exactly
 record PolledMetric(
     Metric.Kind kind,
     String name,
@@ -24,7 +24,7 @@ record PolledMetric(
     return new PolledMetric(Metric.Kind.GAUGE, name, Tags.empty(), help, value);
   }
 
-  /// @param labels names and values in turn
+  /// @param labels alternating names and values
   PolledMetric with(String... labels) {
     return new PolledMetric(kind, name, Tags.of(labels), help, value);
   }

@@ -9,15 +9,14 @@ import dev.verdigris.store.Health;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The metrics that are read at a scrape. Names that begin with `corro_` are Corrosion's, for what
-/// is the same here, so that its dashboards and alerts go on.
+/// Defines the metrics that are read at each scrape. Metrics with the same meaning as in Corrosion
+/// keep its `corro_` names, so that existing dashboards and alerts continue to work.
 final class PolledMetrics {
   private static final String NOTIFICATIONS =
-      "Events of the membership, by `type`:"
-          + " `memberup`, `memberdown`, and `rejoin` for new identities of this node.";
+      "Membership events by `type`: `memberup`, `memberdown`, and `rejoin` when this node rejoins"
+          + " with a new identity.";
   private static final String CONNECTIONS =
-      "Transactions that clients asked for over HTTP,"
-          + " refused ones included, and logins of PostgreSQL's clients, by `protocol`.";
+      "HTTP transaction requests, including rejected ones, and PostgreSQL logins, by `protocol`.";
 
   private PolledMetrics() {}
 
@@ -31,11 +30,11 @@ final class PolledMetrics {
     return List.of(
         counter(
             "corro_agent_changes_recv",
-            "Changesets of other nodes that came and were new.",
+            "New changesets received from other nodes.",
             f -> f.node().intake().queued()),
         gauge(
             "corro_agent_changes_in_queue",
-            "Changesets of other nodes that wait to be written.",
+            "Received changesets that are waiting to be applied.",
             f -> f.node().intake().waiting()),
         gauge(
             "corro_agent_changesets_in_queue",
@@ -43,39 +42,40 @@ final class PolledMetrics {
             f -> f.node().intake().waiting()),
         gauge(
             "verdigris_changes_in_queue_bytes",
-            "Estimated size of the changesets that wait to be written.",
+            "Estimated size of the changesets that are waiting to be applied.",
             f -> f.node().intake().waitingBytes()),
         counter(
             "corro_agent_changes_dropped",
-            "Messages of other nodes dropped for want of room; sync repairs it.",
+            "Received messages dropped because a queue was full; sync recovers their changes.",
             f -> f.node().intake().dropped() + f.edges().inboxDropped()),
         counter(
             "verdigris_changes_batches_failed_total",
-            "Batches of changesets that the database refused as a whole.",
+            "Batches of changesets whose entire transaction failed.",
             f -> f.node().intake().batchesFailed()),
         counter(
             "corro_broadcast_duplicate_count",
-            "Changesets that were pushed to this node and held already.",
+            "Broadcast changesets that this node had already received.",
             f -> f.node().broadcast().duplicates()),
         counter(
             "corro_broadcast_dropped",
-            "Changesets not pushed any further for want of room; sync repairs it.",
+            "Changesets not broadcast or relayed because a queue was full; sync delivers them"
+                + " instead.",
             f -> f.node().broadcast().dropped() + f.edges().commitsSkipped()),
         gauge(
             "corro_broadcast_pending_count",
-            "Changesets that wait to be pushed to other nodes.",
+            "Changesets that are waiting to be broadcast.",
             f -> f.node().broadcast().pending()),
         counter(
             "verdigris_broadcast_originated_total",
-            "Changesets of this node's own that were pushed.",
+            "Local changesets that were broadcast.",
             f -> f.node().broadcast().originated()),
         counter(
             "verdigris_broadcast_relayed_total",
-            "Changesets of other nodes that were passed on.",
+            "Changesets from other nodes that this node relayed.",
             f -> f.node().broadcast().relayed()),
         counter(
             "verdigris_broadcast_sent_bytes_total",
-            "Estimated size of all changesets pushed, once for each node pushed to.",
+            "Estimated size of all broadcast changesets, counted once per recipient.",
             f -> f.node().broadcast().bytesSent()));
   }
 
@@ -84,27 +84,27 @@ final class PolledMetrics {
         gauge("corro_gossip_members", "Other nodes that are alive.", f -> f.node().swim().alive()),
         gauge(
             "corro_gossip_cluster_size",
-            "Nodes that are not down, this one included.",
+            "Nodes that are not down, including this node.",
             f -> f.node().swim().alive() + f.node().swim().suspected() + 1),
         counter(
             "corro_gossip_member_added",
-            "How often another node came up.",
+            "Number of times another node came up.",
             f -> f.node().swim().ups()),
         counter(
             "corro_gossip_member_removed",
-            "How often another node went down.",
+            "Number of times another node was declared down.",
             f -> f.node().swim().downs()),
         gauge(
             "verdigris_gossip_members_suspected",
-            "Other nodes that do not answer and will be taken for down.",
+            "Other nodes that are not responding and are suspected to be down.",
             f -> f.node().swim().suspected()),
         gauge(
             "verdigris_gossip_members_down",
-            "Other nodes that are down and not yet forgotten.",
+            "Other nodes that are down but still in the member list.",
             f -> f.node().swim().down()),
         gauge(
             "corro_gossip_updates_backlog",
-            "News of the membership that wait to be sent.",
+            "Membership updates that are waiting to be sent.",
             f -> f.node().swim().newsWaiting()),
         counter("corro_swim_notification", NOTIFICATIONS, f -> f.node().swim().ups())
             .with("type", "memberup"),
@@ -114,15 +114,16 @@ final class PolledMetrics {
             .with("type", "rejoin"),
         counter(
             "verdigris_gossip_refutations_total",
-            "How often others took this node for down and it said that it lives.",
+            "Number of times this node refuted a report that it was down.",
             f -> f.node().swim().refutations()),
         counter(
             "verdigris_gossip_pauses_total",
-            "How often the process must have stood still, as a timer fired late.",
+            "Process pauses, detected by a timer that fired late.",
             f -> f.node().swim().pauses()),
         gauge(
             "verdigris_gossip_health_score",
-            "How slow this node takes itself to be as it misses answers; 0 is good.",
+            "Local health multiplier, which rises when this node misses probe responses; 0 is"
+                + " healthy.",
             f -> f.node().swim().health()));
   }
 
@@ -138,19 +139,19 @@ final class PolledMetrics {
             f -> f.transport().datagramsReceived()),
         counter(
             "corro_peer_stream_bytes_sent_total",
-            "Bytes of changesets pushed to other nodes, as they were sent.",
+            "Bytes of broadcast changesets sent, as encoded on the wire.",
             f -> f.transport().uniSentBytes()),
         counter(
             "corro_peer_stream_bytes_recv_total",
-            "Bytes of changesets that other nodes pushed to this one.",
+            "Bytes of broadcast changesets received.",
             f -> f.transport().uniReceivedBytes()),
         gauge(
             "corro_transport_connections",
-            "Connections to other nodes that are up.",
+            "Open outgoing connections to other nodes.",
             f -> f.transport().openOutgoing()),
         counter(
             "corro_transport_connect_errors_v2",
-            "Attempts to connect to another node that failed.",
+            "Failed attempts to connect to another node.",
             f -> f.transport().dialsFailed()),
         counter(
             "verdigris_transport_dropped_total",
@@ -158,7 +159,7 @@ final class PolledMetrics {
             f -> f.transport().datagramsDropped() + f.transport().uniDropped()),
         counter(
             "verdigris_transport_malformed_total",
-            "Messages refused because no node of ours would have sent them.",
+            "Received messages rejected as malformed.",
             f -> f.transport().malformed().values().stream().mapToLong(Long::longValue).sum()));
   }
 
@@ -166,7 +167,7 @@ final class PolledMetrics {
     return List.of(
         gauge(
             "corro_db_gaps_sum",
-            "Versions that are known to exist and are not held.",
+            "Versions that are known to exist but are missing on this node.",
             f -> f.lag().versions()),
         gauge(
             "corro_sync_client_needed_v2",
@@ -174,41 +175,44 @@ final class PolledMetrics {
             f -> f.lag().versions()),
         gauge(
             "verdigris_lag_seconds",
-            "For how long something has been missing without a pause.",
+            "Time for which this node has continuously been missing versions.",
             f -> f.lag().age().toNanos() / 1e9),
         gauge(
             "verdigris_peers_behind",
-            "Other nodes that lacked something when they last said what they hold.",
+            "Peers that were missing versions when they last reported their sync state.",
             f -> f.peers().count()),
         gauge(
             "verdigris_peers_behind_versions_max",
-            "Versions that the one of them lacked that lacked most.",
+            "Largest number of versions that any one peer was missing.",
             f -> f.peers().versionsMax()),
         gauge(
             "verdigris_peers_behind_seconds_max",
-            "For how long the one of them has been behind that has been for longest.",
+            "Longest time for which any one peer has been lagging.",
             f -> f.peers().ageMax().toNanos() / 1e9),
         counter(
             "corro_sync_client_member",
-            "Syncs that this node opened.",
+            "Sync sessions that this node started.",
             f -> f.node().sync().clientSessions()),
         counter(
             "corro_sync_changes_recv",
-            "Changesets that syncs brought.",
+            "Changesets received through sync.",
             f -> f.node().sync().changesetsReceived()),
         counter(
             "corro_sync_requests_recv",
-            "Syncs of other nodes that this one served.",
+            "Sync sessions that this node served.",
             f -> f.node().sync().served()),
         counter(
             "verdigris_sync_turned_away_total",
-            "Syncs of other nodes that this one had no room for.",
+            "Sync requests rejected because this node was at capacity.",
             f -> f.node().sync().turnedAway()));
   }
 
   private static List<PolledMetric> api(Timings timings) {
     return List.of(
-        counter("corro_api_queries_count", "Queries that have ended.", _ -> timings.queryCount()),
+        counter(
+            "corro_api_queries_count",
+            "Completed queries, including failed ones.",
+            _ -> timings.queryCount()),
         counter("corro_api_connection_count", CONNECTIONS, _ -> timings.transactionCount())
             .with("protocol", "http"),
         counter("corro_api_connection_count", CONNECTIONS, _ -> timings.sessionCount())
@@ -223,13 +227,10 @@ final class PolledMetrics {
                 ClientObserver.ACTIVE_STREAMS_HELP,
                 _ -> timings.openSessions())
             .with("source", "postgres", "protocol", "pg"),
-        gauge(
-            "verdigris_live_queries",
-            "Live queries that are kept up to date.",
-            f -> f.live().size()),
+        gauge("verdigris_live_queries", "Active live queries.", f -> f.live().size()),
         gauge(
             "verdigris_live_work_ratio",
-            "Work for live queries during the last seconds, as part of one thread.",
+            "Time spent on live queries in the last few seconds, as a fraction of one thread.",
             f -> f.live().stream().mapToDouble(LiveInfo::costMillisPerSecond).sum() / 1e3));
   }
 
@@ -237,41 +238,40 @@ final class PolledMetrics {
     return List.of(
         gauge(
             "verdigris_healthy",
-            "1 while the disk takes what is written, else 0.",
+            "1 while writes to the disk succeed, otherwise 0.",
             f -> f.store().health() instanceof Health.Well ? 1 : 0),
         gauge(
             "verdigris_disk_free_bytes",
-            "Bytes that are free on the disk of the database.",
+            "Free space on the disk that stores the database.",
             f -> f.store().room().freeBytes()),
         gauge(
             "verdigris_disk_nearly_full",
-            "1 while so little is free on the disk of the database that it is time to"
-                + " act, else 0.",
+            "1 while the disk that stores the database is nearly full, otherwise 0.",
             f -> f.store().room().isNearlyFull() ? 1 : 0),
         counter(
             "verdigris_transactions_total",
-            "Transactions of clients that were committed.",
+            "Committed client transactions.",
             f -> f.store().transactions()),
         counter(
             "verdigris_commits_total",
-            "Commits that clients' transactions shared.",
+            "Group commits, each of which contains one or more client transactions.",
             f -> f.store().groups()),
         counter(
             "corro_reaper_deleted_clocks",
-            "Deleted rows of which the last trace was removed.",
+            "Tombstones removed by garbage collection.",
             f -> f.store().reaper().removed()),
         gauge(
             "verdigris_deletions_remembered",
-            "Deleted rows of which a trace is left; NaN if not counted yet.",
+            "Stored tombstones; NaN if they have not been counted yet.",
             f -> f.store().reaper().held() < 0 ? Double.NaN : f.store().reaper().held()),
         gauge(
             "verdigris_conflicts",
-            "Rows that wait for a unique value of another, or for a row that is gone.",
+            "Rows with an unresolved `UNIQUE` or foreign key conflict.",
             MetricsSnapshot::conflicts),
-        gauge("corro_db_size", "Bytes of the database's file.", f -> f.edges().databaseBytes()),
+        gauge("corro_db_size", "Size of the database file.", f -> f.edges().databaseBytes()),
         gauge(
             "corro_db_freelist_count",
-            "Pages of the database's file that hold nothing, for what comes.",
+            "Unused pages in the database file that are available for reuse.",
             f -> f.edges().freePages()),
         gauge(
             "corro_db_wal_size",
@@ -279,19 +279,19 @@ final class PolledMetrics {
             f -> f.store().wal().bytes()),
         counter(
             "verdigris_wal_checkpoints_total",
-            "How often the write-ahead log was copied into the database's file.",
+            "Checkpoints of the write-ahead log.",
             f -> f.store().wal().checkpoints()),
         counter(
             "corro_db_wal_truncate_busy",
-            "How often the write-ahead log could not begin anew for a query that read.",
+            "Number of times a running query prevented a reset of the write-ahead log.",
             f -> f.store().wal().restartsHindered()),
         gauge(
             "verdigris_wal_long_readers",
-            "Queries that now keep the write-ahead log from beginning anew.",
+            "Queries that currently prevent a reset of the write-ahead log.",
             f -> f.store().wal().longReaders()),
         counter(
             "verdigris_wal_readers_ended_total",
-            "Queries that were ended because they kept the write-ahead log growing.",
+            "Queries cancelled because they caused the write-ahead log to keep growing.",
             f -> f.store().wal().readersEnded()));
   }
 }

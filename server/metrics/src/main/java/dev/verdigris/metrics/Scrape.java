@@ -13,8 +13,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 
-/// Answers the one request of a connection. As with Corrosion, every path has the metrics, and
-/// `/health` an `OK`.
+/// Handles the single request of a connection. As in Corrosion, `/health` returns `OK` and every
+/// other path returns the metrics.
 final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final System.Logger LOG = System.getLogger(Scrape.class.getName());
 
@@ -42,7 +42,8 @@ final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
     } else if (request.uri().equals("/health")) {
       answer(ctx, HttpResponseStatus.OK, "OK");
     } else {
-      Thread.ofVirtual().name("scrape").start(() -> scrape(ctx)); // the node may be busy
+      // collecting may block while the node is busy
+      Thread.ofVirtual().name("scrape").start(() -> scrape(ctx));
     }
   }
 
@@ -57,7 +58,7 @@ final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException failure) {
-      LOG.log(Level.ERROR, "metrics could not be read", failure);
+      LOG.log(Level.ERROR, "cannot collect metrics", failure);
       answer(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error\n");
     }
   }
@@ -75,7 +76,7 @@ final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    LOG.log(Level.DEBUG, "connection for metrics closed: {0}", cause.getMessage());
+    LOG.log(Level.DEBUG, "metrics connection closed reason={0}", cause.getMessage());
     var _ = ctx.close();
   }
 }

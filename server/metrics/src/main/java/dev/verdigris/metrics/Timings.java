@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.DoubleStream;
 
-/// How long things took, in histograms. To be told where they happen; safe for any thread.
+/// Records durations in histograms. Thread-safe.
 public final class Timings {
-  /// Corrosion's limits in seconds, and some below its first, within which most writes end here.
+  /// Corrosion's histogram bucket bounds in seconds, plus smaller ones, because most writes finish
+  /// below Corrosion's lowest bound.
   private static final Duration[] LIMITS =
       DoubleStream.of(
               .0001, .00025, .0005, .001, .005, .025, .05, .1, .2, 1, 2, 3, 4, 5, 10, 30, 60)
@@ -35,14 +36,14 @@ public final class Timings {
     lag =
         timer(
             "corro_agent_changes_commit_lag_seconds",
-            "From the commit of a change on"
-                + " another node to its commit here, less what the clocks are known to differ.");
+            "Time from a change's commit on its origin node to its commit on this node, corrected"
+                + " for known clock skew.");
   }
 
   private Timer queries(String result) {
     return timer(
         "corro_api_queries_processing_time_seconds",
-        "From a query's arrival to the" + " last of its rows, by `result`: `success` or `error`.",
+        "Time from a query's arrival to its last row, by `result`: `success` or `error`.",
         "result",
         result);
   }
@@ -50,9 +51,8 @@ public final class Timings {
   private Timer processing(String source) {
     return timer(
         "corro_agent_changes_processing_time_seconds",
-        "What commits took, by"
-            + " `source`: `local` from a transaction's arrival to its commit, `remote` from"
-            + " when a batch of changesets of other nodes was handed to the writer.",
+        "Time to commit, by `source`: `local` from the arrival of a transaction, `remote` from the"
+            + " submission of a batch of changesets to the writer.",
         "source",
         source);
   }
@@ -65,12 +65,12 @@ public final class Timings {
         .register(registry);
   }
 
-  /// A query of a client has ended.
+  /// Records a completed client query.
   public void queried(long nanos, boolean succeeded) {
     (succeeded ? queries : failedQueries).record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// A client's request for a transaction has ended.
+  /// Records a completed client transaction request.
   public void transacted(long nanos, boolean committed) {
     transactions.increment();
     if (committed) {
@@ -78,27 +78,27 @@ public final class Timings {
     }
   }
 
-  /// A transaction of a client is durable.
+  /// Records a client transaction that is durable.
   public void committed(long nanos) {
     local.record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// A client of PostgreSQL has logged in.
+  /// Records a PostgreSQL login.
   public void sessionBegan() {
     sessions.increment();
   }
 
-  /// One that had has left.
+  /// Records the end of a logged-in PostgreSQL session.
   public void sessionEnded() {
     sessionsEnded.increment();
   }
 
-  /// Changesets of other nodes have been written together.
+  /// Records the time taken to apply a batch of remote changesets.
   public void merged(long nanos) {
     remote.record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// A change of another node is here, so long after its commit there.
+  /// Records the time from a change's commit on its origin node to its commit on this node.
   public void lagged(Duration by) {
     lag.record(by);
   }
@@ -111,14 +111,14 @@ public final class Timings {
     return transactions.sum();
   }
 
-  /// Clients of PostgreSQL that have logged in.
+  /// Returns the total number of PostgreSQL logins.
   long sessionCount() {
     return sessions.sum();
   }
 
-  /// Those of them that are still there.
+  /// Returns the number of open PostgreSQL sessions.
   long openSessions() {
-    long ended = sessionsEnded.sum(); // first, or there could be fewer than none
+    long ended = sessionsEnded.sum(); // read first, so that the difference is never negative
     return sessions.sum() - ended;
   }
 }

@@ -1,10 +1,10 @@
-/// Metrics of a node for Prometheus: what they are called, how long things took, and the endpoint.
+/// Defines a node's Prometheus metrics and serves them over HTTP. Each subsystem keeps its own
+/// counters, and this package reads them at each scrape. Start with `PolledMetrics`. To add a
+/// metric, add it there and to `docs/reference/metrics.md`; a test in the agent module compares the
+/// two.
 ///
-/// - Not here: the figures themselves, which their owners count; this room reads them at a scrape.
-/// - Imports: core's figures, live, net, store, Micrometer, Netty. Imported by: agent.
-/// - Thread: a virtual one per scrape, one scrape at a time; `Timings` is safe for any.
-/// - Start at: `PolledMetrics`, one line per metric; to add one, add the line and run `ObserversTest`.
-/// - Sources: `docs/metrics.md`; `docs/adr/0042-micrometer-for-metrics.md`; Prometheus text format 0.0.4.
+/// Each scrape runs on a virtual thread, one scrape at a time. `Timings` is thread-safe. See
+/// `docs/adr/0042-micrometer-for-metrics.md` and the Prometheus text format 0.0.4.
 @NullMarked
 package dev.verdigris.metrics;
 

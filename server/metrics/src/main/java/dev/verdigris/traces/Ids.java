@@ -3,9 +3,9 @@ package dev.verdigris.traces;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.sdk.trace.IdGenerator;
 
-/// Random ids, unless the span to be made is the first of a version.
+/// Generates random IDs, except for the root span of a version, whose IDs are predetermined.
 final class Ids implements IdGenerator {
-  /// What the next span of this thread is called, while it is made.
+  /// The IDs for the span that the current thread is creating.
   static final ScopedValue<SpanContext> GIVEN = ScopedValue.newInstance();
 
   @Override

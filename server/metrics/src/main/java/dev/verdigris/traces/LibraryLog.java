@@ -7,13 +7,14 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// Brings what OpenTelemetry's library logs into our log, in a line now and then: a node that has
-/// too many spans would hear of it twenty times a second. That a collector is away is no error of
-/// ours.
+/// Forwards the OpenTelemetry SDK's log records to the node's log with a rate limit, because a node
+/// with too many spans would otherwise log twenty lines per second. Errors are logged as warnings,
+/// since an unreachable collector is not a fault of the node.
 final class LibraryLog extends Handler {
   private static final System.Logger LOG = System.getLogger(Traces.class.getName());
 
-  /// Held here, since the JDK forgets loggers that nobody holds, and their handlers with them.
+  /// A strong reference, because the JDK garbage-collects unreferenced loggers along with their
+  /// handlers.
   private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
 
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -31,9 +31,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Tells an OpenTelemetry collector what became of each write, and where.
+/// Exports spans to an OpenTelemetry collector for the commit of each write and for its merge on
+/// other nodes.
 ///
-/// All spans are made when what they tell of has ended: nothing is kept meanwhile.
+/// Each span is created after its operation has finished, so no state is kept while the operation
+/// runs.
 public final class Traces implements AutoCloseable {
   private static final String WRITE = "POST /v1/transactions";
   private static final String POSTGRES_WRITE = "postgres COMMIT";
@@ -43,10 +45,11 @@ public final class Traces implements AutoCloseable {
   private static final Pattern GRPC = Pattern.compile("(https?://[^/]+):4317/?");
   private static final int CLOSE_SECONDS = 3;
 
-  /// A node that is new gets all that was ever written, of which collectors need not hear again.
+  /// Older versions get no merge span. Otherwise a new node would emit spans for the cluster's
+  /// entire history.
   private static final Duration MERGE_AGE_MAX = Duration.ofHours(1);
 
-  /// Unless the variables `OTEL_…` say otherwise.
+  /// Defaults that the `OTEL_` environment variables can override.
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "otel.service.name",
@@ -55,11 +58,12 @@ public final class Traces implements AutoCloseable {
           "1000",
           "otel.bsp.max.queue.size",
           "10240",
-          // It would make up a `service.instance.id` at each start, which does not name the node.
+          // This provider would generate a random `service.instance.id` at each start instead of
+          // the actor ID.
           "otel.java.disabled.resource.providers",
           "io.opentelemetry.sdk.autoconfigure.ServiceInstanceIdResourceProvider");
 
-  /// The header in which a client names the span that it asks from.
+  /// Reads the `traceparent` header, in which a client passes its parent span.
   private static final TextMapGetter<String> TRACEPARENT =
       new TextMapGetter<>() {
         @Override
@@ -73,10 +77,10 @@ public final class Traces implements AutoCloseable {
   private final Sampler sampler;
   private final Tracer tracer;
 
-  /// @param collector where it takes OTLP over HTTP; null for what the variables `OTEL_…` say
-  /// @param self this node, which is the one that writes
-  /// @param version of this program
-  /// @throws IllegalArgumentException if those variables are wrong
+  /// @param collector the OTLP/HTTP endpoint; null to use the `OTEL_` environment variables
+  /// @param self the actor ID of this node
+  /// @param version the Verdigris version
+  /// @throws IllegalArgumentException if the environment variables are invalid
   public Traces(@Nullable URI collector, ActorId self, String version) {
     this.self = self;
     LibraryLog.take();
@@ -105,7 +109,8 @@ public final class Traces implements AutoCloseable {
     tracer = sdk.getTracer("verdigris", version);
   }
 
-  /// What there is no other way for here: traces only, and over HTTP.
+  /// Returns the properties that cannot be overridden: only traces are exported, and only over
+  /// HTTP.
   private static Map<String, String> fixed(@Nullable URI collector, ConfigProperties variables) {
     var properties =
         new HashMap<>(
@@ -129,19 +134,21 @@ public final class Traces implements AutoCloseable {
     return properties;
   }
 
-  /// Variables written for a program that speaks gRPC name the port that collectors have for it.
+  /// Replaces the standard OTLP/gRPC port with the OTLP/HTTP port, so that settings written for a
+  /// gRPC exporter work.
   ///
-  /// @param path which gRPC does without
+  /// @param path the URL path to append, which gRPC endpoints do not have
   static String overHttp(String endpoint, String path) {
     Matcher grpc = GRPC.matcher(endpoint);
     return grpc.matches() ? grpc.group(1) + ":4318" + path : endpoint;
   }
 
-  /// A client's transaction is committed. If the client named no span of its own, the trace that
-  /// begins here is that of the version, which other nodes go on with; else the two are linked.
+  /// Records the commit of an HTTP transaction. Without a parent span from the client, the request
+  /// span is the root of the version's trace, which other nodes continue. With one, the client's
+  /// trace and the version's trace are linked.
   ///
-  /// @param traceparent as the client sent it, whatever it is; null if it did not
-  /// @param nanos since it was asked for
+  /// @param traceparent the unvalidated header value; null if the client sent none
+  /// @param nanos the time since the request arrived
   public void committed(DbVersion version, @Nullable String traceparent, long nanos) {
     Instant now = Instant.now();
     Instant asked = now.minusNanos(nanos);
@@ -165,9 +172,9 @@ public final class Traces implements AutoCloseable {
     begin(first, version, asked, now);
   }
 
-  /// A transaction of a client of PostgreSQL is committed, and the trace of the version begins.
+  /// Records the commit of a PostgreSQL transaction, which starts the version's trace.
   ///
-  /// @param nanos that the commit took
+  /// @param nanos the duration of the commit
   public void committed(DbVersion version, long nanos) {
     Instant now = Instant.now();
     begin(
@@ -183,16 +190,17 @@ public final class Traces implements AutoCloseable {
         .end(now);
   }
 
-  /// A version of another node has been merged here.
+  /// Records that another node's version was merged on this node.
   ///
-  /// @param age since its commit there
-  /// @param nanos since it was handed to the writer
+  /// @param age the time since the version was committed on its origin node
+  /// @param nanos the time since the version was submitted to the writer
   public void merged(ActorId actor, DbVersion version, Duration age, long nanos) {
     if (age.compareTo(MERGE_AGE_MAX) > 0) {
       return;
     }
     SpanContext first = VersionContext.of(actor, version);
-    // As the writer decided, if it keeps the same part of all traces.
+    // Reproduces the origin node's sampling decision, provided that both use the same sampling
+    // ratio.
     SamplingDecision decision =
         sampler
             .shouldSample(
@@ -225,7 +233,7 @@ public final class Traces implements AutoCloseable {
         .startSpan();
   }
 
-  /// Sends what has not been sent, for a few seconds at most.
+  /// Flushes pending spans, waiting at most a few seconds.
   @Override
   public void close() {
     var _ = sdk.shutdown().join(CLOSE_SECONDS, TimeUnit.SECONDS);

@@ -10,8 +10,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// The trace of a version and its first span. Every node computes the same two from what the
-/// version is called, so that nothing has to travel with the changes.
+/// Derives the trace ID and root span ID of a version from its actor ID and version number. Every
+/// node computes the same IDs, so no trace context has to be sent with the changes.
 final class VersionContext {
   private static final int TRACE_BYTES = 16;
   private static final int SPAN_BYTES = 8;
@@ -36,7 +36,7 @@ final class VersionContext {
   private static byte[] sha256(byte[] bytes) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException impossible) { // every JDK has it
+    } catch (NoSuchAlgorithmException impossible) { // every JDK provides SHA-256
       throw new IllegalStateException(impossible);
     }
   }

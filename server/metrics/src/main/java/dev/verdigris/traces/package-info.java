@@ -1,10 +1,10 @@
-/// Traces for OpenTelemetry: from a client's write to its merge on every other node.
+/// Exports OpenTelemetry traces that follow a client's write to its merge on every other node. The
+/// telemetry component reports each operation after it has finished. Start with `Traces`, then
+/// `VersionContext`, which explains how nodes agree on a trace ID.
 ///
-/// - Not here: what happens; the agent tells of it when it has ended.
-/// - Imports: core model, OpenTelemetry. Imported by: agent.
-/// - Thread: safe for any; spans leave on a thread of the library.
-/// - Start at: `Traces`, then `VersionContext`, which says how nodes agree on a trace.
-/// - Sources: `docs/traces.md`; `docs/adr/0043-derive-trace-ids-from-versions.md`; W3C Trace Context.
+/// The classes are thread-safe, and the SDK exports spans on its own thread. See
+/// `docs/operations/traces.md`, `docs/adr/0043-derive-trace-ids-from-versions.md` and W3C
+/// Trace Context.
 @NullMarked
 package dev.verdigris.traces;
 

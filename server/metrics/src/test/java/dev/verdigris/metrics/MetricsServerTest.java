@@ -21,7 +21,7 @@ class MetricsServerTest {
   private final Metrics metrics = new Metrics("1");
   private final MetricsServer server;
 
-  /// Of a node that is stopping.
+  /// The snapshot source returns null, as it does for a stopping node.
   MetricsServerTest() throws IOException {
     server = new MetricsServer(ANY_PORT, metrics, () -> null);
   }

@@ -28,7 +28,7 @@ class TracesTest {
   private static final int WRITES = 400;
   private static final ActorId OTHER = new ActorId(3, 4);
 
-  /// The trace of a span and its name, as OTLP's protobuf has them.
+  /// Matches a span's trace ID and name in the OTLP protobuf encoding.
   private static final Pattern SPAN =
       Pattern.compile(
           "\n\\x10(.{16})\\x12\\x08.{8}" + "(?:\"\\x08.{8})?\\*.(POST /v1/transactions|merge)",

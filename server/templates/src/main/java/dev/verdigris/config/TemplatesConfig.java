@@ -4,19 +4,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Files that the node keeps as the rows are.
+/// The templates that the node renders whenever their data changes.
 ///
-/// @param entries in the order of the file; empty if there are none
+/// @param entries the templates in configuration order; empty if there are none
 public record TemplatesConfig(List<Entry> entries) {
   public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
   public static final Duration DELAY_LEAST = Duration.ofMillis(100);
   public static final Duration DELAY_MOST = Duration.ofSeconds(2);
 
-  /// @param source the template
-  /// @param target the file it becomes
-  /// @param command what is run when the file has changed, and its arguments; empty for nothing
-  /// @param delayLeast how long nothing must have changed until the file is written
-  /// @param delayMost after which it is written although changes go on
+  /// @param source the template file
+  /// @param target the output file
+  /// @param command the program and arguments to run after the output changes; empty for none
+  /// @param delayLeast how long the data must stay unchanged before rendering
+  /// @param delayMost the maximum delay before rendering while changes continue
   public record Entry(
       Path source,
       Path target,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What can be done with arrays. A function that is handed over gets an item, and its index if it
-/// has a second parameter; one without parameters has the item as `this`.
+/// Built-in functions for arrays. A callback receives the item, and also its index if it has a
+/// second parameter. A callback without parameters accesses the item as `this`.
 final class ArrayFunctions {
   private ArrayFunctions() {}
 
@@ -145,7 +145,7 @@ final class ArrayFunctions {
     return Value.Unit.UNIT;
   }
 
-  /// Takes away the items for which a function holds, or does not.
+  /// Removes and returns the items for which the callback returns `expected`.
   private static Value taken(Invocation call, List<Value> items, boolean holds) {
     var taken = new ArrayList<Value>();
     var kept = new ArrayList<Value>();
@@ -174,7 +174,7 @@ final class ArrayFunctions {
         items.stream().map(Printing::plain).collect(Collectors.joining(separator)));
   }
 
-  /// The part that a range, or a first index and a length, name.
+  /// Returns the sublist specified by a range, or by a start index and a length.
   private static List<Value> part(Invocation call, List<Value> items) {
     int size = items.size();
     if (call.value(1) instanceof Value.Span(long from, long to)) {

@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that every script has: those for all values, for numbers and for results of
-/// queries; and those for texts, arrays and maps, which have classes of their own.
+/// Dispatches calls to built-in functions. Functions for all values, numbers and query results are
+/// defined here. Those for strings, arrays and maps have their own classes.
 final class Builtins {
-  /// What a result has in common with an array of its rows.
+  /// The array functions that also work on the rows of a query result.
   private static final Set<String> OF_ROWS =
       Set.of("map", "filter", "find", "some", "all", "reduce", "for_each");
 
   private Builtins() {}
 
-  /// @return null if there is no such function for such arguments
+  /// @return the result, or null if no function matches the name and arguments
   static @Nullable Value call(Invocation call) {
     Value general = general(call);
     if (general != null || call.arguments().isEmpty()) {
@@ -69,8 +69,8 @@ final class Builtins {
     };
   }
 
-  /// @param sign 1 for the greater, -1 for the smaller of two values. Of two kinds of numbers the
-  ///     result is a `Real`
+  /// @param sign 1 for the maximum, -1 for the minimum. If an integer and a float are compared, the
+  ///     result is a float
   private static Value better(Invocation call, int sign) {
     Value left = call.value(0);
     Value right = call.value(1);
@@ -79,7 +79,7 @@ final class Builtins {
     return isMixed && better instanceof Value.Int(long number) ? new Value.Real(number) : better;
   }
 
-  /// Options that are missing, unknown or not `true` count as not set.
+  /// Returns whether an option is `true`. A missing option or any other value counts as false.
   private static boolean isSet(Invocation call, String option) {
     return call.value(1) instanceof Value.ObjectMap(var options)
         && new Value.Bool(true).equals(options.get(option));
@@ -93,7 +93,7 @@ final class Builtins {
     }
     long step = call.integer(2);
     if (step == 0) {
-      throw call.failure("a range with steps of 0 has no end");
+      throw call.failure("the step of a range must not be 0");
     }
     var numbers = new ArrayList<Value>();
     for (long i = from; step > 0 ? i < end : i > end; i += step) {
@@ -129,14 +129,14 @@ final class Builtins {
       case "sign/1" -> new Value.Int((long) Math.signum(number));
       case "to_int/1" -> {
         if (Double.isNaN(number) || Math.abs(number) >= 0x1p63) {
-          throw call.failure(Printing.decimal(number) + " is no number of 64 bits");
+          throw call.failure(Printing.decimal(number) + " is out of range for a 64-bit integer");
         }
         yield new Value.Int((long) number);
       }
       case "to_float/1" -> new Value.Real(number);
       case "floor/1" -> new Value.Real(Math.floor(number));
       case "ceiling/1" -> new Value.Real(Math.ceil(number));
-      // Halves away from zero, unlike `Math.round`.
+      // Rounds halves away from zero, unlike `Math.round`.
       case "round/1" -> new Value.Real(Math.copySign(Math.floor(Math.abs(number) + 0.5), number));
       case "sqrt/1" -> new Value.Real(Math.sqrt(number));
       case "is_zero/1" -> new Value.Bool(number == 0);

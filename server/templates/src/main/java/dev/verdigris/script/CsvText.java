@@ -3,8 +3,8 @@ package dev.verdigris.script;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The result of a query as CSV: a line of names, then one for each row. Quotes stand where they
-/// have to. RFC 4180, but for the ends of lines, which are `\n`.
+/// Formats a query result as CSV: a header line, then one line per row. Fields are quoted only when
+/// necessary. Follows RFC 4180, except that lines end with `\n`.
 final class CsvText {
   private CsvText() {}
 
@@ -24,7 +24,7 @@ final class CsvText {
 
   private static String line(List<String> fields) {
     if (fields.size() == 1 && fields.getFirst().isEmpty()) {
-      return "\"\"\n"; // an empty line would be none
+      return "\"\"\n"; // readers would skip an empty line
     }
     return fields.stream().map(CsvText::quoted).collect(Collectors.joining(",", "", "\n"));
   }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Reads expressions: what has a value, which in Rhai are also `if`, `switch`, loops and blocks.
+/// Parses expressions. In Rhai, these include `if`, `switch`, loops and blocks.
 final class Expressions {
-  /// Words that cannot name a variable.
+  /// Keywords that cannot be used as variable names.
   static final Set<String> RESERVED =
       Set.of(
           "true",
@@ -36,7 +36,7 @@ final class Expressions {
           "export",
           "as");
 
-  /// How tightly operators hold their operands.
+  /// Operator precedence. A higher number binds more tightly.
   private static final Map<String, Integer> BINDING =
       Map.ofEntries(
           Map.entry("||", 30),
@@ -86,8 +86,7 @@ final class Expressions {
               || value instanceof Node.Property;
       if (!isPlace) {
         throw new ScriptException(
-            token.at(),
-            "nothing can be assigned to what stands" + " before '" + token.text() + "'");
+            token.at(), "the left side of '" + token.text() + "' is not assignable");
       }
       parser.take();
       String operator = token.text().substring(0, token.text().length() - 1);
@@ -126,7 +125,7 @@ final class Expressions {
           number.at().line() == token.at().line()
               && number.at().column() == token.at().column() + 1;
       if (token.isSymbol("-") && number.kind() == Kind.INTEGER && isOneToken) {
-        parser.take(); // the least number has no positive counterpart
+        parser.take(); // the minimum integer has no positive counterpart
         return parts(new Node.Literal(token.at(), integer(number, "-")));
       }
       parser.enter();
@@ -137,7 +136,7 @@ final class Expressions {
     return parts(primary());
   }
 
-  /// What stands behind a value and takes a part of it: `.name`, `.call()`, `[index]`.
+  /// Parses the postfix operators after a value: `.name`, `.call()` and `[index]`.
   private Node parts(Node begin) {
     Node value = begin;
     while (true) {
@@ -206,7 +205,7 @@ final class Expressions {
               ? Long.parseLong(sign + digits)
               : Long.parseUnsignedLong(digits.substring(2), radix) * (sign.isEmpty() ? 1 : -1));
     } catch (NumberFormatException _) {
-      throw new ScriptException(token.at(), digits + " is no whole number of 64 bits");
+      throw new ScriptException(token.at(), digits + " is not a valid 64-bit integer");
     }
   }
 
@@ -245,10 +244,10 @@ final class Expressions {
     while (!parser.skip("}")) {
       Token key = parser.take();
       if (key.kind() != Kind.NAME && key.kind() != Kind.STRING) {
-        throw new ScriptException(key.at(), "here stands " + key.described() + " instead of a key");
+        throw new ScriptException(key.at(), "expected a key but found " + key.described());
       }
       if (keys.contains(key.text())) {
-        throw new ScriptException(key.at(), "the key " + key.text() + " is there already");
+        throw new ScriptException(key.at(), "duplicate key " + key.text());
       }
       keys.add(key.text());
       parser.expect(":");
@@ -268,7 +267,7 @@ final class Expressions {
       if (part.kind() == Kind.STRING) {
         parts.add(new Node.Literal(part.at(), new Value.Text(part.text())));
       } else {
-        parts.add(parser.statementsUntilBrace(part.at())); // behind `${`
+        parts.add(parser.statementsUntilBrace(part.at())); // after `${`
       }
     }
     return new Node.Interpolated(at, parts);
@@ -293,13 +292,13 @@ final class Expressions {
       case "throw" -> new Node.Throw(at, parser.valueIfAny(at));
       case "continue" -> new Node.Continue(at);
       case String word when RESERVED.contains(word) ->
-          throw new ScriptException(at, "here stands '" + word + "' instead of a value");
+          throw new ScriptException(at, "expected a value but found '" + word + "'");
       case String name when parser.skip("(") -> new Node.Call(at, null, name, list(")"), false);
       case String name -> new Node.Variable(at, name);
     };
   }
 
-  /// What begins with `if`, `switch` or the word of a loop, which has been taken.
+  /// Parses an `if`, `switch` or loop expression whose keyword has already been consumed.
   Node controlled(Token word) {
     parser.enter();
     Position at = word.at();

@@ -2,9 +2,9 @@ package dev.verdigris.script;
 
 import org.jspecify.annotations.Nullable;
 
-/// Functions that a script can call besides its own.
+/// Host functions that a script can call in addition to its own.
 @FunctionalInterface
 public interface Functions {
-  /// @return null if there is no such function for such arguments
+  /// @return the result, or null if no function matches the name and arguments
   @Nullable Value call(Invocation call);
 }

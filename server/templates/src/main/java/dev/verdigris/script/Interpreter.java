@@ -10,18 +10,19 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a script once.
+/// Executes one run of a script.
 ///
-/// Values belong to one variable. [#evaluate] therefore gives a copy of an array or map that stands
-/// in one, and [#look] the thing itself, for who only reads it or is meant to change it.
+/// Values are not shared between variables. [#evaluate] therefore copies an array or map that it
+/// reads from a variable. [#evaluateInPlace] returns the original, for callers that only read it or
+/// intend to modify it.
 final class Interpreter {
-  /// How many calls of functions may wait for one another.
+  /// The maximum call depth.
   private static final int CALLS_MAX = 64;
 
-  /// How often it is looked whether the thread is to end.
+  /// The number of steps between checks for thread interruption.
   private static final long STEPS_PER_CHECK = 1 << 14;
 
-  /// So many characters count as one step.
+  /// The number of characters that count as one step.
   private static final int CHARS_PER_STEP = 64;
 
   private final Map<String, Value.Function> functions;
@@ -43,7 +44,7 @@ final class Interpreter {
     this.printed = printed;
   }
 
-  /// @return all that was written
+  /// @return the rendered output
   String run(Node script) {
     try {
       evaluate(script, new Scope(null));
@@ -137,7 +138,7 @@ final class Interpreter {
     };
   }
 
-  /// A value as operators take it: that of a cell rather than the cell.
+  /// Evaluates an operand, unwrapping a cell to its value.
   private Value content(Node node, Scope scope) {
     Value value = look(node, scope);
     return value instanceof Value.Cell(_, Value content) ? content : value;
@@ -199,7 +200,7 @@ final class Interpreter {
     return Value.Unit.UNIT;
   }
 
-  /// Where the value of an expression stands, so that it can be changed there.
+  /// Resolves an expression to the location of its value, so that the value can be modified there.
   private Place place(Node node, Scope scope) {
     return switch (node) {
       case Node.Variable(Position at, String name) -> {
@@ -209,7 +210,7 @@ final class Interpreter {
         }
         Value.Function function = named(name);
         if (function == null) {
-          throw new ScriptException(at, "there is no " + name);
+          throw new ScriptException(at, "undefined variable " + name);
         }
         yield new Place.Nowhere(function);
       }
@@ -268,7 +269,7 @@ final class Interpreter {
     return invoke(node.at(), node.name(), first, all);
   }
 
-  /// What `value.name(...)` calls, if it is a function of the script.
+  /// Returns the script function that `value.name(...)` calls, or null if there is none.
   private Value.@Nullable Function method(Value value, String name, int arguments) {
     if (value instanceof Value.Function function && name.equals("call")) {
       return function;
@@ -280,7 +281,7 @@ final class Interpreter {
     return functions.get(Parser.key(name, arguments));
   }
 
-  /// Calls a function in which `this` is what stands before the point.
+  /// Calls a function with `this` bound to the receiver.
   Value callOn(Place first, Value.Function method, List<Value> arguments, Position at) {
     var scope = new Scope(method.captured());
     Value before = first.value();
@@ -297,7 +298,7 @@ final class Interpreter {
     return result;
   }
 
-  /// The function of this name that has the fewest parameters; null if there is none.
+  /// Returns the function with this name that has the fewest parameters, or null if there is none.
   Value.@Nullable Function named(String name) {
     return functions.values().stream()
         .filter(known -> known.name().equals(name))
@@ -318,13 +319,13 @@ final class Interpreter {
     return fresh(result, at);
   }
 
-  /// Calls a function of the script. It gets as many of the arguments as it has parameters.
+  /// Calls a script function. Arguments beyond its parameter count are ignored.
   Value call(Position at, Value.Function function, List<Value> arguments) {
     if (arguments.size() < function.parameters().size()) {
       throw new ScriptException(
           at,
           function.name()
-              + " wants "
+              + " expects "
               + function.parameters().size()
               + " arguments, not "
               + arguments.size());
@@ -334,7 +335,7 @@ final class Interpreter {
       scope.declare(function.parameters().get(i), arguments.get(i), false);
     }
     if (calls == CALLS_MAX) {
-      throw ScriptException.atLimit(at, "more than " + CALLS_MAX + " calls in one another");
+      throw ScriptException.atLimit(at, "more than " + CALLS_MAX + " nested calls");
     }
     calls++;
     try {
@@ -399,9 +400,7 @@ final class Interpreter {
         yield cells.iterator();
       }
       case Value other ->
-          throw new ScriptException(
-              at,
-              "'for' goes over the items of something, which " + other.type() + " does not have");
+          throw new ScriptException(at, "'for' cannot iterate over " + other.type());
     };
   }
 
@@ -439,7 +438,7 @@ final class Interpreter {
     }
   }
 
-  /// A new value, which shares nothing that can change with those it was made of.
+  /// Checks the size limits and returns a deep copy that shares no mutable state with its inputs.
   private Value fresh(Value value, Position at) {
     return copy(fitting(value, at));
   }
@@ -449,7 +448,7 @@ final class Interpreter {
       case Value.Text(String text) -> {
         if (text.length() > limits.textChars()) {
           throw ScriptException.atLimit(
-              at, "a text has more than " + limits.textChars() + " characters");
+              at, "a string has more than " + limits.textChars() + " characters");
         }
         step(text.length() / CHARS_PER_STEP, at);
       }
@@ -483,7 +482,7 @@ final class Interpreter {
     steps += count;
     if (steps > limits.operations()) {
       throw ScriptException.atLimit(
-          at, "the template does not end within " + limits.operations() + " steps");
+          at, "the template did not finish within " + limits.operations() + " steps");
     }
     if (before / STEPS_PER_CHECK != steps / STEPS_PER_CHECK
         && Thread.currentThread().isInterrupted()) {
@@ -491,7 +490,7 @@ final class Interpreter {
     }
   }
 
-  /// Leaves a loop or a function.
+  /// Unwinds the stack for `break`, `continue` or `return`.
   private static final class Jump extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -512,7 +511,7 @@ final class Interpreter {
       this.at = at;
     }
 
-    /// To be asked by a loop: false if it goes on.
+    /// Returns true for `break` and false for `continue`, and rethrows a `return`. Called by loops.
     boolean endsLoop() {
       if (kind == Kind.RETURN) {
         throw this;
@@ -521,7 +520,7 @@ final class Interpreter {
     }
 
     ScriptException outsideOfLoop() {
-      return new ScriptException(at, "no loop is around it");
+      return new ScriptException(at, "'break' or 'continue' outside a loop");
     }
   }
 }

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The call of a function that is not the script's own. What stands before the point, as in
-/// `text.len()`, is the first argument.
+/// A call to a built-in or host function. In a method call such as `text.len()`, the receiver is
+/// the first argument.
 public final class Invocation {
   private final Position at;
   private final String name;
@@ -33,7 +33,7 @@ public final class Invocation {
     return at;
   }
 
-  /// The name and how many arguments there are: `replace/3`.
+  /// Returns the name and argument count, such as `replace/3`.
   String signature() {
     return Parser.key(name, arguments.size());
   }
@@ -42,7 +42,7 @@ public final class Invocation {
     return arguments.get(argument);
   }
 
-  /// An argument that must be a text, or a character.
+  /// Returns an argument that must be a string or a character.
   public String text(int argument) {
     return switch (value(argument)) {
       case Value.Text(String text) -> text;
@@ -55,11 +55,11 @@ public final class Invocation {
     if (value(argument) instanceof Value.Int(long number)) {
       return number;
     }
-    throw wrong(argument, "a whole number", value(argument));
+    throw wrong(argument, "an integer", value(argument));
   }
 
-  /// An argument that says how many, or where, within something that is `size` long. Below 0 it
-  /// counts from the end.
+  /// Returns an argument as an index or count, clamped to `size`. A negative value counts from the
+  /// end.
   int position(int argument, int size) {
     long number = integer(argument);
     return Math.clamp(number < 0 ? number + size : number, 0, size);
@@ -72,22 +72,22 @@ public final class Invocation {
     throw wrong(argument, "a function", value(argument));
   }
 
-  /// Calls a function of the script with as many of the arguments as it has parameters.
+  /// Calls a script function. Arguments beyond its parameter count are ignored.
   Value call(Value.Function function, Value... values) {
     return script.call(at, function, Arrays.stream(values).map(script::copy).toList());
   }
 
-  /// Calls a function of the script in which `this` is an item of the first argument, which it
-  /// may change.
+  /// Calls a script function with `this` bound to an item of the receiver, which the function may
+  /// modify.
   Value callOn(int item, Value.Function function, Value... values) {
     return script.callOn(new Part(first, new Value.Int(item), at), function, List.of(values), at);
   }
 
-  /// The function of the script that has this name.
+  /// Returns the script function with the given name.
   Value functionNamed(String wanted) {
     Value.Function function = script.named(wanted);
     if (function == null) {
-      throw failure("there is no function " + wanted);
+      throw failure("undefined function " + wanted);
     }
     return function;
   }
@@ -100,14 +100,14 @@ public final class Invocation {
     return Operators.compare(left, right, at);
   }
 
-  /// Puts a value in the place of the first argument.
+  /// Replaces the value of the receiver.
   Value change(Value changed) {
     requireChangeable();
     first.put(changed);
     return changed;
   }
 
-  /// Puts the third argument where the second says, within the first.
+  /// Implements `receiver.set(index, value)`.
   Value setPart() {
     requireChangeable();
     new Part(first, value(1), at).put(value(2));
@@ -124,7 +124,7 @@ public final class Invocation {
     return script.limits().textChars();
   }
 
-  /// @throws ScriptException if no array may have so many
+  /// @throws ScriptException if the count exceeds the array size limit
   void requireItems(int items) {
     script.requireItems(items, at);
   }
@@ -133,25 +133,25 @@ public final class Invocation {
     script.print(line);
   }
 
-  /// What to throw if the function cannot do what it should.
+  /// Creates the exception to throw when the function fails.
   public ScriptException failure(String message) {
     return new ScriptException(at, message);
   }
 
-  /// As [#failure], but for what the script may not catch.
+  /// Like [#failure], but the script cannot catch the exception.
   public ScriptException atLimit(String message) {
     return ScriptException.atLimit(at, message);
   }
 
   ScriptException unknown() {
     return failure(
-        "there is no function "
+        "undefined function "
             + name
             + arguments.stream().map(Value::type).collect(Collectors.joining(", ", "(", ")")));
   }
 
   private ScriptException wrong(int argument, String wanted, Value found) {
     return failure(
-        name + " wants " + wanted + " as argument " + (argument + 1) + ", not " + found.type());
+        name + " expects " + wanted + " as argument " + (argument + 1) + ", not " + found.type());
   }
 }

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Values as JSON, laid out as Corrosion's templates have it.
+/// Formats values as JSON in the same layout as Corrosion's templates.
 final class JsonText {
-  /// Above the one, and below the other, numbers have an exponent.
+  /// Numbers whose magnitude is outside these bounds are written with an exponent.
   private static final double NATURAL_MAX = Math.nextDown(1e16);
 
   private static final double NATURAL_MIN = 1e-5;
@@ -25,8 +25,8 @@ final class JsonText {
     this.hasBareRows = hasBareRows;
   }
 
-  /// @param isPretty whether each value has a line of its own, indented by two spaces
-  /// @param hasBareRows whether rows are arrays of values rather than objects
+  /// @param isPretty whether to put each value on its own line, indented by two spaces
+  /// @param rowsAsArrays whether to write rows as arrays of values instead of objects
   static String of(Value value, boolean isPretty, boolean hasBareRows) {
     var text = new JsonText(isPretty, hasBareRows);
     text.write(value);

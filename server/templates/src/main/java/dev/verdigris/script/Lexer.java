@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/// Takes a template apart: text, and the tokens of the code in its tags.
+/// Splits a template into literal text and the tokens of the code in its tags.
 ///
-/// Code stands between `<%` or `<%=` and `%>`. A newline right behind a tag without `=` belongs to
-/// the tag, unless nothing else stands between it and the next one.
+/// Code is enclosed by `<%` or `<%=` and `%>`. A newline directly after a tag without `=` is
+/// dropped, unless it is the only text before the next tag.
 final class Lexer {
-  /// Longer ones first, so that the first that fits is the one that is meant.
+  /// Ordered by decreasing length, so that the first match is the longest.
   private static final List<String> SYMBOLS =
       List.of(
           "..=", "**=", "<<=", ">>=", "#{", "=>", "==", "!=", "<=", ">=", "&&", "||", "??", "?.",
@@ -83,7 +83,7 @@ final class Lexer {
     at = end;
   }
 
-  /// Up to the end of the tag; or, of code within a string, up to the brace that ends it.
+  /// Tokenizes code up to the end of the tag or, inside a string, up to the closing brace.
   private void code(int begin, boolean inString) {
     int braces = 0;
     while (true) {
@@ -111,7 +111,7 @@ final class Lexer {
       if (Character.isWhitespace(text.charAt(at))) {
         at++;
       } else if (text.startsWith("//", at)) {
-        // The end of the tag ends the comment as well.
+        // The end of the tag also ends the comment.
         while (at < text.length() && text.charAt(at) != '\n' && !text.startsWith(CLOSE, at)) {
           at++;
         }
@@ -123,7 +123,7 @@ final class Lexer {
     }
   }
 
-  /// Comments nest, and may hide tags and the text between them.
+  /// Skips a block comment. Comments can nest, and can span tags and the text between them.
   private void skipComment(int begin) {
     int first = at;
     int depth = 0;
@@ -154,7 +154,8 @@ final class Lexer {
       int begin = at++;
       String content = quoted('\'', begin);
       if (content.codePointCount(0, content.length()) != 1) {
-        throw failure(begin, "between ' and ' stands one character; a string takes \"");
+        throw failure(
+            begin, "a character literal must contain exactly one character; use \" for a string");
       }
       add(Kind.CHARACTER, content, begin);
     } else if (c == '`') {
@@ -164,7 +165,7 @@ final class Lexer {
           SYMBOLS.stream()
               .filter(known -> text.startsWith(known, at))
               .findFirst()
-              .orElseThrow(() -> failure(at, "'" + c + "' means nothing here"));
+              .orElseThrow(() -> failure(at, "unexpected character '" + c + "'"));
       add(Kind.SYMBOL, symbol, at);
       at += symbol.length();
     }
@@ -213,7 +214,7 @@ final class Lexer {
     return c >= '0' && c <= '9';
   }
 
-  /// The content of a string, behind its first quote, with its escapes resolved.
+  /// Reads a string after its opening quote and resolves its escape sequences.
   private String quoted(char quote, int begin) {
     var content = new StringBuilder();
     while (true) {
@@ -242,12 +243,12 @@ final class Lexer {
       case 'x' -> content.appendCodePoint(hex(2));
       case 'u' -> content.appendCodePoint(hex(4));
       case 'U' -> content.appendCodePoint(hex(8));
-      case '\n' -> { // the string goes on where the next line begins to say something
+      case '\n' -> { // line continuation: skips the next line's leading whitespace
         while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
           at++;
         }
       }
-      default -> throw failure(at - 2, "there is no escape '\\" + c + "'");
+      default -> throw failure(at - 2, "unknown escape sequence '\\" + c + "'");
     }
   }
 
@@ -257,12 +258,16 @@ final class Lexer {
     String number = text.substring(begin, at);
     if (!number.matches("[0-9A-Fa-f]{" + digits + "}")
         || Long.parseLong(number, 16) > Character.MAX_CODE_POINT) {
-      throw failure(begin - 2, "the escape wants " + digits + " hexadecimal digits of a character");
+      throw failure(
+          begin - 2,
+          "the escape sequence needs "
+              + digits
+              + " hexadecimal digits that form a valid code point");
     }
     return Integer.parseInt(number, 16);
   }
 
-  /// A string in back-ticks: as it stands, but for `${code}`.
+  /// Reads a backtick string, which is literal except for `${code}`.
   private void interpolated() {
     int begin = at;
     add(Kind.SYMBOL, "`", at++);

@@ -1,13 +1,13 @@
 package dev.verdigris.script;
 
-/// What one run of a script may take, so that a mistake in it does not take the process along.
+/// Resource limits for one run of a script, so that a faulty script cannot take down the process.
 ///
-/// @param operations steps, of which long texts and lists take more than one
-/// @param outputChars of all that is written
-/// @param textChars of one text
-/// @param items of one array or map
+/// @param operations the maximum number of steps; long strings and arrays count as several steps
+/// @param outputChars the maximum length of the output
+/// @param textChars the maximum length of one string
+/// @param items the maximum size of one array or map
 public record Limits(long operations, int outputChars, int textChars, int items) {
-  /// Some seconds of work, and files of up to 64 MiB.
+  /// Allows a few seconds of CPU time and files of up to 64 MiB.
   public static final Limits DEFAULT =
       new Limits(100_000_000, 64 * 1024 * 1024, 16 * 1024 * 1024, 1_000_000);
 }

@@ -3,7 +3,7 @@ package dev.verdigris.script;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What can be done with object maps.
+/// Built-in functions for object maps.
 final class MapFunctions {
   private MapFunctions() {}
 

@@ -3,7 +3,7 @@ package dev.verdigris.script;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a script that can be run; all of them have a value, many only `()`.
+/// A node of the syntax tree. Every node evaluates to a value, which for many is `()`.
 sealed interface Node {
   Position at();
 
@@ -15,7 +15,7 @@ sealed interface Node {
 
   record Literal(Position at, Value value) implements Node {}
 
-  /// A string in back-ticks; its value is that of its parts, one behind the other.
+  /// A backtick string, whose value is the concatenation of its parts.
   record Interpolated(Position at, List<Node> parts) implements Node {}
 
   record ArrayOf(Position at, List<Node> items) implements Node {}
@@ -26,14 +26,14 @@ sealed interface Node {
 
   record Variable(Position at, String name) implements Node {}
 
-  /// @param isSafe whether it is `()` if `target` is: `?.`
+  /// @param isSafe whether the operator is `?.`, which yields `()` if `target` is `()`
   record Property(Position at, Node target, String name, boolean isSafe) implements Node {}
 
-  /// @param isSafe whether it is `()` if `target` is: `?[`
+  /// @param isSafe whether the operator is `?[`, which yields `()` if `target` is `()`
   record Index(Position at, Node target, Node index, boolean isSafe) implements Node {}
 
-  /// @param target what stands before the point; null of a function that is called by itself
-  /// @param isSafe whether it is `()` if `target` is: `?.`
+  /// @param target the receiver of a method call; null for a plain function call
+  /// @param isSafe whether the operator is `?.`, which yields `()` if `target` is `()`
   record Call(Position at, @Nullable Node target, String name, List<Node> arguments, boolean isSafe)
       implements Node {}
 
@@ -43,28 +43,28 @@ sealed interface Node {
 
   record Let(Position at, String name, Node value, boolean isConstant) implements Node {}
 
-  /// @param operator that of `+=` and its like; null of a mere `=`
+  /// @param operator the operator of a compound assignment such as `+=`; null for `=`
   record Assign(Position at, Node target, @Nullable String operator, Node value) implements Node {}
 
   record Block(Position at, List<Node> statements) implements Node {}
 
   record If(Position at, Node condition, Node then, Node otherwise) implements Node {}
 
-  /// `while`, `loop` and `do`.
+  /// A `while`, `loop` or `do` loop.
   ///
-  /// @param isAsked whether to go on before the first turn as well
-  /// @param goesOnIf what the condition has to be
+  /// @param testsFirst whether the condition is also tested before the first iteration
+  /// @param continuesIf the value of the condition for which the loop continues
   record Loop(Position at, Node condition, boolean isAsked, boolean goesOnIf, Node body)
       implements Node {}
 
-  /// @param counter the variable that counts the turns from 0, if there is one
+  /// @param counter the variable that counts iterations from 0; null if there is none
   record For(Position at, String name, @Nullable String counter, Node items, Node body)
       implements Node {}
 
   record Switch(Position at, Node subject, List<Case> cases) implements Node {}
 
-  /// @param choices any of which fits; none of `_`
-  /// @param condition that must hold as well; null if there is none
+  /// @param patterns the alternatives, any of which may match; empty for `_`
+  /// @param condition the guard, which must also be true; null if there is none
   record Case(List<Node> choices, @Nullable Node condition, Node value) {}
 
   record Break(Position at, Node value) implements Node {}
@@ -75,6 +75,6 @@ sealed interface Node {
 
   record Throw(Position at, Node value) implements Node {}
 
-  /// @param name of the variable that tells the handler what was thrown, if there is one
+  /// @param name the variable that receives the thrown value; null if there is none
   record Try(Position at, Node body, @Nullable String name, Node handler) implements Node {}
 }

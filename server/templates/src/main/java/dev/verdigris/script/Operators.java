@@ -6,11 +6,11 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/// What operators make of two values. Whole numbers have 64 bits and never overflow in silence.
+/// Implements the operators. Integers have 64 bits, and an overflow is an error.
 final class Operators {
   private Operators() {}
 
-  /// All but `&&`, `||` and `??`, which may leave their right side alone.
+  /// Applies any binary operator except the short-circuiting `&&`, `||` and `??`.
   static Value binary(String operator, Value left, Value right, Position at) {
     return switch (operator) {
       case "==" -> new Value.Bool(isEqual(left, right));
@@ -33,8 +33,9 @@ final class Operators {
     };
   }
 
-  /// Values of different types differ, except that numbers are compared by what they are worth, a
-  /// character is a text, and `true` is the 1 that a database has for it.
+  /// Values of different types are unequal, with three exceptions: numbers are compared
+  /// numerically, a character equals the same one-character string, and booleans equal SQLite's 1
+  /// and 0.
   static boolean isEqual(Value left, Value right) {
     if (left instanceof Value.Array(var some) && right instanceof Value.Array(var others)) {
       return some.size() == others.size()
@@ -55,13 +56,13 @@ final class Operators {
         || left instanceof Value.Bool && right instanceof Value.Bool;
   }
 
-  /// `()` comes first; what cannot be compared is an error.
+  /// Compares two values. `()` sorts first, and incomparable types are an error.
   static int compare(Value left, Value right, Position at) {
     if (left == Value.Unit.UNIT || right == Value.Unit.UNIT) {
       return Boolean.compare(left != Value.Unit.UNIT, right != Value.Unit.UNIT);
     }
     if (!isOrdered(left, right)) {
-      throw new ScriptException(at, left.type() + " and " + right.type() + " have no order");
+      throw new ScriptException(at, "cannot compare " + left.type() + " with " + right.type());
     }
     return order(left, right);
   }
@@ -71,7 +72,7 @@ final class Operators {
       return Long.compare(one, other);
     }
     if (isNumber(left)) {
-      // 0.0 and -0.0 are the same number.
+      // Adding 0.0 makes -0.0 equal to 0.0.
       return Double.compare(real(left) + 0.0, real(right) + 0.0);
     }
     if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
@@ -94,15 +95,15 @@ final class Operators {
         : number instanceof Value.Real(double real, _) ? real : Double.NaN;
   }
 
-  /// Whether a condition holds. A database has 0 and 1 for `false` and `true`, and NULL does not
-  /// hold.
+  /// Converts a condition to a boolean. As in SQLite, 0 and NULL are false and other integers are
+  /// true.
   static boolean truth(Value value, Position at) {
     return switch (value) {
       case Value.Bool(boolean truth) -> truth;
       case Value.Int(long number) -> number != 0;
       case Value.Unit _ -> false;
       case Value other ->
-          throw new ScriptException(at, "a condition is true or false, not " + other.type());
+          throw new ScriptException(at, "a condition must be a boolean, not " + other.type());
     };
   }
 
@@ -187,7 +188,7 @@ final class Operators {
 
   private static long power(long base, long exponent) {
     if (exponent < 0) {
-      throw new ArithmeticException("a whole number has no power below 0");
+      throw new ArithmeticException("negative exponent");
     }
     long power = 1;
     long square = base;
@@ -213,17 +214,17 @@ final class Operators {
     };
   }
 
-  /// @throws ScriptException if it takes more than 64 bits, or divides by zero
+  /// @throws ScriptException on 64-bit overflow or division by zero
   static long whole(Position at, LongSupplier computation) {
     try {
       return computation.getAsLong();
     } catch (ArithmeticException impossible) {
-      throw new ScriptException(at, "no whole number: " + impossible.getMessage());
+      throw new ScriptException(at, "integer arithmetic failed: " + impossible.getMessage());
     }
   }
 
   private static ScriptException unfit(String operator, Value left, Value right, Position at) {
     return new ScriptException(
-        at, "'" + operator + "' does not go with " + left.type() + " and " + right.type());
+        at, "'" + operator + "' cannot be applied to " + left.type() + " and " + right.type());
   }
 }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Makes statements of tokens; [Expressions] reads what they are made of.
+/// Parses tokens into statements. [ExpressionParser] parses the expressions in them.
 final class Parser {
-  /// How deep parts may stand in one another.
+  /// The maximum nesting depth of blocks and expressions.
   static final int DEPTH_MAX = 100;
 
   private static final Set<String> BLOCKS = Set.of("if", "for", "while", "loop", "switch", "try");
@@ -25,7 +25,7 @@ final class Parser {
     this.tokens = tokens;
   }
 
-  /// The whole template.
+  /// Parses the whole template.
   Block script() {
     Position at = peek().at();
     var statements = new ArrayList<Node>();
@@ -35,12 +35,12 @@ final class Parser {
     return new Block(at, statements);
   }
 
-  /// The functions that were met, by [#key].
+  /// Returns the parsed function definitions, indexed by [#key].
   Map<String, Value.Function> functions() {
     return functions;
   }
 
-  /// Functions of one name differ in how many arguments they take.
+  /// Returns the key of a function. Functions are overloaded by their parameter count.
   static String key(String name, int parameters) {
     return name + "/" + parameters;
   }
@@ -83,15 +83,14 @@ final class Parser {
 
   ScriptException unexpected(String wanted) {
     return new ScriptException(
-        peek().at(), "here stands " + peek().described() + " instead of " + wanted);
+        peek().at(), "expected " + wanted + " but found " + peek().described());
   }
 
-  /// To be called before what may hold its like; [#leave] after it.
+  /// Must be called before parsing a construct that can nest, with [#leave] called afterwards.
   void enter() {
     depth++;
     if (depth > DEPTH_MAX) {
-      throw new ScriptException(
-          peek().at(), "more than " + DEPTH_MAX + " expressions in one another");
+      throw new ScriptException(peek().at(), "more than " + DEPTH_MAX + " nested expressions");
     }
   }
 
@@ -103,7 +102,8 @@ final class Parser {
     return statementsUntilBrace(expect("{").at());
   }
 
-  /// What stands between a brace, which has been taken, and its counterpart.
+  /// Parses the statements between an opening brace, which was already consumed, and its closing
+  /// brace.
   Block statementsUntilBrace(Position at) {
     enter();
     var statements = new ArrayList<Node>();
@@ -137,7 +137,7 @@ final class Parser {
     } else if (first.isName("fn") || first.isName("private")) {
       skipName("private");
       if (!isOutermost) {
-        throw new ScriptException(first.at(), "a function stands outside of all blocks");
+        throw new ScriptException(first.at(), "functions must be defined at the top level");
       }
       function();
     } else {
@@ -163,17 +163,17 @@ final class Parser {
     var function = new Value.Function(name, parameters, block(), null);
     if (functions.putIfAbsent(key(name, parameters.size()), function) != null) {
       throw new ScriptException(
-          at, "there are two functions " + name + " with " + parameters.size() + " parameters");
+          at, "duplicate function " + name + " with " + parameters.size() + " parameters");
     }
   }
 
-  /// Names up to and with `end`.
+  /// Parses parameter names up to and including `end`.
   List<String> parameters(String end) {
     var parameters = new ArrayList<String>();
     while (!skip(end)) {
       String name = name("a parameter");
       if (parameters.contains(name)) {
-        throw new ScriptException(peek().at(), "there are two parameters " + name);
+        throw new ScriptException(peek().at(), "duplicate parameter " + name);
       }
       parameters.add(name);
       if (!peek().isSymbol(end)) {
@@ -201,10 +201,11 @@ final class Parser {
         }
         case "import", "export" ->
             throw new ScriptException(
-                at, "'" + first.text() + "' is not there: a template sees no other file");
+                at,
+                "'" + first.text() + "' is not supported: a template cannot access other files");
         default -> {
           if (BLOCKS.contains(first.text())) {
-            return expressions.controlled(take()); // and no operator behind it
+            return expressions.controlled(take()); // no operator may follow
           }
         }
       }
@@ -212,7 +213,7 @@ final class Parser {
     return first.isSymbol("{") ? block() : expressions.read();
   }
 
-  /// `for x in items { }` and `for (x, i) in items { }`.
+  /// Parses `for x in items { }` or `for (x, i) in items { }`.
   Node loopOver() {
     Position at = take().at();
     boolean counts = skip("(");
@@ -243,7 +244,7 @@ final class Parser {
     return new Node.Try(at, body, name, block());
   }
 
-  /// `break`, `return` and `throw` may have a value.
+  /// Parses the optional value of `break`, `return` or `throw`.
   Node valueIfAny(Position at) {
     Token end = peek();
     boolean isOver =
@@ -260,7 +261,7 @@ final class Parser {
     return new Node.Literal(at, Value.Unit.UNIT);
   }
 
-  /// What stands behind the next token; the last one if there is no more.
+  /// Returns the token after the next one, or the last token at the end of the input.
   Token second() {
     return tokens.get(Math.min(next + 1, tokens.size() - 1));
   }

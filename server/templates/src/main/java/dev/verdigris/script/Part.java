@@ -1,8 +1,8 @@
 package dev.verdigris.script;
 
-/// A part of an array, a map, a row, a text or a result.
+/// The location of an element in an array, map, row, string or query result.
 ///
-/// @param index a number, or the name of a field or column
+/// @param index an integer, or the name of a field or column
 record Part(Place whole, Value index, Position at) implements Place {
   @Override
   public Value value() {
@@ -20,7 +20,7 @@ record Part(Place whole, Value index, Position at) implements Place {
           new Value.Row(columns, rows.get(position(rows.size())));
       case Value.Text(String text) -> new Value.Letter(text.codePointAt(offset(text)));
       case Value.Blob(byte[] bytes) -> new Value.Int(bytes[position(bytes.length)] & 0xff);
-      case Value other -> throw new ScriptException(at, other.type() + " has no parts");
+      case Value other -> throw new ScriptException(at, other.type() + " cannot be indexed");
     };
   }
 
@@ -37,7 +37,7 @@ record Part(Place whole, Value index, Position at) implements Place {
                 text.substring(0, offset) + Printing.plain(changed) + text.substring(end)));
       }
       case Value other ->
-          throw new ScriptException(at, "parts of " + other.type() + " cannot be changed");
+          throw new ScriptException(at, "elements of " + other.type() + " cannot be changed");
     }
   }
 
@@ -50,21 +50,21 @@ record Part(Place whole, Value index, Position at) implements Place {
     return text.offsetByCodePoints(0, position(text.codePointCount(0, text.length())));
   }
 
-  /// Below 0 it counts from the end.
+  /// Returns the index as a position. A negative index counts from the end.
   private int position(int size) {
     if (!(index instanceof Value.Int(long number))) {
-      throw new ScriptException(at, "an index is a whole number, not " + index.type());
+      throw new ScriptException(at, "the index must be an integer, not " + index.type());
     }
     long position = number < 0 ? number + size : number;
     if (position < 0 || position >= size) {
-      throw new ScriptException(at, "there is no item " + number + " among " + size);
+      throw new ScriptException(at, "index " + number + " is out of bounds for length " + size);
     }
     return (int) position;
   }
 
   private String name() {
     if (!(index instanceof Value.Text(String name))) {
-      throw new ScriptException(at, "the index is a name, not " + index.type());
+      throw new ScriptException(at, "the index must be a string, not " + index.type());
     }
     return name;
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.script;
 
-/// Where a value stands while a script changes it: a variable, or a part of one.
+/// An assignable location: a variable or one of its elements.
 interface Place {
   Value value();
 
@@ -8,11 +8,11 @@ interface Place {
 
   boolean isConstant();
 
-  /// A value that stands nowhere: what becomes of it is lost.
+  /// A temporary value. Assignments to it are discarded.
   record Nowhere(Value value) implements Place {
     @Override
     public void put(Value changed) {
-      // Nobody could read it.
+      // The script has no way to read the new value.
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.verdigris.script;
 
-/// A place in a template, both counted from 1.
+/// A position in a template. Lines and columns start at 1.
 public record Position(int line, int column) {
   @Override
   public String toString() {

@@ -4,22 +4,22 @@ import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 
-/// Values as text, in the forms that Rhai gives them.
+/// Formats values as Rhai does.
 final class Printing {
-  /// Above the one, and below the other, Rhai writes numbers with an exponent. It has both with
-  /// the precision of a `float`.
+  /// Rhai uses an exponent for numbers whose magnitude is outside these bounds, which it defines
+  /// with `float` precision.
   private static final double NATURAL_MAX = 1e13f;
 
   private static final double NATURAL_MIN = 1e-13f;
 
-  /// The same within arrays and maps, where Rust decides it.
+  /// The bounds inside arrays and maps, where Rust's debug format applies.
   private static final double INSIDE_MAX = Math.nextDown(1e16);
 
   private static final double INSIDE_MIN = 1e-4;
 
   private Printing() {}
 
-  /// As `<%= %>` writes it.
+  /// Formats a value as `<%= %>` outputs it.
   static String plain(Value value) {
     return switch (value) {
       case Value.Unit _ -> "";
@@ -41,7 +41,7 @@ final class Printing {
     };
   }
 
-  /// As it stands within an array or a map.
+  /// Formats a value as it appears inside an array or map.
   static String inside(Value value) {
     return switch (value) {
       case Value.Unit _ -> "()";
@@ -91,9 +91,9 @@ final class Printing {
     return quoted.append(quote).toString();
   }
 
-  /// With a point or an exponent, so that it cannot be taken for a whole number.
+  /// Formats a float with a decimal point or an exponent, to distinguish it from an integer.
   ///
-  /// @param least below which it has an exponent, as it has above `greatest`
+  /// @param least magnitudes below this bound or above `greatest` use an exponent
   static String withPoint(double number, double least, double greatest) {
     if (!Double.isFinite(number)) {
       return decimal(number);
@@ -106,7 +106,7 @@ final class Printing {
     return text.indexOf('.') < 0 ? text + ".0" : text;
   }
 
-  /// The fewest digits that mean this number, and never an exponent.
+  /// Returns the shortest decimal that identifies the number, without an exponent.
   static String decimal(double number) {
     if (Double.isNaN(number)) {
       return "NaN";
@@ -115,12 +115,12 @@ final class Printing {
       return number > 0 ? "inf" : "-inf";
     }
     if (number == 0) {
-      return "0"; // and never "-0"
+      return "0"; // never "-0"
     }
     return new BigDecimal(Double.toString(number)).stripTrailingZeros().toPlainString();
   }
 
-  /// One digit, the others behind a point, and the exponent: `1.5e300`.
+  /// Formats a number in scientific notation, such as `1.5e300`.
   private static String withExponent(double number) {
     BigDecimal exact = new BigDecimal(Double.toString(number)).stripTrailingZeros();
     String digits = exact.unscaledValue().abs().toString();

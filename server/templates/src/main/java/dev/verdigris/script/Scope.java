@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The variables of a block, which hide those of the same names around it.
+/// The variables of a block, which shadow those of the same name in enclosing blocks.
 final class Scope {
   private final @Nullable Scope outer;
   private final Map<String, Variable> variables = new HashMap<>();
@@ -27,7 +27,7 @@ final class Scope {
     return null;
   }
 
-  /// A name and what it stands for at the moment.
+  /// A variable and its current value.
   static final class Variable implements Place {
     private final boolean isConstant;
     private Value value;

@@ -3,7 +3,7 @@ package dev.verdigris.script;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A template that was understood, and can be run any number of times.
+/// A parsed template, which can be run any number of times.
 public final class Script {
   private final Node body;
   private final Map<String, Value.Function> functions;
@@ -13,17 +13,17 @@ public final class Script {
     this.functions = functions;
   }
 
-  /// @throws ScriptException if the template makes no sense
+  /// @throws ScriptException if the template has a syntax error
   public static Script parse(String template) {
     var parser = new Parser(Lexer.read(template));
     return new Script(parser.script(), Map.copyOf(parser.functions()));
   }
 
-  /// Runs the template; it sees nothing but what `functions` give it.
+  /// Runs the template, which can access only what `functions` provide.
   ///
-  /// @param printed is given what `print` prints
-  /// @return all that it writes
-  /// @throws ScriptException if it fails, or meets a limit
+  /// @param printSink receives the output of `print`
+  /// @return the rendered output
+  /// @throws ScriptException if the script fails or exceeds a limit
   public String run(Functions functions, Limits limits, Consumer<String> printed) {
     return new Interpreter(this.functions, functions, limits, printed).run(body);
   }

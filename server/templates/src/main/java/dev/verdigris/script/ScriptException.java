@@ -1,6 +1,6 @@
 package dev.verdigris.script;
 
-/// A template that makes no sense, or failed while it ran.
+/// Thrown when a template has a syntax error or fails at run time.
 public final class ScriptException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -19,12 +19,12 @@ public final class ScriptException extends RuntimeException {
     this.isFinal = isFinal;
   }
 
-  /// What `throw` throws.
+  /// Creates the exception for a `throw` statement.
   static ScriptException of(Position at, Value thrown) {
     return new ScriptException(at, Printing.plain(thrown), thrown, false);
   }
 
-  /// One that no `catch` of the script gets.
+  /// Creates an exception that the script cannot catch.
   static ScriptException atLimit(Position at, String message) {
     return new ScriptException(at, message, new Value.Text(message), true);
   }

@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What can be done with texts. Positions count characters, not `char`.
+/// Built-in functions for strings. Positions count code points, not UTF-16 units.
 ///
-/// Differs from Rhai: what changes a text in place also returns it, so that `name.trim()` can be
-/// written where Rhai prints nothing.
+/// Unlike in Rhai, a function that modifies a string in place also returns it, so `name.trim()`
+/// produces output where Rhai would print nothing.
 final class TextFunctions {
   private TextFunctions() {}
 
@@ -67,7 +67,8 @@ final class TextFunctions {
     return result == null ? null : call.change(new Value.Text(result));
   }
 
-  /// Below 0 it counts from the end; `()` where there is none.
+  /// Returns the character at an index, or `()` if it is out of bounds. A negative index counts
+  /// from the end.
   private static Value character(String text, long index) {
     int characters = text.codePointCount(0, text.length());
     long position = index < 0 ? index + characters : index;
@@ -76,7 +77,7 @@ final class TextFunctions {
         : new Value.Letter(text.codePointAt(text.offsetByCodePoints(0, (int) position)));
   }
 
-  /// Takes away the last character, or as many as are asked for.
+  /// Removes and returns the last character, or the requested number of characters.
   private static Value popped(Invocation call, String text) {
     int characters = text.codePointCount(0, text.length());
     boolean isOne = call.arguments().size() == 1;
@@ -92,7 +93,7 @@ final class TextFunctions {
     return new Value.Int(found < 0 ? -1 : text.codePointCount(0, found));
   }
 
-  /// Where in `text` the character stands whose number is an argument.
+  /// Converts an argument that is a code point index to an offset in `text`.
   private static int offset(Invocation call, int argument, String text) {
     return text.offsetByCodePoints(
         0, call.position(argument, text.codePointCount(0, text.length())));
@@ -122,7 +123,7 @@ final class TextFunctions {
     }
     String[] parts = text.split(Pattern.quote(call.text(1)), -1);
     return texts(
-        call.text(1).isEmpty() // Rust finds nothing before the first character, too
+        call.text(1).isEmpty() // Rust also matches the empty string before the first character
             ? Stream.concat(Stream.of(""), Arrays.stream(parts)).toArray(String[]::new)
             : parts);
   }
@@ -140,7 +141,7 @@ final class TextFunctions {
   private static int radix(Invocation call) {
     long radix = call.integer(1);
     if (radix < Character.MIN_RADIX || radix > Character.MAX_RADIX) {
-      throw call.failure("there are no digits to the base " + radix);
+      throw call.failure("the radix must be between 2 and 36, not " + radix);
     }
     return (int) radix;
   }
@@ -149,7 +150,7 @@ final class TextFunctions {
     try {
       return new Value.Int(Long.parseLong(text.strip(), radix));
     } catch (NumberFormatException _) {
-      throw call.failure("'" + text + "' is no whole number");
+      throw call.failure("'" + text + "' is not an integer");
     }
   }
 
@@ -157,7 +158,7 @@ final class TextFunctions {
     try {
       return new Value.Real(Double.parseDouble(text.strip()));
     } catch (NumberFormatException _) {
-      throw call.failure("'" + text + "' is no number");
+      throw call.failure("'" + text + "' is not a number");
     }
   }
 
@@ -165,7 +166,7 @@ final class TextFunctions {
     String filler = call.text(2);
     long wanted = call.integer(1);
     if (wanted > call.textCharsMax()) {
-      throw call.failure("a text of " + wanted + " characters is too long");
+      throw call.failure("a string of " + wanted + " characters is too long");
     }
     var padded = new StringBuilder(text);
     int missing = (int) wanted - text.codePointCount(0, text.length());

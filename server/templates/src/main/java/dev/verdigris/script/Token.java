@@ -1,9 +1,10 @@
 package dev.verdigris.script;
 
-/// The smallest part of a template that means something.
+/// A lexical token of a template.
 ///
-/// @param text the symbol, the name, the text, or the digits
-/// @param beginsTag whether a tag began or ended just before it, which ends a statement as `;` does
+/// @param text the symbol, name, string content or digits
+/// @param atTagBoundary whether a tag opened or closed just before the token, which ends a
+///     statement like `;`
 record Token(Kind kind, String text, Position at, boolean beginsTag) {
   enum Kind {
     /// Text outside tags.
@@ -29,7 +30,7 @@ record Token(Kind kind, String text, Position at, boolean beginsTag) {
     return kind == Kind.NAME && text.equals(name);
   }
 
-  /// As errors name it.
+  /// Describes the token for an error message.
   String described() {
     return switch (kind) {
       case LITERAL -> "text";

@@ -9,10 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a script computes with. An [Array] and an [ObjectMap] can change, and belong to one
-/// variable or one other value at a time: reading a variable copies them, as Rhai does.
+/// A script value. [Array] and [ObjectMap] are mutable and have one owner at a time, either a
+/// variable or another value. Reading a variable copies them, as in Rhai.
 public sealed interface Value {
-  /// Nothing: `()`, and a NULL of the database.
+  /// The unit value `()`, which also represents SQL NULL.
   enum Unit implements Value {
     UNIT
   }
@@ -21,14 +21,15 @@ public sealed interface Value {
 
   record Int(long value) implements Value {}
 
-  /// @param isPlain whether it came from the database and is written as such: `1`, not `1.0`
+  /// @param isFromDatabase whether the value came from a query, in which case it prints as `1`
+  ///     instead of `1.0`
   record Real(double value, boolean isPlain) implements Value {
     public Real(double value) {
       this(value, false);
     }
   }
 
-  /// One character, which may take two `char`.
+  /// One Unicode code point.
   record Letter(int codePoint) implements Value {
     @Override
     public String text() {
@@ -38,7 +39,7 @@ public sealed interface Value {
 
   record Text(String value) implements Value {}
 
-  /// Bytes, which nothing changes.
+  /// An immutable byte array.
   record Blob(byte[] bytes) implements Value {
     @Override
     public boolean equals(@Nullable Object other) {
@@ -57,23 +58,23 @@ public sealed interface Value {
     }
   }
 
-  /// What Rhai calls an object map; its keys are sorted.
+  /// A Rhai object map, with sorted keys.
   record ObjectMap(SortedMap<String, Value> fields) implements Value {
     static ObjectMap of(Map<String, Value> fields) {
       return new ObjectMap(new TreeMap<>(fields));
     }
   }
 
-  /// The whole numbers from `from` up to, and not including, `end`.
+  /// The integers from `from` (inclusive) to `end` (exclusive).
   record Span(long from, long end) implements Value {}
 
-  /// A function of the script, or a closure.
+  /// A script function or closure.
   ///
-  /// @param captured the variables around a closure; null for a function, which sees none
+  /// @param captured the enclosing scope of a closure; null for a function, which captures nothing
   record Function(String name, List<String> parameters, Node body, @Nullable Scope captured)
       implements Value {}
 
-  /// The rows of a query, with the names of their columns.
+  /// A query result: column names and rows.
   record Table(List<String> columns, List<List<Value>> rows) implements Value {
     public Table {
       columns = List.copyOf(columns);
@@ -84,15 +85,15 @@ public sealed interface Value {
   /// One row of a [Table].
   record Row(List<String> columns, List<Value> values) implements Value {}
 
-  /// A value of a row with the name of its column.
+  /// A value in a row, together with its column name.
   record Cell(String column, Value content) implements Value {}
 
-  /// As `<%= %>` writes it.
+  /// Returns the value as `<%= %>` outputs it.
   default String text() {
     return Printing.plain(this);
   }
 
-  /// As `type_of` names it.
+  /// Returns the type name that `type_of` reports.
   default String type() {
     return switch (this) {
       case Unit _ -> "()";

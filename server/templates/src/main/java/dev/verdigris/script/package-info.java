@@ -1,11 +1,9 @@
-/// The language of templates: text with tags, whose code is a subset of Rhai.
+/// The template language: text with tags that contain a subset of Rhai. Scripts have no access to
+/// files, processes, clocks or randomness. The package `dev.verdigris.templates` supplies the rows
+/// and writes the output. Start with `Script.parse`, then `Interpreter`.
 ///
-/// - Not here: where rows come from and where the text goes (`verdigris.templates`); files,
-///   processes, clocks and chance, which no script can reach.
-/// - Imports: nothing of ours. Imported by: templates.
-/// - Thread: a `Script` may be shared; each run belongs to one thread.
-/// - Start at: `Script.parse`, then `Interpreter`.
-/// - Sources: the Rhai book for what an expression means; `docs/templates.md` for what differs.
+/// A `Script` can be shared between threads, and each run is confined to one thread. Rhai's
+/// documentation defines the semantics, and `docs/guides/templates.md` lists the differences.
 @NullMarked
 package dev.verdigris.script;
 

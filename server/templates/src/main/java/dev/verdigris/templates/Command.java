@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Runs the command of a template, which has our output streams and no input.
+/// Runs a template's command. The command inherits this process's output streams and has no input.
 final class Command {
-  /// Tell it what it is run for.
+  /// Environment variables that pass the template and output paths to the command.
   static final String SOURCE_VARIABLE = "VERDIGRIS_TEMPLATE";
 
   static final String TARGET_VARIABLE = "VERDIGRIS_TARGET";
 
-  /// How long a command that is told to end may take for it.
+  /// How long a command may take to exit after it was asked to terminate.
   private static final long GRACE_SECONDS = 5;
 
   private Command() {}
@@ -39,7 +39,7 @@ final class Command {
     return new CommandEnd.TimedOut(limit);
   }
 
-  /// With all that it has started.
+  /// Terminates the process and all its descendants.
   private static void end(Process process) throws InterruptedException {
     var all = Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
     all.forEach(ProcessHandle::destroy);

@@ -2,18 +2,18 @@ package dev.verdigris.templates;
 
 import java.time.Duration;
 
-/// How a command ended that was run for a file.
+/// The outcome of a template's command.
 public sealed interface CommandEnd {
-  /// None was to be run.
+  /// No command had to run.
   record None() implements CommandEnd {}
 
-  /// @param status 0 if all went well
+  /// @param status the exit status; 0 for success
   record Exited(int status) implements CommandEnd {}
 
-  /// It was still running after `limit`, and was ended.
+  /// The command was terminated because it was still running after `limit`.
   record TimedOut(Duration limit) implements CommandEnd {}
 
-  /// There is no such program, or it may not be run.
+  /// The program does not exist or is not executable.
   record NotStarted(String reason) implements CommandEnd {}
 
   default boolean isWell() {
@@ -24,13 +24,13 @@ public sealed interface CommandEnd {
     };
   }
 
-  /// For people, behind the words "the command".
+  /// Describes the outcome as a phrase that follows the words "the command".
   default String described() {
     return switch (this) {
       case None _ -> "was not needed";
       case Exited(int status) -> "ended with exit status " + status;
       case TimedOut(Duration limit) ->
-          "ran for more than " + limit.toSeconds() + " s and was ended";
+          "ran for more than " + limit.toSeconds() + " s and was terminated";
       case NotStarted(String reason) -> "could not be started: " + reason;
     };
   }

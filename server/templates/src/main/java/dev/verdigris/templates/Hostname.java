@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The name of this machine.
+/// Determines the host name.
 final class Hostname {
   private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
 
@@ -16,7 +16,7 @@ final class Hostname {
     try {
       return Files.readString(KERNEL).strip();
     } catch (IOException _) {
-      // Not Linux. Elsewhere Java has to ask for the address as well, which may take a while.
+      // Not Linux. The fallback also resolves the address, which can be slow.
       try {
         return InetAddress.getLocalHost().getHostName();
       } catch (UnknownHostException _) {

@@ -5,15 +5,16 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Keeps the file of one template as the rows and the template are, for as long as it runs.
+/// Keeps a template's output file up to date as its rows and its source file change.
 ///
-/// What goes wrong leaves the last good file in place, and is tried again until it goes well: a
-/// node that is away, a template that makes no sense, a disk that is full, a command that fails.
+/// After a failure, the last good file stays in place and the rendering is retried until it
+/// succeeds. This covers an unreachable node, an invalid template, a full disk and a failing
+/// command.
 public final class LiveTemplate implements AutoCloseable {
-  /// How often it is looked whether the template has changed.
+  /// The interval at which the template file is checked for changes.
   private static final Duration LOOK = Duration.ofMillis(500);
 
-  /// How often queries are asked whose changes nobody tells.
+  /// The interval at which queries that cannot be watched are run again.
   static final Duration REPEAT = Duration.ofMinutes(1);
 
   private final Template template;
@@ -26,7 +27,7 @@ public final class LiveTemplate implements AutoCloseable {
   private boolean hasBegun;
   private long lookedAt;
 
-  /// @param commandLimit after which the command of the template is ended
+  /// @param commandTimeout the time after which the template's command is terminated
   public LiveTemplate(
       Template template,
       QuerySource node,
@@ -42,13 +43,13 @@ public final class LiveTemplate implements AutoCloseable {
     this.pace = new RenderDebouncer(delays, RandomGenerator.getDefault());
   }
 
-  /// Returns when the thread is interrupted; then nothing is followed any more.
+  /// Runs until the thread is interrupted, then closes all subscriptions.
   public void run() {
     try (this) {
       while (true) {
         long wait = step(System.nanoTime());
         if (news.tryAcquire(wait, TimeUnit.NANOSECONDS)) {
-          news.release(); // for the step, which takes them all
+          news.release(); // restores the permit for the next step, which drains them all
         }
       }
     } catch (InterruptedException _) {
@@ -56,14 +57,14 @@ public final class LiveTemplate implements AutoCloseable {
     }
   }
 
-  /// Does what is due. For who has a clock of its own; all others call [#run].
+  /// Performs any work that is due. Intended for callers with their own clock; others use [#run].
   ///
-  /// @param now of a monotonic clock, in nanoseconds
-  /// @return how long nothing is to be done, if no row changes
+  /// @param now a monotonic time in nanoseconds
+  /// @return the nanoseconds until the next step, unless a row changes first
   public long step(long now) throws InterruptedException {
     boolean hasNews = news.drainPermits() > 0;
     if (followed.takeLost()) {
-      pace.failed(now); // not at once: the node may give it up again
+      pace.failed(now); // backs off, because the node may drop the query again
     } else if (hasNews || looksAnew(now)) {
       pace.changed(now);
     }
@@ -82,7 +83,7 @@ public final class LiveTemplate implements AutoCloseable {
     return source.haveCome();
   }
 
-  /// How many live queries tell of changes.
+  /// Returns the number of live queries that are being watched.
   public int followed() {
     return followed.count();
   }
@@ -105,11 +106,11 @@ public final class LiveTemplate implements AutoCloseable {
       listener.rendered(template, rendering);
     } catch (TemplateException failure) {
       if (Thread.currentThread().isInterrupted()) {
-        throw new InterruptedException(); // it failed because it is to end
+        throw new InterruptedException(); // the failure was caused by the interrupt
       }
       listener.failed(template, String.valueOf(failure.getMessage()), pace.failed(now));
     } catch (RuntimeException bug) {
-      // Nobody else is to suffer from it: other templates, or the node this may run in.
+      // A bug must not affect other templates or the node that this template may run in.
       listener.failed(
           template, template.source() + ": this is a bug in verdigris: " + bug, pace.failed(now));
     }

@@ -3,10 +3,10 @@ package dev.verdigris.templates;
 import java.time.Duration;
 import java.util.List;
 
-/// Keeps the files of several templates, with a thread for each: one that waits for its node or its
-/// command does not hold up the others.
+/// Runs several live templates, each on its own thread, so that one waiting for its node or command
+/// does not delay the others.
 public final class LiveTemplates implements AutoCloseable {
-  /// How long a template that waits for something may take to end.
+  /// How long to wait for blocked templates to stop.
   private static final Duration END = Duration.ofSeconds(5);
 
   private final List<Thread> threads;
@@ -15,7 +15,7 @@ public final class LiveTemplates implements AutoCloseable {
     this.threads = threads;
   }
 
-  /// Begins at once.
+  /// Starts a thread for each template.
   public static LiveTemplates start(List<LiveTemplate> templates) {
     return new LiveTemplates(
         templates.stream()
@@ -23,14 +23,14 @@ public final class LiveTemplates implements AutoCloseable {
             .toList());
   }
 
-  /// Returns only when the thread is interrupted.
+  /// Blocks until the calling thread is interrupted.
   public void await() throws InterruptedException {
     for (Thread thread : threads) {
       thread.join();
     }
   }
 
-  /// Files that are being written are written whole, or not at all.
+  /// Stops all templates. A file that is being written is replaced completely or not at all.
   @Override
   public void close() {
     threads.forEach(Thread::interrupt);

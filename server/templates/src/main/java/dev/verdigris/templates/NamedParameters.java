@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Turns `:name`, `@name` and `$name` in SQL into numbered parameters, which is all that the client
-/// sends.
+/// Rewrites `:name`, `@name` and `$name` in SQL as numbered parameters, the only kind that the
+/// client sends.
 final class NamedParameters {
-  /// What a parameter is not to be looked for in: texts, quoted names, comments; then a
-  /// parameter.
+  /// Matches the tokens that cannot contain a parameter (strings, quoted identifiers and comments),
+  /// or a parameter in group 1.
   private static final Pattern PART =
       Pattern.compile(
           """
@@ -22,7 +22,8 @@ final class NamedParameters {
 
   private NamedParameters() {}
 
-  /// @param values by name, with or without the sign before it; a name without a value is NULL
+  /// @param values the values by name, with or without the prefix character; a name without a value
+  ///     binds NULL
   static Statement bind(String sql, Map<String, @Nullable Object> values) {
     var names = new ArrayList<String>();
     String numbered =

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The file that a template becomes. Who reads it sees the old or the new content and nothing
-/// between, also after a power failure.
+/// The output file of a template. It is replaced atomically: readers see either the old or the new
+/// content, even after a power failure.
 final class OutputFile {
   private static final FileAttribute<?>[] PRIVATE = {
     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
@@ -31,20 +31,20 @@ final class OutputFile {
     this.named = named;
   }
 
-  /// Where the content stays that was there before. Its name begins with a dot, so that programs
-  /// which read all files of a folder do not read it as well.
+  /// Returns the path at which the previous content is kept. The name starts with a dot, so that
+  /// programs that load every file in the directory skip it.
   Path previous() throws IOException {
     return beside(file(), ".previous");
   }
 
-  /// Writes the content, if it is another one than there is.
+  /// Writes the content if it differs from the current content.
   ///
-  /// @param keepsPrevious whether what is there now can be had back from [#previous]
-  /// @return whether it was another one
+  /// @param keepsPrevious whether to save the current content at [#previous]
+  /// @return whether the content differed
   boolean write(byte[] content, boolean keepsPrevious) throws IOException {
     Path file = file();
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      Files.write(file, content, StandardOpenOption.WRITE); // a pipe, or a terminal
+      Files.write(file, content, StandardOpenOption.WRITE); // a pipe or a terminal
       return true;
     }
     boolean isThere = Files.exists(file);
@@ -62,8 +62,9 @@ final class OutputFile {
           StandardCopyOption.REPLACE_EXISTING,
           StandardCopyOption.COPY_ATTRIBUTES);
     }
-    // Another process may write the same file. What one leaves that is killed is found again
-    // by the next of its number, which in a container is always 1.
+    // The process ID keeps the name unique if another process writes the same file. A file left by
+    // a killed process is removed by the next process with that ID, which in a container is always
+    // 1.
     Path next = beside(file, "." + ProcessHandle.current().pid() + ".new");
     Files.deleteIfExists(next);
     try {
@@ -78,7 +79,7 @@ final class OutputFile {
     return true;
   }
 
-  /// The file itself if the name is that of a link, so that the link stays one.
+  /// Resolves a symbolic link to its target, so that the link is preserved.
   private Path file() throws IOException {
     if (Files.exists(named)) {
       return Files.isRegularFile(named) ? named.toRealPath() : named;
@@ -92,10 +93,10 @@ final class OutputFile {
     return file.resolveSibling("." + file.getFileName() + end);
   }
 
-  /// @param like whose owner and mode the file gets; null for those of any new file
+  /// @param original the owner and mode to apply; null for the defaults of a new file
   private static void write(Path file, byte[] content, @Nullable PosixFileAttributes like)
       throws IOException {
-    // Nobody may read it before it has the mode that it is to have.
+    // The file must stay private until it has its final mode.
     FileAttribute<?>[] mode = like == null ? new FileAttribute<?>[0] : PRIVATE;
     try (var out =
         FileChannel.open(
@@ -123,13 +124,13 @@ final class OutputFile {
       }
     } catch (FileSystemException _) {
       throw new IOException(
-          "the file belongs to "
+          "the file is owned by "
               + like.owner().getName()
               + ":"
               + like.group().getName()
-              + ", to whom "
+              + ", and user "
               + own.owner().getName()
-              + " cannot give another one; give it to "
+              + " cannot assign that owner to its replacement; change the file's owner to "
               + own.owner().getName());
     }
     view.setPermissions(like.permissions());

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a template knows of the world: `sql` and `hostname`. For one rendering, within which a
-/// query that is asked twice has one answer.
+/// Provides the host functions `sql` and `hostname` for one rendering. A query that is repeated
+/// within the rendering returns the same result.
 final class Queries implements Functions {
   private static final int CELLS_MAX = 5_000_000;
 
@@ -26,14 +26,14 @@ final class Queries implements Functions {
   private final Map<Statement, Value> answers = new HashMap<>();
   private int cells;
 
-  /// @param before is told of each query before it is sent
+  /// @param beforeQuery called with each query before it is sent
   Queries(QuerySource node, String hostname, Consumer<Statement> before) {
     this.node = node;
     this.hostname = hostname;
     this.before = before;
   }
 
-  /// All that was asked, in order.
+  /// Returns the queries that were executed, in order.
   Set<Statement> asked() {
     return asked;
   }
@@ -78,8 +78,9 @@ final class Queries implements Functions {
     };
   }
 
-  /// A query that makes no sense is an error of the script, which it may catch. A node that does
-  /// not answer is none: what the script would write then would not be what the data says.
+  /// Runs a query. An invalid query is a script error, which the script can catch. An unavailable
+  /// node is not catchable, because the script would then render output that does not reflect the
+  /// data.
   private Value answer(Invocation call, Statement query) {
     Value known = answers.get(query);
     if (known != null) {
@@ -119,7 +120,7 @@ final class Queries implements Functions {
     public void row(List<@Nullable Object> values) {
       cells += values.size();
       if (cells > CELLS_MAX) {
-        throw call.atLimit("the queries have more than " + CELLS_MAX + " values");
+        throw call.atLimit("the queries returned more than " + CELLS_MAX + " values");
       }
       rows.add(values.stream().map(Queries::value).toList());
     }

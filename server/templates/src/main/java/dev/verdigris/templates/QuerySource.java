@@ -10,7 +10,7 @@ public interface QuerySource {
     /// Calls `onChange` whenever the result has changed or may have changed. Returns when the watch
     /// is closed.
     ///
-    /// @throws QueryException if the node has given up the query
+    /// @throws QueryException if the node has dropped the query
     void listen(Runnable onChange);
 
     /// Ends the watch. May be called on any thread.

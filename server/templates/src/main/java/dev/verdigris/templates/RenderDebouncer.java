@@ -3,9 +3,8 @@ package dev.verdigris.templates;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// Decides when a template is rendered: when changes have settled, and after a failure again and
-/// again, ever more rarely. Does nothing itself; times are those of one monotonic clock, in
-/// nanoseconds.
+/// Decides when to render a template: after changes have settled, and with exponential backoff
+/// after a failure. It only computes times, which are nanoseconds on one monotonic clock.
 final class RenderDebouncer {
   static final Duration RETRY_FIRST = Duration.ofSeconds(1);
   static final Duration RETRY_LONGEST = Duration.ofMinutes(1);
@@ -24,13 +23,13 @@ final class RenderDebouncer {
     this.random = random;
   }
 
-  /// Something that the file shows has changed.
+  /// Records a change to the template or its data.
   void changed(long now) {
     firstChange = firstChange == NEVER ? now : firstChange;
     lastChange = now;
   }
 
-  /// How long there is to wait; 0 or less if it is time.
+  /// Returns the time until the next rendering; 0 or less if it is due.
   long waitNanos(long now) {
     long settled =
         lastChange == NEVER
@@ -41,7 +40,7 @@ final class RenderDebouncer {
     return Math.min(settled, again == NEVER ? NEVER : again - now);
   }
 
-  /// The template is being rendered: what changes from now on is new.
+  /// Records the start of a rendering. Later changes require another rendering.
   void began() {
     firstChange = NEVER;
     lastChange = NEVER;
@@ -52,16 +51,16 @@ final class RenderDebouncer {
     retryNanos = RETRY_FIRST.toNanos();
   }
 
-  /// @return when the next try is, if nothing changes before
+  /// @return the delay before the retry, unless something changes first
   Duration failed(long now) {
-    // By chance, so that all who wait for one node do not come at once.
+    // The jitter keeps templates that wait for the same node from retrying simultaneously.
     long pause = retryNanos / 2 + random.nextLong(retryNanos / 2);
     retryNanos = Math.min(2 * retryNanos, RETRY_LONGEST.toNanos());
     again = now + pause;
     return Duration.ofNanos(pause);
   }
 
-  /// Renders again after a while at the latest, as nobody tells of changes.
+  /// Schedules a rendering after at most `pause`, for data whose changes are not reported.
   void repeat(long now, Duration pause) {
     again = Math.min(again, now + pause.toNanos());
   }

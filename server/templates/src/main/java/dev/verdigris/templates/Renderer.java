@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Makes the file of one template, as often as it is asked to.
+/// Renders one template to its output file on demand.
 public final class Renderer {
   private final Template template;
   private final QuerySource node;
@@ -21,8 +21,8 @@ public final class Renderer {
   private final String hostname = Hostname.read();
   private CommandEnd lastCommand = new CommandEnd.None();
 
-  /// @param commandLimit after which the command is ended
-  /// @param printed is given what the template prints with `print`
+  /// @param commandTimeout the time after which the command is terminated
+  /// @param printSink receives the output of `print`
   public Renderer(
       Template template, QuerySource node, Duration commandLimit, Consumer<String> printed) {
     this.template = template;
@@ -32,16 +32,16 @@ public final class Renderer {
     this.output = new OutputFile(template.target());
   }
 
-  /// Runs the template, writes its file if it is another one than there is, and runs the command
-  /// if so, or if it failed the last time.
+  /// Runs the template and writes the file if its content has changed. Then runs the command if the
+  /// file was written or the command failed last time.
   ///
-  /// @throws TemplateException if the file is as it was, since the template fails, the node does
-  ///     not answer, or the file cannot be written
+  /// @throws TemplateException if the template fails, the node does not respond or the file cannot
+  ///     be written; the file is unchanged
   public Rendering render() throws TemplateException, InterruptedException {
     return render(_ -> {});
   }
 
-  /// @param before is told of each query before it is sent
+  /// @param beforeQuery called with each query before it is sent
   Rendering render(Consumer<Statement> before) throws TemplateException, InterruptedException {
     Path source = template.source();
     var queries = new Queries(node, hostname, before);
@@ -60,7 +60,7 @@ public final class Renderer {
     }
     boolean isWritten;
     try {
-      // What a command refused is not worth having back.
+      // Content that the command rejected is not kept as the previous version.
       isWritten = output.write(content, lastCommand.isWell());
     } catch (IOException failure) {
       throw new TemplateException(template.target(), failure);
@@ -73,7 +73,8 @@ public final class Renderer {
     return new Rendering(isWritten, content.length, command, queries.asked());
   }
 
-  /// Editors may begin a file with a byte-order mark, which who reads ours would stumble over.
+  /// Strips the byte order mark that some editors add, which would confuse programs that read the
+  /// output.
   private static String withoutMark(String text) {
     return text.startsWith("\ufeff") ? text.substring(1) : text;
   }

@@ -3,11 +3,11 @@ package dev.verdigris.templates;
 import dev.verdigris.client.Statement;
 import java.util.Set;
 
-/// What became of a template.
+/// The result of rendering a template.
 ///
-/// @param isWritten whether the file has got another content; if not, it was left alone
-/// @param bytes of the file
-/// @param queries whose rows it shows
+/// @param isWritten whether the content changed; if not, the file was not touched
+/// @param bytes the size of the file
+/// @param queries the queries that the template executed
 public record Rendering(boolean isWritten, int bytes, CommandEnd command, Set<Statement> queries) {
   public Rendering {
     queries = Set.copyOf(queries);

@@ -7,12 +7,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import org.jspecify.annotations.Nullable;
 
-/// Tells that a template has changed on disk, once it was the same for a whole look.
+/// Detects changes to a template file, and reports one once the file has been stable for a full
+/// poll interval.
 ///
-/// It is looked at by its name, so that a file which is replaced is seen, also if it is reached
-/// through links, as in Kubernetes, or lies on another machine.
+/// The file is polled by path. This also detects a replaced file, a file reached through symbolic
+/// links (as in Kubernetes) and a file on a network file system.
 final class SourceChanges {
-  /// @param identity tells a file from another that took its place
+  /// @param identity distinguishes a file from one that replaced it
   private record Stamp(FileTime modified, long bytes, @Nullable Object identity) {
     static final Stamp NONE = new Stamp(FileTime.fromMillis(0), 0, null);
   }
@@ -25,13 +26,13 @@ final class SourceChanges {
     this.file = file;
   }
 
-  /// To be called before the file is read: what it is then needs not be told.
+  /// Must be called before the file is read, so that its current state is not reported as a change.
   void isRead() {
     told = stamp();
     seen = told;
   }
 
-  /// Looks at the file. To be called at even intervals.
+  /// Polls the file and returns whether it has changed. Must be called at regular intervals.
   boolean haveCome() {
     Stamp now = stamp();
     boolean come = !now.equals(told) && now.equals(seen);
@@ -42,7 +43,7 @@ final class SourceChanges {
     return come;
   }
 
-  /// What cannot be seen is as if it were not there.
+  /// Treats an inaccessible file as missing.
   private Stamp stamp() {
     try {
       var attributes = Files.readAttributes(file, BasicFileAttributes.class);

@@ -3,17 +3,16 @@ package dev.verdigris.templates;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What is rendered, and where to.
+/// A template and its destination.
 ///
-/// @param source the template
-/// @param target the file that it becomes
-/// @param command the program, and its arguments, that is run when the file has changed; empty for
-///     none
+/// @param source the template file
+/// @param target the output file
+/// @param command the program and arguments to run after the output changes; empty for none
 public record Template(Path source, Path target, List<String> command) {
   public Template {
     command = List.copyOf(command);
     if (source.toString().isEmpty() || target.toString().isEmpty()) {
-      throw new IllegalArgumentException("a template has a source and a target");
+      throw new IllegalArgumentException("a template requires a source and a target");
     }
   }
 }

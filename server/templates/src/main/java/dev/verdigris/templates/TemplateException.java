@@ -8,7 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// A template was not rendered, and its file is as it was.
+/// Thrown when a template could not be rendered. Its output file is unchanged.
 public final class TemplateException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -23,8 +23,8 @@ public final class TemplateException extends Exception {
   TemplateException(Path file, IOException failure) {
     super(
         switch (failure) {
-          case NoSuchFileException absent -> "there is no " + absent.getFile();
-          case AccessDeniedException denied -> "no permission for " + denied.getFile();
+          case NoSuchFileException absent -> "no such file: " + absent.getFile();
+          case AccessDeniedException denied -> "permission denied: " + denied.getFile();
           case CharacterCodingException _ -> file + " is not UTF-8";
           case FileSystemException named -> String.valueOf(named.getMessage());
           default -> file + ": " + failure.getMessage();

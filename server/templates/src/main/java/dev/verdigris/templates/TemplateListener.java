@@ -2,16 +2,16 @@ package dev.verdigris.templates;
 
 import java.time.Duration;
 
-/// Is told what becomes of templates, on the threads that render them.
+/// Receives the results of rendering. Called on the threads that render the templates.
 public interface TemplateListener {
-  /// The file shows the rows there are.
+  /// Called when the output file is up to date.
   void rendered(Template template, Rendering rendering);
 
-  /// The file is as it was.
+  /// Called when rendering has failed. The output file is unchanged.
   ///
-  /// @param retryIn when the next try is, if nothing changes before
+  /// @param retryIn the delay before the retry, unless something changes first
   void failed(Template template, String reason, Duration retryIn);
 
-  /// What the template prints with `print`.
+  /// Called with each line that the template passes to `print`.
   void printed(Template template, String line);
 }

@@ -5,12 +5,13 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The live queries of one template, which only tell that something has changed: the rows are asked
-/// for anew, in the order that the query has.
+/// The live queries of one template. They only signal changes: each rendering runs the queries
+/// again, to get the rows in query order.
 ///
-/// For the thread that renders; the queries are heard by a virtual thread each.
+/// Confined to the rendering thread. Each subscription is read by its own virtual thread.
 final class TemplateSubscriptions implements AutoCloseable {
-  /// A connection each. A template with a query in a loop may have more.
+  /// Each subscription may need its own connection. A template that queries in a loop can exceed
+  /// this limit.
   static final int QUERIES_MAX = 200;
 
   private final QuerySource node;
@@ -19,21 +20,21 @@ final class TemplateSubscriptions implements AutoCloseable {
   private volatile boolean hasLost;
   private boolean isIncomplete;
 
-  /// @param changed is called by any thread
+  /// @param onChange may be called on any thread
   TemplateSubscriptions(QuerySource node, Runnable changed) {
     this.node = node;
     this.changed = changed;
   }
 
-  /// A rendering begins, which will name all its queries.
+  /// Marks the start of a rendering, which will subscribe to each of its queries.
   void begin() {
     isIncomplete = false;
   }
 
-  /// Tells from now on when the result of `query` changes. To be called before its rows are asked
-  /// for, so that no change comes between.
+  /// Subscribes to changes in the result of `query`. Must be called before the query is run, so
+  /// that no change is missed.
   ///
-  /// @throws QueryException if the node does not answer
+  /// @throws QueryException if the node does not respond
   void follow(Statement query) {
     if (queries.containsKey(query)) {
       return;
@@ -49,11 +50,11 @@ final class TemplateSubscriptions implements AutoCloseable {
       if (!refusal.isInvalidQuery()) {
         throw refusal;
       }
-      isIncomplete = true; // it can be asked, but not followed
+      isIncomplete = true; // the query can be run but not watched
       return;
     }
     queries.put(query, watch);
-    Thread.ofVirtual().name("followed-query").start(() -> listen(watch));
+    Thread.ofVirtual().name("template-subscription").start(() -> listen(watch));
   }
 
   private void listen(QuerySource.Watch watch) {
@@ -66,20 +67,20 @@ final class TemplateSubscriptions implements AutoCloseable {
     }
   }
 
-  /// Whether the node has given up a query since this was last asked; the next rendering follows
-  /// it again.
+  /// Returns whether the node has dropped a subscription since the last call. The next rendering
+  /// subscribes again.
   boolean takeLost() {
     boolean lost = hasLost;
     hasLost = false;
     return lost;
   }
 
-  /// Whether there are queries whose changes nobody tells.
+  /// Returns whether some queries are not being watched.
   boolean isIncomplete() {
     return isIncomplete;
   }
 
-  /// Lets go of all queries but these.
+  /// Closes the subscriptions of all queries except the given ones.
   void keepOnly(Collection<Statement> asked) {
     queries
         .entrySet()

@@ -1,12 +1,10 @@
-/// Files that are made of a template and the rows of a node, and the commands that take them over.
+/// Renders files from templates and a node's rows, and runs a command after each change. The
+/// template language is in `dev.verdigris.script`. Start with `LiveTemplate.step`, then
+/// `Renderer.render`.
 ///
-/// - Not here: the language (`verdigris.script`); reading options and configuration (`cli`,
-///   `agent`).
-/// - Imports: client, script. Imported by: agent, cli.
-/// - Thread: one for each template, which waits for the node, the disk and the command; a virtual
-///   one for each live query.
-/// - Start at: `LiveTemplate.step`, then `Renderer.render`.
-/// - Sources: `docs/templates.md`; rename(2) and fsync(2) for what a crash leaves behind.
+/// Each template has one thread, which blocks on the node, the disk and the command. Each live
+/// query has a virtual thread. See `docs/guides/templates.md`, and rename(2) and fsync(2) for the
+/// crash guarantees.
 @NullMarked
 package dev.verdigris.templates;
 

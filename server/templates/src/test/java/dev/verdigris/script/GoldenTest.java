@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each template has its text beside it, which was written by hand from the rules.
+/// Compares each template's output with an expected file that was derived from the rules, not
+/// recorded.
 class GoldenTest {
   private static final Value.Table TASKS =
       new Value.Table(
@@ -45,7 +46,7 @@ class GoldenTest {
     assertThat(text).isEqualTo(read(name + ".txt"));
   }
 
-  /// Any other failure would escape here.
+  /// Any exception other than ScriptException fails the test.
   @ParameterizedTest
   @ValueSource(strings = {"checklist", "pretty", "cells"})
   void aTemplateThatIsCutOffAnywhereIsRunOrRefused(String name) throws IOException {

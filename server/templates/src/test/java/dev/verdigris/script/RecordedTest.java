@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What Rhai 1.22.2 and rhai-tpl 0.1.2, with which Corrosion renders, made of the same templates.
-/// `server/templates/recorder` records it.
+/// Compares the output with that of Rhai 1.22.2 and rhai-tpl 0.1.2, which Corrosion uses.
+/// `server/templates/recorder` records the expected output.
 class RecordedTest {
   private static List<String> lines() throws IOException {
     try (var in =

@@ -17,29 +17,29 @@ class ScriptFailureTest {
           """
           ab\\n  <% let ==> 2:3: the tag is not closed
           <% if true { %>x ==> 1:12: '{' is not closed
-          <%= 1; %> ==> 1:6: here stands ';' instead of '%>'
-          <%= %> ==> 1:5: here stands '%>' instead of a value
-          <% let a = 1 let b = 2 %> ==> 1:14: here stands 'let' instead of ';'
-          é\\n<%= 1 + foo %> ==> 2:9: there is no foo
-          <%= foo(1, "a") %> ==> 1:5: there is no function foo(i64, string)
+          <%= 1; %> ==> 1:6: expected '%>' but found ';'
+          <%= %> ==> 1:5: expected a value but found '%>'
+          <% let a = 1 let b = 2 %> ==> 1:14: expected ';' but found 'let'
+          é\\n<%= 1 + foo %> ==> 2:9: undefined variable foo
+          <%= foo(1, "a") %> ==> 1:5: undefined function foo(i64, string)
           <%= "a %> ==> 1:5: the string is not closed
-          <%= "\\\\q" %> ==> 1:6: there is no escape '\\q'
-          <%= [1][1] %> ==> 1:8: there is no item 1 among 1
-          <%= 1 / 0 %> ==> 1:7: no whole number: / by zero
-          <%= 9223372036854775807 + 1 %> ==> 1:25: no whole number: long overflow
-          <%= 1 - "a" %> ==> 1:7: '-' does not go with i64 and string
-          <%= 99999999999999999999 %> ==> 1:5: 99999999999999999999 is no whole number of 64 bits
+          <%= "\\\\q" %> ==> 1:6: unknown escape sequence '\\q'
+          <%= [1][1] %> ==> 1:8: index 1 is out of bounds for length 1
+          <%= 1 / 0 %> ==> 1:7: integer arithmetic failed: / by zero
+          <%= 9223372036854775807 + 1 %> ==> 1:25: integer arithmetic failed: long overflow
+          <%= 1 - "a" %> ==> 1:7: '-' cannot be applied to i64 and string
+          <%= 99999999999999999999 %> ==> 1:5: 99999999999999999999 is not a valid 64-bit integer
           <% const A = [1]; A.push(2) %> ==> 1:21: a constant cannot be changed
           <% const A = 1; A = 2 %> ==> 1:19: a constant cannot be changed
-          <% if "a" { } %> ==> 1:7: a condition is true or false, not string
-          <% break %> ==> 1:4: no loop is around it
-          <% import "x" as x; %> ==> 1:4: 'import' is not there: a template sees no other file
+          <% if "a" { } %> ==> 1:7: a condition must be a boolean, not string
+          <% break %> ==> 1:4: 'break' or 'continue' outside a loop
+          <% import "x" as x; %> ==> 1:4: 'import' is not supported: a template cannot access other files
           <% throw "why" %> ==> 1:4: why
-          <% fn f() { f() } f() %> ==> 1:13: more than 64 calls in one another
-          <% loop { } %> ==> the template does not end within 10000 steps
-          <% let s = "ab"; loop { s += s } %> ==> a text has more than 1000 characters
+          <% fn f() { f() } f() %> ==> 1:13: more than 64 nested calls
+          <% loop { } %> ==> the template did not finish within 10000 steps
+          <% let s = "ab"; loop { s += s } %> ==> a string has more than 1000 characters
           <% let a = []; loop { a.push(1) } %> ==> an array has more than 100 items
-          <% try { loop { } } catch { } %> ==> the template does not end within 10000 steps
+          <% try { loop { } } catch { } %> ==> the template did not finish within 10000 steps
           <% loop { %>text<% } %> ==> more than 1000 characters were written
           """)
   void errorsTellWhereAndWhy(String template, String message) {
@@ -55,7 +55,7 @@ class ScriptFailureTest {
   void whatIsNestedTooDeeplyIsRefusedRatherThanRead() {
     assertThatThrownBy(() -> Script.parse("<%= " + "(".repeat(10_000) + " %>"))
         .isInstanceOf(ScriptException.class)
-        .hasMessageContaining("more than 100 expressions in one another");
+        .hasMessageContaining("more than 100 nested expressions");
   }
 
   @Test

@@ -33,7 +33,7 @@ class CommandTest {
 
   @Test
   void theCommandIsToldWhatItIsRunFor() throws Exception {
-    Path told = folder.resolve("told");
+    Path told = folder.resolve("environment");
 
     run(
         LONG,

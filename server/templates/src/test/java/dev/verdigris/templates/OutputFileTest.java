@@ -61,7 +61,7 @@ class OutputFileTest {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-r----x");
     assertThat(Files.readAttributes(file, BasicFileAttributes.class).fileKey())
-        .as("who has it open goes on reading the old one")
+        .as("readers with the file open keep the old content")
         .isNotEqualTo(identity);
     assertThat(names()).containsExactly(".x.conf.previous", "x.conf");
     assertThat(new OutputFile(file).previous()).hasContent("old");

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Of templates that ask nothing, and so need no node.
+/// Uses templates without queries, which need no node.
 class RendererTest {
   @TempDir private Path folder;
 

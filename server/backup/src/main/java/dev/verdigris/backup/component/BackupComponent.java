@@ -53,11 +53,11 @@ final class BackupComponent implements Component<BackupConfig> {
     return List.of(
         Metric.gauge(
             "verdigris_backup_age_seconds",
-            "Since the latest backup was made; NaN if none is known.",
+            "Age of the latest backup; NaN if no backup is known.",
             this::ageSeconds),
         Metric.gauge(
             "verdigris_backup_failing",
-            "1 if the last backup failed, else 0.",
+            "1 if the last backup failed, otherwise 0.",
             () -> isFailing() ? 1 : 0));
   }
 

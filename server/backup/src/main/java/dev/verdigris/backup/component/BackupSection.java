@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// `[backup]`: snapshots that the node makes by itself.
+/// The `[backup]` configuration section, which schedules automatic backups.
 public final class BackupSection implements ComponentType<BackupConfig> {
   private static final long YEAR_SECONDS = 31_536_000;
 
@@ -47,7 +47,7 @@ public final class BackupSection implements ComponentType<BackupConfig> {
         return url;
       }
     } catch (URISyntaxException _) {
-      // Said below.
+      // Reported below.
     }
     throw new InvalidValueException(setting, "a URL, such as \"https://s3.example.com\"");
   }
@@ -73,8 +73,7 @@ public final class BackupSection implements ComponentType<BackupConfig> {
     if (values.has("backup.s3")) {
       List.of(BUCKET, ACCESS_KEY, SECRET).forEach(values::require);
       if (values.isSet(FOLDER)) {
-        values.reject(
-            "backup.folder and backup.s3 are both set: backups are kept in one" + " place");
+        values.reject("backup.folder and backup.s3 are both set; remove one of them");
       }
     } else if (values.has("backup")) {
       values.require(FOLDER);

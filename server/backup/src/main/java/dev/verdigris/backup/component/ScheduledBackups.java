@@ -26,17 +26,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a snapshot of the database again and again, one after the other, and removes old ones.
+/// Backs up the database periodically, one backup at a time, and deletes old backups.
 ///
-/// The time goes on from the latest that is there, so that a restart neither skips nor adds one.
-/// What fails is tried again after a minute, then twice as long each time, up to an hour.
+/// The schedule continues from the latest existing backup, so a restart neither skips nor adds one.
+/// A failed backup is retried after one minute, with exponential backoff up to one hour.
 final class ScheduledBackups implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(ScheduledBackups.class);
   private static final Duration RETRY_MIN = Duration.ofMinutes(1);
   private static final Duration RETRY_MAX = Duration.ofHours(1);
 
-  /// How long a backup that is given up may take to end. A store that does not answer would hold
-  /// up the end of the node for minutes.
+  /// How long to wait for a cancelled backup to end. Without this limit, an unresponsive object
+  /// store would delay shutdown for minutes.
   private static final Duration END = Duration.ofSeconds(3);
 
   private final SnapshotSeries series;
@@ -47,7 +47,7 @@ final class ScheduledBackups implements AutoCloseable {
   private Duration retry = RETRY_MIN;
   private volatile Figures figures = new Figures(0, null, null, 0, null, null, null);
 
-  /// @param next when the next one is due
+  /// @param next when the next backup is due
   private record Figures(
       long made,
       @Nullable String latest,
@@ -76,7 +76,7 @@ final class ScheduledBackups implements AutoCloseable {
     thread.setDaemon(true);
   }
 
-  /// @return null if the configuration asks for none
+  /// Starts the schedule. Returns null if no backup target is configured.
   static @Nullable ScheduledBackups start(BackupConfig wanted, Path database) {
     BackupTarget place = place(wanted);
     if (place == null) {
@@ -128,7 +128,8 @@ final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  /// How long to wait after the start. If the latest is of the future, the clock was set back.
+  /// Returns the delay before the first backup. If the latest backup is dated in the future, the
+  /// clock was set back and a backup is due immediately.
   Duration untilFirst() {
     Instant now = clock.instant();
     Instant latest;
@@ -136,7 +137,7 @@ final class ScheduledBackups implements AutoCloseable {
       latest = series.latest();
       figures = new Figures(0, null, latest, 0, null, null, null);
     } catch (IOException | UncheckedIOException _) {
-      latest = null; // the first one will say what is wrong
+      latest = null; // the first backup attempt will report the problem
     }
     Duration since = latest == null ? interval : Duration.between(latest, now);
     return pause(
@@ -145,7 +146,7 @@ final class ScheduledBackups implements AutoCloseable {
             : interval.minus(since));
   }
 
-  /// @return how long to wait for the next one
+  /// Runs one backup and returns the delay before the next one.
   Duration makeOne() {
     Instant begin = clock.instant();
     try {
@@ -160,8 +161,8 @@ final class ScheduledBackups implements AutoCloseable {
       if (!made.findings().isEmpty()) {
         LOG.log(
             Level.ERROR,
-            "something is wrong with the database, and so with its backup:"
-                + " look with `verdigris db check` finding={0}",
+            "the backup check found a problem in the database, run `verdigris db check`"
+                + " finding={0}",
             made.findings().getFirst());
       }
       removeOld(made.name());
@@ -188,8 +189,7 @@ final class ScheduledBackups implements AutoCloseable {
     } catch (IOException | UncheckedIOException problem) {
       LOG.log(
           Level.WARNING,
-          "an old backup cannot be removed, which is tried again after the"
-              + " next one reason={0}",
+          "cannot delete an old backup, will retry after the next backup reason={0}",
           reason(problem));
     }
   }
@@ -198,7 +198,7 @@ final class ScheduledBackups implements AutoCloseable {
     figures = figures.failed(reason(problem), clock.instant());
     LOG.log(
         Level.ERROR,
-        "the database could not be backed up, which is tried again reason={0}" + " latest={1}",
+        "backup failed, will retry reason={0} latest={1}",
         reason(problem),
         figures.madeAt() == null ? "unknown" : text(figures.madeAt()));
   }
@@ -214,19 +214,19 @@ final class ScheduledBackups implements AutoCloseable {
     return pause;
   }
 
-  /// Whether the last one failed.
+  /// Returns whether the last backup failed.
   boolean isFailing() {
     Figures now = figures;
     return now.failedAt() != null && (now.madeAt() == null || now.failedAt().isAfter(now.madeAt()));
   }
 
-  /// Of the latest; null if none is known.
+  /// Returns the age of the latest backup, or null if none is known.
   @Nullable Duration age() {
     Instant made = figures.madeAt();
     return made == null ? null : Duration.between(made, clock.instant());
   }
 
-  /// As `stats` shows them.
+  /// Returns the values that `verdigris cluster stats` shows.
   Map<String, @Nullable Object> stats() {
     Figures now = figures;
     var json = new LinkedHashMap<String, @Nullable Object>();
@@ -244,7 +244,7 @@ final class ScheduledBackups implements AutoCloseable {
     return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /// Gives up the one under way, of which nothing is left once the store has answered.
+  /// Cancels a running backup. Its partial data is removed once the object store responds.
   @Override
   public void close() {
     closed.countDown();

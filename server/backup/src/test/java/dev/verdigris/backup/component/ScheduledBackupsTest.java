@@ -54,7 +54,7 @@ class ScheduledBackupsTest {
     Replica.open(ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 1)), clock).close();
   }
 
-  /// A node that starts now.
+  /// Returns the schedule of a node that starts at the current time.
   private ScheduledBackups backups() {
     return new ScheduledBackups(
         new SnapshotSeries(folder.resolve("state.db"), new SnapshotFolder(kept), 2),
@@ -91,7 +91,7 @@ class ScheduledBackupsTest {
         .containsEntry("latest", "state-20260503T120000Z.db");
     now = now.minus(Duration.ofHours(5));
     assertThat(backups().untilFirst()).as("after a restart").isEqualTo(Duration.ofHours(5));
-    now = now.minus(Duration.ofDays(100)); // somebody sets the clock
+    now = now.minus(Duration.ofDays(100)); // the clock is set back
     ScheduledBackups later = backups();
     assertThat(later.untilFirst()).isZero();
     later.makeOne();
@@ -104,7 +104,7 @@ class ScheduledBackupsTest {
 
   @Test
   void whatFailsIsToldAndTriedAgainLessAndLessOften() throws IOException {
-    Files.createFile(kept); // in the place of the folder
+    Files.createFile(kept); // a file blocks the creation of the directory
     ScheduledBackups backups = backups();
     assertThat(backups.untilFirst()).isZero();
     List<Long> minutes =
@@ -176,7 +176,7 @@ class ScheduledBackupsTest {
     return context;
   }
 
-  /// Lists one backup to whoever trusts the authority, which it writes into a file.
+  /// Creates an HTTPS object store that lists one backup, and writes its CA certificate to a file.
   private HttpsServer store(Path authorityFile) throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     authority.credentials().save(authorityFile, folder.resolve("ca.key"), Existing.REFUSE);
@@ -217,7 +217,7 @@ class ScheduledBackupsTest {
       var backups =
           new BackupComponent(folder.resolve("state.db"), new BackupConfig(null, bucket, DAY, 7));
       backups.start();
-      store.accept(); // and no word
+      store.accept(); // never responds
       assertTimeoutPreemptively(Duration.ofSeconds(30), backups::stop);
       assertThat(backups.stats()).isEmpty();
     }

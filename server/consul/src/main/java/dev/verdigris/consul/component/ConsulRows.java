@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The node's tables for what comes from Consul. Its writes are those of any client.
+/// Gives the Consul sync in-process access to the node's tables. Its writes are ordinary client
+/// transactions.
 public record ConsulRows(ClientSql store) implements Rows {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

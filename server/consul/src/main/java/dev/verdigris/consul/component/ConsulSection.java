@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `[consul]`: services and checks that come from there.
+/// The `[consul]` configuration section, which copies services and checks from Consul.
 public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final String TLS = "consul.client.tls";
 
@@ -57,7 +57,7 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
         return text;
       }
     } catch (URISyntaxException _) {
-      // Said below.
+      // Reported below.
     }
     throw new InvalidValueException(
         setting,
@@ -102,8 +102,8 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
     if (values.has(TLS) && values.get(ADDRESS).startsWith(ConsulConfig.UNIX)) {
       values.reject(
           TLS
-              + " is for a host and a port, and consul.client.address is a socket:"
-              + " remove one of them");
+              + " requires a host and a port, but consul.client.address is a Unix socket; remove"
+              + " one of them");
     }
   }
 

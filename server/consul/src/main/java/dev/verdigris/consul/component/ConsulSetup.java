@@ -22,14 +22,15 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Makes of `[consul]` what does as it says, in the node or beside it.
+/// Creates a Consul sync from the `[consul]` section, for use in the server or in a separate
+/// process.
 public final class ConsulSetup {
   private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
   private ConsulSetup() {}
 
   /// @throws TlsException if a certificate or key cannot be used
-  /// @throws IOException if nothing says what this host is called
+  /// @throws IOException if the host name cannot be determined
   public static ConsulSync sync(ConsulConfig config, Rows rows) throws TlsException, IOException {
     var scope =
         new ConsulClient.Scope(
@@ -47,7 +48,8 @@ public final class ConsulSetup {
     return sync(config, new ConsulRows(store));
   }
 
-  /// As `hostname` prints it. Only systems that do not have it in a file look it up.
+  /// Returns the name that `hostname` prints. Falls back to a name lookup only on systems without
+  /// the `/proc` file.
   private static String hostName() throws IOException {
     return Files.exists(HOST_NAME)
         ? Files.readString(HOST_NAME).strip()
@@ -60,7 +62,7 @@ public final class ConsulSetup {
     }
     try {
       var context = SSLContext.getInstance("TLS");
-      // Without a file it is those that Java knows.
+      // Without a CA file, the JVM's default trust store is used.
       context.init(
           ownKeys(files),
           files.caFile() == null ? null : TrustedAuthorities.of(files.caFile()),

@@ -99,7 +99,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
     stop();
     server = opened;
     if (opened != null) {
-      LOG.log(Level.INFO, "metrics for Prometheus address={0}", opened.address());
+      LOG.log(Level.INFO, "serving Prometheus metrics address={0}", opened.address());
     }
   }
 

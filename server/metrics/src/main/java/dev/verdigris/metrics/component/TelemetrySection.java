@@ -14,7 +14,7 @@ import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `[telemetry]`: metrics for Prometheus and traces for OpenTelemetry.
+/// The `[telemetry]` configuration section: Prometheus metrics and OpenTelemetry traces.
 public final class TelemetrySection implements ComponentType<Telemetry> {
   private enum Source {
     FROM_ENV
@@ -30,7 +30,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
   private static final Key<URI> ENDPOINT =
       Key.of("telemetry.open-telemetry.exporter.endpoint", TelemetrySection::url).live();
 
-  /// Where collectors take OTLP over gRPC, which upstream speaks, and over HTTP.
+  /// The standard collector ports for OTLP over gRPC, which Corrosion uses, and over HTTP.
   private static final int GRPC_PORT = 4_317;
 
   private static final int HTTP_PORT = 4_318;
@@ -58,13 +58,13 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
         return url;
       }
     } catch (IllegalArgumentException _) {
-      // It is refused below.
+      // Reported below.
     }
     throw new InvalidValueException(
         setting, "a URL such as \"http://localhost:" + HTTP_PORT + "\"");
   }
 
-  /// Who writes the table wants metrics.
+  /// Requires a bind address if the `[telemetry.prometheus]` table is present.
   @Override
   public void check(Values values) {
     if (values.has(PROMETHEUS)) {
@@ -77,10 +77,9 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
             url ->
                 values.warn(
                     ENDPOINT.path()
-                        + " names port "
+                        + " specifies port "
                         + GRPC_PORT
-                        + ", where collectors take"
-                        + " gRPC. Traces go over HTTP, to port "
+                        + ", the OTLP/gRPC port. Traces are sent over HTTP instead, to port "
                         + HTTP_PORT
                         + " of the same host"));
   }

@@ -32,9 +32,9 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
 
   private static final System.Logger LOG = Component.logger(TemplatesComponent.class);
 
-  /// @param shownAt when the file was last known to show the rows there are
-  /// @param problem what is wrong now; null if nothing is
-  /// @param retryAt when the next try is, if the template failed
+  /// @param checkedAt when the file was last known to be up to date
+  /// @param problem the current error; null if there is none
+  /// @param retryAt the time of the next retry, if the template failed
   private record State(
       long written,
       @Nullable Instant writtenAt,
@@ -50,7 +50,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   private final TemplatesConfig initial;
   private final Map<Template, State> states = new ConcurrentHashMap<>();
   private final AtomicLong written = new AtomicLong();
-  private List<Template> templates = List.of(); // guarded by this, as is what follows
+  private List<Template> templates = List.of(); // guarded by this, as is the next field
   private @Nullable LiveTemplates live;
 
   TemplatesComponent(ComponentContext context, TemplatesConfig initial) {
@@ -63,7 +63,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
     reload(initial);
   }
 
-  /// Runs these templates from now on, and no others.
+  /// Replaces the running templates with the configured ones.
   @Override
   public synchronized void reload(TemplatesConfig config) {
     stop();
@@ -122,7 +122,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
     if (problem != null && (isWritten || !problem.equals(before.problem()))) {
       LOG.log(
           Level.ERROR,
-          "the command of a template failed, which is tried again file={0}" + " reason={1}",
+          "template command failed, will retry file={0} reason={1}",
           template.target(),
           problem);
     }
@@ -144,7 +144,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
     if (!Objects.equals(before.problem(), reason)) {
       LOG.log(
           Level.ERROR,
-          "a file was not written from its template, which is tried again" + " file={0} reason={1}",
+          "template rendering failed, will retry file={0} reason={1}",
           template.target(),
           reason);
     }
@@ -152,10 +152,10 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
 
   @Override
   public void printed(Template template, String line) {
-    LOG.log(Level.INFO, "template {0} prints: {1}", template.source(), line);
+    LOG.log(Level.INFO, "template printed source={0} text={1}", template.source(), line);
   }
 
-  /// How each is, in the order of the configuration.
+  /// Returns the status of each template, in configuration order.
   private synchronized List<Map<String, @Nullable Object>> status() {
     return templates.stream()
         .map(template -> json(template, states.getOrDefault(template, State.NEW)))
@@ -191,15 +191,14 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   @Override
   public List<Metric> metrics() {
     return List.of(
-        Metric.gauge(
-            "verdigris_templates", "Templates that the configuration names.", states::size),
+        Metric.gauge("verdigris_templates", "Configured templates.", states::size),
         Metric.gauge(
             "verdigris_templates_failing",
-            "Templates that failed the last time, or whose command did.",
+            "Templates whose last rendering or command failed.",
             () -> states.values().stream().filter(state -> state.problem() != null).count()),
         Metric.counter(
             "verdigris_template_files_written_total",
-            "How often the file of a template got another content.",
+            "Number of times the output file of a template changed.",
             written::get));
   }
 

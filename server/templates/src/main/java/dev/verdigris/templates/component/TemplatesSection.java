@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 
-/// `[[templates]]`: files that the node keeps as the rows are.
+/// The `[[templates]]` configuration section, which lists the files that the node renders.
 public final class TemplatesSection implements ComponentType<TemplatesConfig> {
   private static final String TABLE = "templates";
   private static final long DELAY_MILLIS_MAX = 3_600_000;
@@ -59,7 +59,9 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
           .map(target -> target.toAbsolutePath().normalize())
           .filter(target -> !targets.add(target))
           .ifPresent(
-              target -> values.reject(TARGET, name, "two of " + TABLE + " would write " + target));
+              target ->
+                  values.reject(
+                      TARGET, name, "two entries of " + TABLE + " would write " + target));
       if (values.get(DELAY_MOST, name) < values.get(DELAY_LEAST, name)) {
         values.reject(DELAY_MOST, name, "delay_most_ms is less than delay_least_ms");
       }
