@@ -32,7 +32,7 @@ final class S3Server implements AutoCloseable {
             """
             s3proxy.endpoint=%s
             s3proxy.authorization=aws-v4
-            s3proxy.identity=somebody
+            s3proxy.identity=test-user
             s3proxy.credential=secret
             jclouds.provider=filesystem
             jclouds.filesystem.basedir=%s

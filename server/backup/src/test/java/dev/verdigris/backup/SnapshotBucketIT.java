@@ -21,7 +21,7 @@ class SnapshotBucketIT {
   @TempDir private Path home;
 
   private static Bucket bucket(S3Server server, String name, String secret) {
-    return new Bucket(server.endpoint(), "us-east-1", name, "node-1/", "somebody", secret);
+    return new Bucket(server.endpoint(), "us-east-1", name, "node-1/", "test-user", secret);
   }
 
   @Test

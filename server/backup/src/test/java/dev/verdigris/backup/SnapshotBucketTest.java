@@ -47,7 +47,7 @@ class SnapshotBucketTest {
                 "us-east-1",
                 "backups",
                 "",
-                "somebody",
+                "test-user",
                 "secret"),
             null);
   }
