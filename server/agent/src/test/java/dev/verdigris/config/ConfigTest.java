@@ -50,8 +50,8 @@ class ConfigTest {
   void aPeerThatMakesNoSenseIsNamedAndLeftOut() {
     assertThat(parse(LEAST + "bootstrap = ['a:1', '_a._udp.b@[::1]', 'b:port']").warnings())
         .containsExactly(
-            "gossip.bootstrap (verdigris.toml line 8) contains \"b:port\", which is ignored: not"
-                + " HOST[:PORT]: b:port");
+            "gossip.bootstrap (verdigris.toml line 8) contains \"b:port\", which is ignored:"
+                + " expected HOST[:PORT], got b:port");
   }
 
   @Test
