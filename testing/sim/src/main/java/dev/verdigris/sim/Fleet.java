@@ -177,12 +177,14 @@ public final class Fleet {
   // Cluster formation.
 
   private void formCluster() {
-    var birth = new HybridClock(world::trueUnixNanos).now();
+    var generation = new HybridClock(world::trueUnixNanos).now();
     var updates = new ArrayList<MemberUpdate>();
     for (SimHost host : world.hosts) {
       updates.add(
           new MemberUpdate(
-              new Identity(host.actor, host.address, birth, ClusterId.DEFAULT), 0, Liveness.ALIVE));
+              new Identity(host.actor, host.address, generation, ClusterId.DEFAULT),
+              0,
+              Liveness.ALIVE));
     }
     RandomGenerator random = seededRandom.stream("views");
     var shared = new HashMap<Long, List<RememberedMember>>();

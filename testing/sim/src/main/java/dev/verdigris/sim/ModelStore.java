@@ -55,8 +55,8 @@ final class ModelStore implements HostStore {
   }
 
   /// Preloads the versions of an actor.
-  void preload(ActorId of, ActorVersions actorVersions) {
-    versionVector.put(of, actorVersions);
+  void preload(ActorId actorId, ActorVersions actorVersions) {
+    versionVector.put(actorId, actorVersions);
   }
 
   @Override
@@ -82,8 +82,8 @@ final class ModelStore implements HostStore {
     return new Commit(actorVersions, version, chunks.getLast().lastSeq(), now, null);
   }
 
-  private ActorVersions get(ActorId of) {
-    return versionVector.getOrDefault(of, ActorVersions.EMPTY);
+  private ActorVersions get(ActorId actorId) {
+    return versionVector.getOrDefault(actorId, ActorVersions.EMPTY);
   }
 
   @Override
@@ -135,19 +135,19 @@ final class ModelStore implements HostStore {
   public void read(Need need, ChunkSink sink) {
     ActorVersions actorVersions = get(need.actor());
     switch (need) {
-      case Need.Whole(var of, VersionRange versions) -> {
+      case Need.Whole(var actorId, VersionRange versions) -> {
         long last = Math.min(versions.last().value(), actorVersions.head().value());
         for (long version = versions.first().value(); version <= last; version++) {
           if (actorVersions.holds(new DbVersion(version))) {
-            archive.read(of, version).forEach(sink::accept);
+            archive.read(actorId, version).forEach(sink::accept);
           }
         }
       }
-      case Need.Part(var of, var version, var seqs) -> {
+      case Need.Part(var actorId, var version, var seqs) -> {
         if (!version.isAfter(actorVersions.head())
             && !actorVersions.gaps().contains(version.value())) {
           Partial partial = actorVersions.partials().get(version);
-          for (Changeset.Full chunk : archive.read(of, version.value())) {
+          for (Changeset.Full chunk : archive.read(actorId, version.value())) {
             if (isRequested(seqs, chunk.seqs())
                 && (partial == null || covers(partial.held(), chunk.seqs()))) {
               sink.accept(chunk);

@@ -19,8 +19,8 @@ public final class Swarm {
   ///
   /// @param stats the statistics of the runs that converged, in seed order
   /// @param failures the failures of the other runs
-  /// @param took the elapsed wall-clock time
-  public record Report(List<SimStats> stats, List<SimulationFailure> failures, Duration took) {
+  /// @param elapsed the elapsed wall-clock time
+  public record Report(List<SimStats> stats, List<SimulationFailure> failures, Duration elapsed) {
     public Report {
       stats = List.copyOf(stats);
       failures = List.copyOf(failures);
@@ -33,7 +33,7 @@ public final class Swarm {
       long batches = stats.stream().mapToLong(SimStats::batches).sum();
       long crashes = stats.stream().mapToLong(SimStats::crashes).sum();
       long virtualSeconds = stats.stream().mapToLong(SimStats::virtualMillis).sum() / 1_000;
-      double seconds = Math.max(1, took.toMillis()) / 1_000.0;
+      double seconds = Math.max(1, elapsed.toMillis()) / 1_000.0;
       return "%d seeds converged, %d failed; %d virtual s in %.1f s; %d events (%.0f/s),"
               .formatted(
                   stats.size(), failures.size(), virtualSeconds, seconds, events, events / seconds)

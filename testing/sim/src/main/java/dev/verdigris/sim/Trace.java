@@ -9,10 +9,10 @@ final class Trace {
   /// Adds an event to the hash.
   ///
   ///
-  /// @param what a code that is stable across JVMs, so never an identity hash
-  void add(long nanos, int host, long what) {
+  /// @param code a code that is stable across JVMs, so never an identity hash
+  void add(long nanos, int host, long code) {
     events++;
-    hash = mix(mix(mix(hash, nanos), host), what);
+    hash = mix(mix(mix(hash, nanos), host), code);
   }
 
   long hash() {

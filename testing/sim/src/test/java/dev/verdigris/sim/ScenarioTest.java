@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 class ScenarioTest {
   private static FleetConfig small(Scenario scenario, int nodes, Load load) {
-    FleetConfig usual = scenario.config();
+    FleetConfig defaults = scenario.config();
     return new FleetConfig(
-        nodes, usual.map(), usual.protocol(), usual.node(), load, usual.faultConfig());
+        nodes, defaults.map(), defaults.protocol(), defaults.node(), load, defaults.faultConfig());
   }
 
   @Test

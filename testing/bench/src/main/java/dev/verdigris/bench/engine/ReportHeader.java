@@ -12,20 +12,20 @@ import tools.jackson.core.json.JsonFactory;
 ///
 ///
 /// @param bench the subcommand name
-/// @param took the duration of the whole run
-public record ReportHeader(String bench, Machine machine, Instant start, Duration took) {
+/// @param elapsed the duration of the whole run
+public record ReportHeader(String bench, Machine machine, Instant start, Duration elapsed) {
   private static final JsonFactory FACTORY = new JsonFactory();
 
-  /// Returns a JSON object with this metadata, followed by the properties that `rest` writes.
-  public String json(Consumer<JsonGenerator> rest) {
+  /// Returns a JSON object with this metadata, followed by the properties that `body` writes.
+  public String json(Consumer<JsonGenerator> body) {
     var out = new StringWriter();
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeStartObject();
       json.writeStringProperty("bench", bench);
       json.writeStringProperty("date", start.toString());
-      json.writeNumberProperty("seconds", took.toSeconds());
+      json.writeNumberProperty("seconds", elapsed.toSeconds());
       machine.write(json);
-      rest.accept(json);
+      body.accept(json);
       json.writeEndObject();
     }
     return out.append('\n').toString();

@@ -34,9 +34,9 @@ record IdleQueries(int queries, int transactions) implements Scenario {
       subscriber.subscribe("SELECT id, stamp FROM orders WHERE customer = 0");
       var measurements = new ArrayList<Measurement>();
       cpuMicros(fixture, 0); // warms up the JIT
-      double alone = cpuMicros(fixture, 1);
-      measurements.add(Measurement.of("CPU per transaction, one live query", alone, "us"));
-      double before = alone;
+      double baseline = cpuMicros(fixture, 1);
+      measurements.add(Measurement.of("CPU per transaction, one live query", baseline, "us"));
+      double before = baseline;
       int round = 2;
       for (String table : List.of("customers", "orders")) {
         progress.accept("subscribing to " + queries + " queries on " + table);

@@ -80,7 +80,7 @@ public final class Victim {
       while (System.in.read() >= 0) {
         // The parent never writes anything.
       }
-    } catch (IOException gone) {
+    } catch (IOException failure) {
       // Treat an error as end of input.
     }
     Runtime.getRuntime().halt(1);
@@ -162,10 +162,10 @@ public final class Victim {
             new Need.Whole(peer, VersionRange.single(new DbVersion(version))), pending::add);
         if (random.nextBoolean()) {
           Collections.shuffle(pending, random);
-          int some = 1 + random.nextInt(pending.size());
-          List<Changeset> batch = List.copyOf(pending.subList(0, some));
+          int batchSize = 1 + random.nextInt(pending.size());
+          List<Changeset> batch = List.copyOf(pending.subList(0, batchSize));
           apply(batch);
-          pending.subList(0, random.nextInt(some + 1)).clear();
+          pending.subList(0, random.nextInt(batchSize + 1)).clear();
         }
       }
     }
