@@ -21,7 +21,7 @@ final class BenchmarkChart {
   private static final List<Panel> PANELS =
       List.of(
           new Panel(
-              "rows written one by one, 16 clients",
+              "single-row writes, 16 clients",
               "Single-row writes per second",
               "16 clients; higher is better"),
           new Panel(
