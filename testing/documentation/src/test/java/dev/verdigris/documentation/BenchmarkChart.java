@@ -29,7 +29,7 @@ final class BenchmarkChart {
               "Point reads per second",
               "16 clients; higher is better"),
           new Panel(
-              "write to event at another node, p50, 50 writes a second",
+              "write to event at another node, p50, 50 writes/s",
               "Write to event, median (ms)",
               "50 writes per second; lower is better"),
           new Panel(

@@ -31,7 +31,7 @@ record ServiceTimes(
           Duration.ZERO,
           Duration.ZERO);
 
-  /// Times measured on real nodes; see `docs/simulator.md`.
+  /// Times measured on real nodes; see `docs/internals/simulator.md`.
   static final ServiceTimes MEASURED =
       new ServiceTimes(
           Duration.ofNanos(250_000),

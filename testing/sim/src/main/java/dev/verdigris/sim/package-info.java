@@ -3,7 +3,7 @@
 /// `SimCluster` for correctness tests or `Fleet` for measurements, then `SimProcess.perform`.
 ///
 /// Each simulation runs on one thread and shares no state with others. The approach follows
-/// FoundationDB and TigerBeetle; see `docs/simulator.md`.
+/// FoundationDB and TigerBeetle; see `docs/internals/simulator.md`.
 @NullMarked
 package dev.verdigris.sim;
 
