@@ -49,9 +49,9 @@ public final class AdminSocket implements AutoCloseable {
   static final int CONNECTIONS_MAX = 64;
 
   /// The bits of a Unix file mode that hold the file type (`S_IFMT`).
-  private static final int FILE_KIND = 0xF000;
+  private static final int FILE_TYPE_MASK = 0xF000;
 
-  private static final int SOCKET = 0xC000;
+  private static final int FILE_TYPE_SOCKET = 0xC000;
 
   /// The delay after a failed accept. If the process has run out of file descriptors, the
   /// connection stays pending and an immediate retry would spin.
@@ -60,21 +60,21 @@ public final class AdminSocket implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AdminSocket.class.getName());
 
   private final Path path;
-  private final @Nullable Object file;
+  private final @Nullable Object fileKey;
   private final UserPrincipal owner;
   private final ServerSocketChannel server;
   private final List<AdminRoute<?>> routes;
-  private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
-  private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+  private final Semaphore connectionPermits = new Semaphore(CONNECTIONS_MAX);
+  private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
   private AdminSocket(
       Path path,
-      @Nullable Object file,
+      @Nullable Object fileKey,
       UserPrincipal owner,
       ServerSocketChannel server,
       List<AdminRoute<?>> routes) {
     this.path = path;
-    this.file = file;
+    this.fileKey = fileKey;
     this.owner = owner;
     this.server = server;
     this.routes = List.copyOf(routes);
@@ -84,39 +84,39 @@ public final class AdminSocket implements AutoCloseable {
   ///
   /// @throws IOException if the path cannot be used, or another process is listening on it
   public static AdminSocket open(Path path, List<AdminRoute<?>> routes) throws IOException {
-    Path place = path.toAbsolutePath();
+    Path socketPath = path.toAbsolutePath();
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    @Nullable Object file;
+    @Nullable Object fileKey;
     UserPrincipal owner;
     try {
-      requireFree(place);
-      file = listen(server, place);
-      owner = Files.getOwner(place);
+      requireFree(socketPath);
+      fileKey = listen(server, socketPath);
+      owner = Files.getOwner(socketPath);
     } catch (IOException failure) {
       server.close();
       throw new IOException(
           "cannot listen on the admin socket "
-              + place
+              + socketPath
               + ": "
               + FileProblem.named(failure)
               + ". Set admin.uds_path to another path",
           failure);
     }
-    var socket = new AdminSocket(place, file, owner, server, routes);
+    var socket = new AdminSocket(socketPath, fileKey, owner, server, routes);
     Thread.ofVirtual().name("admin-accept").start(socket::accept);
     return socket;
   }
 
   /// Throws unless the path is unused or is a socket that no process listens on.
-  private static void requireFree(Path place) throws IOException {
-    if (!Files.exists(place)) {
+  private static void requireFree(Path socketPath) throws IOException {
+    if (!Files.exists(socketPath)) {
       return;
     }
-    if (((int) Files.getAttribute(place, "unix:mode") & FILE_KIND) != SOCKET) {
-      throw new FileAlreadyExistsException(place.toString()); // for example, /dev/null
+    if (((int) Files.getAttribute(socketPath, "unix:mode") & FILE_TYPE_MASK) != FILE_TYPE_SOCKET) {
+      throw new FileAlreadyExistsException(socketPath.toString()); // for example, /dev/null
     }
-    try (SocketPath way = SocketPath.to(place);
-        var _ = SocketChannel.open(way.address())) {
+    try (SocketPath shortPath = SocketPath.to(socketPath);
+        var _ = SocketChannel.open(shortPath.address())) {
       throw new IOException("another process is listening on it");
     } catch (ConnectException _) {
       // The connection was refused, so the process that created the socket has exited.
@@ -124,23 +124,27 @@ public final class AdminSocket implements AutoCloseable {
   }
 
   /// @return the file key, which distinguishes this socket from a later one at the same path
-  private static @Nullable Object listen(ServerSocketChannel server, Path place)
+  private static @Nullable Object listen(ServerSocketChannel server, Path socketPath)
       throws IOException {
-    Files.createDirectories(Objects.requireNonNull(place.getParent()));
+    Files.createDirectories(Objects.requireNonNull(socketPath.getParent()));
     String name = "." + Integer.toUnsignedString(new SecureRandom().nextInt(), 36);
-    Path folder =
+    Path privateDirectory =
         Files.createDirectory(
-            place.resolveSibling(name),
+            socketPath.resolveSibling(name),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Path fresh = folder.resolve("s");
-    try (SocketPath way = SocketPath.to(fresh)) {
-      server.bind(way.address());
-      Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-------"));
-      Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      return keyOf(place);
+    Path temporary = privateDirectory.resolve("s");
+    try (SocketPath shortPath = SocketPath.to(temporary)) {
+      server.bind(shortPath.address());
+      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+      Files.move(
+          temporary,
+          socketPath,
+          StandardCopyOption.ATOMIC_MOVE,
+          StandardCopyOption.REPLACE_EXISTING);
+      return keyOf(socketPath);
     } finally {
-      Files.deleteIfExists(fresh);
-      Files.deleteIfExists(folder);
+      Files.deleteIfExists(temporary);
+      Files.deleteIfExists(privateDirectory);
     }
   }
 
@@ -152,11 +156,11 @@ public final class AdminSocket implements AutoCloseable {
     while (server.isOpen()) {
       try {
         SocketChannel client = server.accept();
-        if (!connections.tryAcquire()) {
+        if (!connectionPermits.tryAcquire()) {
           client.close();
           continue;
         }
-        open.add(client);
+        clients.add(client);
         Thread.ofVirtual().name("admin").start(() -> serve(client));
       } catch (AsynchronousCloseException _) {
         return;
@@ -172,8 +176,8 @@ public final class AdminSocket implements AutoCloseable {
   private void serve(SocketChannel client) {
     try (client) {
       UserPrincipal peer = userOf(client);
-      if (peer != null && !mayAsk(peer, owner)) {
-        error(
+      if (peer != null && !isAuthorized(peer, owner)) {
+        sendError(
             client,
             "permission denied for user "
                 + peer.getName()
@@ -185,8 +189,8 @@ public final class AdminSocket implements AutoCloseable {
         if (frame == null) {
           return;
         }
-        if (!answer(client, parse(frame))) {
-          error(client, "unknown admin command or invalid arguments");
+        if (!dispatch(client, parse(frame))) {
+          sendError(client, "unknown admin command or invalid arguments");
           return;
         }
       }
@@ -195,8 +199,8 @@ public final class AdminSocket implements AutoCloseable {
     } catch (IOException failure) {
       LOG.log(System.Logger.Level.DEBUG, "admin connection failed", failure);
     } finally {
-      open.remove(client);
-      connections.release();
+      clients.remove(client);
+      connectionPermits.release();
     }
   }
 
@@ -207,7 +211,7 @@ public final class AdminSocket implements AutoCloseable {
         : null;
   }
 
-  static boolean mayAsk(UserPrincipal peer, UserPrincipal owner) {
+  static boolean isAuthorized(UserPrincipal peer, UserPrincipal owner) {
     return peer.equals(owner) || peer.getName().equals("root");
   }
 
@@ -231,11 +235,11 @@ public final class AdminSocket implements AutoCloseable {
   /// Executes the first candidate that has a route, and sends the result.
   ///
   /// @return false if none has a route
-  private boolean answer(SocketChannel client, List<Object> candidates) throws IOException {
+  private boolean dispatch(SocketChannel client, List<Object> candidates) throws IOException {
     try {
       for (Object json : candidates) {
         for (AdminRoute<?> route : routes) {
-          if (route.tryHandle(json, new Writer(client))) {
+          if (route.tryHandle(json, new ReplyWriter(client))) {
             writeFrame(client, "Success");
             return true;
           }
@@ -246,14 +250,14 @@ public final class AdminSocket implements AutoCloseable {
       throw disconnected;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      error(client, "the node is stopping");
+      sendError(client, "the node is stopping");
     } catch (Exception failure) {
-      error(client, String.valueOf(failure.getMessage()));
+      sendError(client, String.valueOf(failure.getMessage()));
     }
     return true;
   }
 
-  private record Writer(SocketChannel client) implements AdminHandler.Replies {
+  private record ReplyWriter(SocketChannel client) implements AdminHandler.Replies {
     @Override
     public void log(String message) throws IOException {
       ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
@@ -287,7 +291,7 @@ public final class AdminSocket implements AutoCloseable {
     }
   }
 
-  private static void error(SocketChannel client, String message) throws IOException {
+  private static void sendError(SocketChannel client, String message) throws IOException {
     writeFrame(client, Map.of("Error", Map.of("msg", message)));
   }
 
@@ -300,7 +304,7 @@ public final class AdminSocket implements AutoCloseable {
     }
     int length = header.flip().getInt();
     if (length < 0 || length > COMMAND_BYTES_MAX) {
-      error(
+      sendError(
           client,
           "the command is too large: "
               + Integer.toUnsignedString(length)
@@ -331,10 +335,10 @@ public final class AdminSocket implements AutoCloseable {
   @Override
   public void close() throws IOException {
     server.close();
-    for (SocketChannel client : open) {
+    for (SocketChannel client : clients) {
       client.close();
     }
-    if (Files.exists(path) && Objects.equals(keyOf(path), file)) {
+    if (Files.exists(path) && Objects.equals(keyOf(path), fileKey)) {
       Files.deleteIfExists(path);
     }
   }

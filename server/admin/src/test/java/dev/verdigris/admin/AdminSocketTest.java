@@ -28,21 +28,21 @@ import org.junit.jupiter.api.io.TempDir;
 class AdminSocketTest {
   private static final List<AdminRoute<?>> ACCEPT_ALL = routes((_, _) -> {});
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private AdminSocket socket;
-  private final List<String> said = new ArrayList<>();
+  private final List<String> received = new ArrayList<>();
 
   private final AdminClient.Replies replies =
       new AdminClient.Replies() {
         @Override
         public void log(String message) {
-          said.add("log " + message);
+          received.add("log " + message);
         }
 
         @Override
         public void json(@Nullable Object value) {
-          said.add("json " + value);
+          received.add("json " + value);
         }
       };
 
@@ -51,7 +51,7 @@ class AdminSocketTest {
   }
 
   private Path path() {
-    return folder.resolve("run").resolve("admin.sock");
+    return directory.resolve("run").resolve("admin.sock");
   }
 
   @BeforeEach
@@ -80,25 +80,25 @@ class AdminSocketTest {
   }
 
   @Test
-  void aPathMayBeLongerThanThoseOfSocketsMayBe() throws IOException {
+  void acceptsPathLongerThanTheUnixSocketLimit() throws IOException {
     int bytesMax = 103; // the limit on macOS
-    int left = bytesMax - (folder + "//admin.sock").length();
-    for (int length : new int[] {left, left + 1, 255}) {
-      Path place = folder.resolve("x".repeat(length)).resolve("admin.sock");
-      try (var _ = AdminSocket.open(place, ACCEPT_ALL);
-          AdminClient client = AdminClient.connect(place)) {
+    int remaining = bytesMax - (directory + "//admin.sock").length();
+    for (int length : new int[] {remaining, remaining + 1, 255}) {
+      Path socketPath = directory.resolve("x".repeat(length)).resolve("admin.sock");
+      try (var _ = AdminSocket.open(socketPath, ACCEPT_ALL);
+          AdminClient client = AdminClient.connect(socketPath)) {
         client.ask("\"Ping\"", replies);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place)))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socketPath)))
             .isEqualTo("rw-------");
-        assertThatThrownBy(() -> AdminSocket.open(place, ACCEPT_ALL))
+        assertThatThrownBy(() -> AdminSocket.open(socketPath, ACCEPT_ALL))
             .hasMessageContaining("another process is listening");
       }
-      assertThat(place.getParent()).isEmptyDirectory();
+      assertThat(socketPath.getParent()).isEmptyDirectory();
     }
   }
 
   @Test
-  void aNodeThatStopsLeavesTheSocketOfAnotherWhereItIs() throws IOException {
+  void closeKeepsSocketThatAnotherServerCreated() throws IOException {
     Files.delete(path()); // as a job that cleans /tmp would
     try (var _ = AdminSocket.open(path(), ACCEPT_ALL)) {
       socket.close();
@@ -110,18 +110,18 @@ class AdminSocketTest {
   }
 
   @Test
-  void whatIsNoSocketStays() throws Exception {
+  void doesNotReplaceFileThatIsNotASocket() throws Exception {
     // a special file like /dev/null, which a test must not put at risk
-    Path pipe = folder.resolve("pipe");
+    Path pipe = directory.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    Object kind = Files.getAttribute(pipe, "unix:mode");
+    Object mode = Files.getAttribute(pipe, "unix:mode");
     assertThatThrownBy(() -> AdminSocket.open(pipe, ACCEPT_ALL))
         .hasMessageContaining(pipe + " already exists as a different type of file");
-    assertThat(Files.getAttribute(pipe, "unix:mode")).isEqualTo(kind);
+    assertThat(Files.getAttribute(pipe, "unix:mode")).isEqualTo(mode);
 
-    Path file = Files.writeString(folder.resolve("state.db"), "rows");
-    for (Path place : List.of(file, file.resolve("admin.sock"))) {
-      assertThatThrownBy(() -> AdminSocket.open(place, ACCEPT_ALL))
+    Path file = Files.writeString(directory.resolve("state.db"), "rows");
+    for (Path socketPath : List.of(file, file.resolve("admin.sock"))) {
+      assertThatThrownBy(() -> AdminSocket.open(socketPath, ACCEPT_ALL))
           .hasMessageContaining("Set admin.uds_path")
           .hasMessageContaining(file + " already exists as a different type of file");
     }
@@ -129,7 +129,7 @@ class AdminSocketTest {
   }
 
   @Test
-  void onlyAReloadThatSaysSoMayDestroy() {
+  void reloadIsDestructiveOnlyWhenRequested() {
     assertThat(AdminCommand.fromJson("Reload")).isEqualTo(new AdminCommand.Reload(false));
     assertThat(AdminCommand.fromJson(Map.of("Reload", Map.of())))
         .isEqualTo(new AdminCommand.Reload(false));
@@ -145,27 +145,27 @@ class AdminSocketTest {
   }
 
   @Test
-  void aClusterIdOutOfRangeIsNoCommand() {
+  void rejectsClusterIdOutOfRange() {
     try (AdminClient client = AdminClient.connect(path())) {
       client.ask("{\"Cluster\":{\"SetId\":65535}}", replies);
       assertThatThrownBy(() -> client.ask("{\"Cluster\":{\"SetId\":65536}}", replies))
           .hasMessageContaining("unknown admin command");
     }
-    assertThat(said).containsExactly("log cluster 65535");
+    assertThat(received).containsExactly("log cluster 65535");
   }
 
   @Test
-  void commandsFollowEachOtherOnOneConnection() {
+  void servesSeveralCommandsOnOneConnection() {
     try (AdminClient client = AdminClient.connect(path())) {
       client.ask("\"Ping\"", replies);
       client.ask("{\"Cluster\":\"Members\"}", replies);
       client.ask("\"Ping\"", replies);
     }
-    assertThat(said).containsExactly("log gathering", "json {id=1}", "json null");
+    assertThat(received).containsExactly("log gathering", "json {id=1}", "json null");
   }
 
   @Test
-  void aFailureIsToldAndTheConnectionGoesOn() {
+  void failedCommandReturnsErrorAndKeepsConnectionOpen() {
     try (AdminClient client = AdminClient.connect(path())) {
       assertThatThrownBy(() -> client.ask("{\"Cluster\":\"Rejoin\"}", replies))
           .isInstanceOf(ClientException.class)
@@ -175,36 +175,36 @@ class AdminSocketTest {
   }
 
   @Test
-  void whatIsNoCommandIsAnswered() {
-    for (String nonsense : List.of("\"Dance\"", "{", "[1]", "{\"Cluster\":\"Nope\"}")) {
+  void invalidCommandReturnsError() {
+    for (String invalid : List.of("\"Dance\"", "{", "[1]", "{\"Cluster\":\"Nope\"}")) {
       try (AdminClient client = AdminClient.connect(path())) {
-        assertThatThrownBy(() -> client.ask(nonsense, replies))
-            .as(nonsense)
+        assertThatThrownBy(() -> client.ask(invalid, replies))
+            .as(invalid)
             .hasMessage("unknown admin command or invalid arguments");
       }
     }
   }
 
   @Test
-  void aLengthBeyondTheLimitIsRefusedWithoutBeingRead() throws IOException {
+  void rejectsOversizedFrameWithoutReadingIt() throws IOException {
     try (SocketChannel raw = SocketChannel.open(UnixDomainSocketAddress.of(path()))) {
       raw.write(ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).flip());
-      var answer = ByteBuffer.allocate(1_000);
-      while (raw.read(answer) >= 0) {
+      var response = ByteBuffer.allocate(1_000);
+      while (raw.read(response) >= 0) {
         // Read until the node closes the connection.
       }
       assertThat(
               new String(
-                  answer.array(),
+                  response.array(),
                   4,
-                  answer.position() - 4,
+                  response.position() - 4,
                   java.nio.charset.StandardCharsets.UTF_8))
           .contains("the command is too large");
     }
   }
 
   @Test
-  void onlyTheOwnerMayConnectAndNothingElseIsLeft() throws IOException {
+  void socketIsOwnerOnlyAndLeavesNoFilesBehind() throws IOException {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path())))
         .isEqualTo("rw-------");
     try (var entries = Files.list(path().getParent())) {
@@ -215,25 +215,25 @@ class AdminSocketTest {
   }
 
   @Test
-  void aSocketInUseIsNotTakenButADeadOneIs() throws IOException {
+  void replacesStaleSocketButNotOneInUse() throws IOException {
     assertThatThrownBy(() -> AdminSocket.open(path(), ACCEPT_ALL))
         .hasMessageContaining("another process is listening");
-    Path dead = folder.resolve("dead.sock");
-    try (var former = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-      former.bind(UnixDomainSocketAddress.of(dead));
+    Path stale = directory.resolve("dead.sock");
+    try (var previous = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      previous.bind(UnixDomainSocketAddress.of(stale));
     }
-    try (AdminSocket second = AdminSocket.open(dead, ACCEPT_ALL);
-        AdminClient client = AdminClient.connect(dead)) {
+    try (AdminSocket second = AdminSocket.open(stale, ACCEPT_ALL);
+        AdminClient client = AdminClient.connect(stale)) {
       client.ask("\"Ping\"", replies);
       assertThat(second).isNotNull();
     }
   }
 
   @Test
-  void onlyTheNodesOwnUserAndRootAreAnswered() {
+  void authorizesOnlyOwnerAndRoot() {
     UserPrincipal owner = () -> "verdigris";
-    assertThat(AdminSocket.mayAsk(owner, owner)).isTrue();
-    assertThat(AdminSocket.mayAsk(() -> "root", owner)).isTrue();
-    assertThat(AdminSocket.mayAsk(() -> "somebody", owner)).isFalse();
+    assertThat(AdminSocket.isAuthorized(owner, owner)).isTrue();
+    assertThat(AdminSocket.isAuthorized(() -> "root", owner)).isTrue();
+    assertThat(AdminSocket.isAuthorized(() -> "somebody", owner)).isFalse();
   }
 }

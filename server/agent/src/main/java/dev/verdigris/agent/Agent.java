@@ -140,13 +140,13 @@ public final class Agent implements AutoCloseable {
 
   /// Reloads the configuration and the schema files, and logs the result.
   public void reload() {
-    server.running().reloader().all();
+    server.running().reloader().reloadAll();
   }
 
   /// Sets the action that ends the process when an operator runs `verdigris shutdown`. Without one,
   /// the server rejects that command.
   public void onShutdownRequest(Runnable action) {
-    stopRequest.answeredBy(action);
+    stopRequest.setHandler(action);
   }
 
   /// Does the same as [#onShutdownRequest].

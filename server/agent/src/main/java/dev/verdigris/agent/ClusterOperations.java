@@ -26,7 +26,7 @@ record ClusterOperations(NodeContext node) {
     SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
     for (MemberView member : node.members()) {
       if (member.liveness().isActive()) {
-        replies.json(member(member, syncs.get(member.identity().actor())));
+        replies.json(memberJson(member, syncs.get(member.identity().actor())));
       }
     }
   }
@@ -42,13 +42,13 @@ record ClusterOperations(NodeContext node) {
   void reportLag(Replies replies) throws IOException, InterruptedException {
     replies.json(SyncOperations.lag(node.lag(), node.protocolStats().peers()));
     for (PeerBehind peer : node.peersBehind()) {
-      replies.json(lagOf(peer));
+      replies.json(peerLagJson(peer));
     }
   }
 
   void listUnreachablePeers(Replies replies) throws IOException, InterruptedException {
     for (Unreached peer : node.unreachablePeers()) {
-      replies.json(unreached(peer));
+      replies.json(unreachablePeerJson(peer));
     }
   }
 
@@ -62,7 +62,7 @@ record ClusterOperations(NodeContext node) {
     replies.log("moved to cluster " + clusterId);
   }
 
-  private static Map<String, @Nullable Object> member(
+  private static Map<String, @Nullable Object> memberJson(
       MemberView member, @Nullable Timestamp lastSync) {
     var state = new TreeMap<String, @Nullable Object>();
     state.put("addr", member.identity().address().toString());
@@ -82,7 +82,7 @@ record ClusterOperations(NodeContext node) {
     return json;
   }
 
-  private static Map<String, Object> unreached(Unreached peer) {
+  private static Map<String, Object> unreachablePeerJson(Unreached peer) {
     var json = new LinkedHashMap<String, Object>();
     json.put("addr", peer.whom());
     json.put("why", peer.why());
@@ -91,7 +91,7 @@ record ClusterOperations(NodeContext node) {
   }
 
   /// Returns the lag of a peer as JSON. Values that are not known yet are null.
-  private static Map<String, @Nullable Object> lagOf(PeerBehind peer) {
+  private static Map<String, @Nullable Object> peerLagJson(PeerBehind peer) {
     PeerLag.Behind behind = peer.behind();
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("id", peer.actor().toUuidString());

@@ -33,17 +33,17 @@ final class ConfigReloader implements AutoCloseable {
 
   /// Long enough that an operator who edits the file and runs `verdigris reload` usually triggers
   /// the reload, and so sees its result.
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  private static final List<String> OF_SCHEMA = List.of("db.schema_paths", "db.ddl");
+  private static final List<String> SCHEMA_KEYS = List.of("db.schema_paths", "db.ddl");
 
   /// @param matchesKey tests whether the listener handles the key with a given path
-  private record User(Predicate<String> takesUp, Part part) {}
+  private record Binding(Predicate<String> matchesKey, Listener listener) {}
 
   /// Applies the values of some reloadable keys to a part of the node.
-  interface Part {
+  interface Listener {
     /// @throws ReloadFailedException if the previous values remain in effect
-    void use(Config next) throws ReloadFailedException;
+    void apply(Config next) throws ReloadFailedException;
   }
 
   /// The result of a reload.
@@ -55,40 +55,43 @@ final class ConfigReloader implements AutoCloseable {
   /// @param needRestart the keys whose new values take effect only after a restart
   /// @param warnings the entries of `Config.warnings` that the previous configuration did not have
   record Outcome(
-      List<String> changed, List<String> refused, List<String> left, List<String> oddities) {
+      List<String> changed,
+      List<String> failures,
+      List<String> needRestart,
+      List<String> warnings) {
     /// Returns the result as lines for the operator, excluding the failures.
     List<String> lines() {
       var lines = new ArrayList<String>();
-      oddities.forEach(oddity -> lines.add("configuration: " + oddity));
+      warnings.forEach(warning -> lines.add("configuration: " + warning));
       if (!changed.isEmpty()) {
         lines.add("configuration changed: " + String.join(", ", changed));
       }
-      if (!left.isEmpty()) {
-        lines.add("restart required to apply: " + String.join(", ", left));
+      if (!needRestart.isEmpty()) {
+        lines.add("restart required to apply: " + String.join(", ", needRestart));
       }
-      if (lines.isEmpty() && refused.isEmpty()) {
+      if (lines.isEmpty() && failures.isEmpty()) {
         lines.add("the configuration is unchanged");
       }
       return lines;
     }
   }
 
-  private final Config started;
+  private final Config initial;
   private final SchemaReconciler schema;
-  private final List<User> users = new ArrayList<>();
+  private final List<Binding> bindings = new ArrayList<>();
   private Config current; // guarded by this, as are the fields below
   private FileWatcher files;
-  private List<String> left = List.of();
-  private Set<String> pending = Set.of(); // keys that a listener failed to apply
-  private @Nullable String mistake; // the configuration error that the last poll found
+  private List<String> needRestart = List.of();
+  private Set<String> pendingRetry = Set.of(); // keys that a listener failed to apply
+  private @Nullable String lastError; // the configuration error that the last poll found
   private @Nullable Thread thread;
 
   /// @param initial the configuration that the process started with
-  ConfigReloader(Config started, SchemaReconciler schema) {
-    this.started = started;
+  ConfigReloader(Config initial, SchemaReconciler schema) {
+    this.initial = initial;
     this.schema = schema;
-    this.current = started;
-    this.files = new FileWatcher(started.files()).asIfNew();
+    this.current = initial;
+    this.files = new FileWatcher(initial.files()).asIfNew();
     on(
         List.of("db.schema_paths", "db.schema_strict", "db.ddl"),
         next -> schema.use(NodeSettingsMapper.of(next).schema()));
@@ -99,13 +102,15 @@ final class ConfigReloader implements AutoCloseable {
   /// Call this before [#start].
   ///
   /// @param listener receives a configuration in which at least one of the keys has changed
-  void on(List<String> keys, Part part) {
-    on(key -> keys.stream().anyMatch(own -> key.equals(own) || key.startsWith(own + ".")), part);
+  void on(List<String> keys, Listener listener) {
+    on(
+        key -> keys.stream().anyMatch(prefix -> key.equals(prefix) || key.startsWith(prefix + ".")),
+        listener);
   }
 
   /// Does the same as [#on(List, Listener)] for the keys whose paths match a predicate.
-  void on(Predicate<String> keys, Part part) {
-    users.add(new User(keys, part));
+  void on(Predicate<String> keys, Listener listener) {
+    bindings.add(new Binding(keys, listener));
   }
 
   /// Applies `latest`, and then polls the configuration files, if there are any, until this
@@ -114,16 +119,17 @@ final class ConfigReloader implements AutoCloseable {
   /// @param latest the initial configuration, or a later one that the node applied before it
   ///     restarted as a new actor
   void start(Config latest) {
-    for (EffectiveSetting key : started.settings()) {
-      if (key.isReloadable() && users.stream().noneMatch(user -> user.takesUp().test(key.key()))) {
+    for (EffectiveSetting key : initial.settings()) {
+      if (key.isReloadable()
+          && bindings.stream().noneMatch(binding -> binding.matchesKey().test(key.key()))) {
         throw new IllegalStateException(
             "no listener is registered for reloadable key " + key.key());
       }
     }
-    if (latest != started) {
-      take(latest);
+    if (latest != initial) {
+      applyChanges(latest);
     }
-    if (started.files().isEmpty()) {
+    if (initial.files().isEmpty()) {
       return;
     }
     thread =
@@ -133,8 +139,8 @@ final class ConfigReloader implements AutoCloseable {
                 () -> {
                   try {
                     while (true) {
-                      Thread.sleep(BETWEEN_LOOKS);
-                      look();
+                      Thread.sleep(POLL_INTERVAL);
+                      poll();
                     }
                   } catch (InterruptedException _) {
                     Thread.currentThread().interrupt(); // the reloader was closed
@@ -150,11 +156,11 @@ final class ConfigReloader implements AutoCloseable {
 
   /// Returns the effective value of every key. Keys that require a restart have the values they had
   /// at startup.
-  synchronized List<EffectiveSetting> inForce() {
+  synchronized List<EffectiveSetting> effectiveSettings() {
     Map<String, EffectiveSetting> now =
         current.settings().stream().collect(Collectors.toMap(EffectiveSetting::key, key -> key));
-    Stream<EffectiveSetting> kept =
-        started.settings().stream()
+    Stream<EffectiveSetting> fixed =
+        initial.settings().stream()
             .filter(key -> !key.isReloadable())
             .map(
                 key -> {
@@ -162,7 +168,7 @@ final class ConfigReloader implements AutoCloseable {
                   EffectiveSetting next = now.get(key.key());
                   return next != null && next.value().equals(key.value()) ? next : key;
                 });
-    return Stream.concat(kept, now.values().stream().filter(EffectiveSetting::isReloadable))
+    return Stream.concat(fixed, now.values().stream().filter(EffectiveSetting::isReloadable))
         .sorted(Comparator.comparing(EffectiveSetting::key))
         .toList();
   }
@@ -170,27 +176,28 @@ final class ConfigReloader implements AutoCloseable {
   /// Reloads the configuration if its files have changed, or if the last attempt failed: the error
   /// may be in a file that only the rejected configuration refers to. The schema is applied only if
   /// `db.schema_paths` or `db.ddl` has changed.
-  void look() {
+  void poll() {
     if (haveFilesChanged()) {
-      logged(
+      runAndLogErrors(
           () -> {
-            Optional<Outcome> outcome = readUnlessKnownForMistake();
-            if (outcome.isPresent() && !Collections.disjoint(outcome.get().changed(), OF_SCHEMA)) {
+            Optional<Outcome> outcome = reloadUnlessErrorIsUnchanged();
+            if (outcome.isPresent()
+                && !Collections.disjoint(outcome.get().changed(), SCHEMA_KEYS)) {
               schema.apply(Permission.ADDITIVE);
             }
           });
     }
   }
 
-  private synchronized Optional<Outcome> readUnlessKnownForMistake() {
-    String known = mistake;
-    mistake = null;
+  private synchronized Optional<Outcome> reloadUnlessErrorIsUnchanged() {
+    String previousError = lastError;
+    lastError = null;
     try {
-      return Optional.of(read());
+      return Optional.of(reload());
     } catch (ConfigException problem) {
       files.asIfNew();
-      mistake = problem.getMessage();
-      if (Objects.equals(mistake, known)) {
+      lastError = problem.getMessage();
+      if (Objects.equals(lastError, previousError)) {
         return Optional.empty();
       }
       throw problem;
@@ -202,17 +209,17 @@ final class ConfigReloader implements AutoCloseable {
   }
 
   /// Reloads the configuration and the schema files, and logs the result.
-  void all() {
-    logged(
+  void reloadAll() {
+    runAndLogErrors(
         () -> {
-          read();
+          reload();
           schema.apply(Permission.ADDITIVE);
         });
   }
 
-  private static void logged(Runnable reading) {
+  private static void runAndLogErrors(Runnable action) {
     try {
-      reading.run();
+      action.run();
     } catch (ConfigException | StoreException problem) {
       LOG.log(
           Level.ERROR,
@@ -226,54 +233,54 @@ final class ConfigReloader implements AutoCloseable {
   /// Reads the configuration again and applies it.
   ///
   /// @throws ConfigException if it is invalid, in which case nothing has changed
-  synchronized Outcome read() {
+  synchronized Outcome reload() {
     List<Path> names = current.files();
-    var known = new FileWatcher(names);
+    var watcher = new FileWatcher(names);
     Config next = current.source().read(current.schema());
-    Outcome outcome = take(next);
-    files = next.files().equals(names) ? known : new FileWatcher(next.files()).asIfNew();
+    Outcome outcome = applyChanges(next);
+    files = next.files().equals(names) ? watcher : new FileWatcher(next.files()).asIfNew();
     return outcome;
   }
 
   /// Notifies the listeners of the keys that differ in `next`.
-  private synchronized Outcome take(Config next) {
+  private synchronized Outcome applyChanges(Config next) {
     var changed = new TreeSet<>(differences(current, next, true));
-    changed.addAll(pending);
-    var refused = new ArrayList<String>();
-    var kept = new TreeSet<String>();
-    for (User user : users) {
-      List<String> keys = changed.stream().filter(user.takesUp()).toList();
+    changed.addAll(pendingRetry);
+    var failures = new ArrayList<String>();
+    var failedKeys = new TreeSet<String>();
+    for (Binding binding : bindings) {
+      List<String> keys = changed.stream().filter(binding.matchesKey()).toList();
       if (!keys.isEmpty()) {
         try {
-          user.part().use(next);
+          binding.listener().apply(next);
         } catch (ReloadFailedException problem) {
-          refused.add(String.valueOf(problem.getMessage()));
-          kept.addAll(keys);
+          failures.add(String.valueOf(problem.getMessage()));
+          failedKeys.addAll(keys);
           LOG.log(Level.ERROR, "{0}", problem.getMessage());
         }
       }
     }
-    changed.removeAll(kept);
-    pending = kept;
-    var oddities = new ArrayList<>(next.warnings());
-    oddities.removeAll(current.warnings());
+    changed.removeAll(failedKeys);
+    pendingRetry = failedKeys;
+    var warnings = new ArrayList<>(next.warnings());
+    warnings.removeAll(current.warnings());
     var outcome =
-        new Outcome(List.copyOf(changed), refused, differences(started, next, false), oddities);
-    if (!changed.isEmpty() || !oddities.isEmpty() || !outcome.left().equals(left)) {
+        new Outcome(List.copyOf(changed), failures, differences(initial, next, false), warnings);
+    if (!changed.isEmpty() || !warnings.isEmpty() || !outcome.needRestart().equals(needRestart)) {
       LOG.log(
-          outcome.left().isEmpty() && oddities.isEmpty() ? Level.INFO : Level.WARNING,
+          outcome.needRestart().isEmpty() && warnings.isEmpty() ? Level.INFO : Level.WARNING,
           "{0}",
           String.join("; ", outcome.lines()));
     }
-    left = outcome.left();
+    needRestart = outcome.needRestart();
     current = next;
     return outcome;
   }
 
   /// Returns the keys whose values differ: either among the reloadable keys or among the others.
-  private static List<String> differences(Config before, Config after, boolean live) {
-    Map<String, Optional<Object>> old = values(before, live);
-    Map<String, Optional<Object>> now = values(after, live);
+  private static List<String> differences(Config before, Config after, boolean reloadable) {
+    Map<String, Optional<Object>> old = values(before, reloadable);
+    Map<String, Optional<Object>> now = values(after, reloadable);
     var keys = new TreeSet<>(old.keySet());
     keys.addAll(now.keySet());
     keys.removeIf(
@@ -283,9 +290,9 @@ final class ConfigReloader implements AutoCloseable {
     return List.copyOf(keys);
   }
 
-  private static Map<String, Optional<Object>> values(Config config, boolean live) {
+  private static Map<String, Optional<Object>> values(Config config, boolean reloadable) {
     return config.settings().stream()
-        .filter(key -> key.isReloadable() == live)
+        .filter(key -> key.isReloadable() == reloadable)
         .collect(Collectors.toMap(EffectiveSetting::key, EffectiveSetting::value));
   }
 

@@ -22,13 +22,13 @@ final class ConflictReport {
 
   static void reply(SchemaAdministration store, Replies replies) throws IOException {
     List<ListedConflict> shown = store.conflicts(SHOWN_MAX);
-    long all = store.conflictCount();
-    if (all > shown.size()) {
+    long total = store.conflictCount();
+    if (total > shown.size()) {
       replies.log(
           "showing the first "
               + shown.size()
               + " of "
-              + all
+              + total
               + " conflicts; run SELECT * FROM verdigris_conflicts to see all of them");
     }
     replies.json(shown.stream().map(ConflictReport::json).toList());

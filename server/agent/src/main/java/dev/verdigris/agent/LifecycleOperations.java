@@ -79,7 +79,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
 
   void shutDown(Replies replies) throws IOException {
     replies.log("shutting down gracefully");
-    stopRequest.make();
+    stopRequest.submit();
   }
 
   private Map<String, @Nullable Object> healthJson(Health health) throws InterruptedException {

@@ -17,7 +17,7 @@ record LiveOperations(LiveQueries live) {
     return live.list().stream()
         .map(
             query -> {
-              Map<String, @Nullable Object> json = common(query);
+              Map<String, @Nullable Object> json = commonFields(query);
               json.put(
                   "sql", query.sql().lines().map(String::strip).collect(Collectors.joining(" ")));
               return json;
@@ -36,7 +36,7 @@ record LiveOperations(LiveQueries live) {
     if (query == null) {
       throw new IllegalArgumentException("unknown subscription hash or id");
     }
-    Map<String, @Nullable Object> json = common(query);
+    Map<String, @Nullable Object> json = commonFields(query);
     json.put("original_query", query.sql());
     json.put("last_change_id", query.lastChange());
     json.put("tables", query.tables());
@@ -45,7 +45,7 @@ record LiveOperations(LiveQueries live) {
     return json;
   }
 
-  private static Map<String, @Nullable Object> common(LiveInfo query) {
+  private static Map<String, @Nullable Object> commonFields(LiveInfo query) {
     var json = new TreeMap<String, @Nullable Object>();
     json.put("id", query.id().toString());
     json.put("hash", query.hash());

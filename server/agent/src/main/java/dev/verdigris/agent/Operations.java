@@ -55,7 +55,7 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.CONFLICTS -> ConflictReport.reply(store, replies);
       case BasicCommand.CONFIG ->
           replies.json(
-              reloader.inForce().stream()
+              reloader.effectiveSettings().stream()
                   .map(EffectiveSetting::toml)
                   .collect(Collectors.joining("\n", "", "\n")));
       case BasicCommand.RELOAD_DICTS ->

@@ -20,14 +20,14 @@ record SchemaOperations(
   }
 
   void reload(Permission permission, Replies replies) throws IOException {
-    ConfigReloader.Outcome outcome = config.read();
+    ConfigReloader.Outcome outcome = config.reload();
     for (String line : outcome.lines()) {
       replies.log(line);
     }
     replies.log("reading the schema files");
     apply(permission, replies);
-    if (!outcome.refused().isEmpty()) {
-      throw new IllegalStateException(String.join("; ", outcome.refused()));
+    if (!outcome.failures().isEmpty()) {
+      throw new IllegalStateException(String.join("; ", outcome.failures()));
     }
   }
 

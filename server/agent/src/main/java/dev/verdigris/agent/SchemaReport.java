@@ -17,38 +17,38 @@ final class SchemaReport {
   private SchemaReport() {}
 
   static Map<String, @Nullable Object> of(
-      SchemaReconciler keeper, HiddenSchemaStats stock, SchemaView view) {
+      SchemaReconciler reconciler, HiddenSchemaStats stats, SchemaView view) {
     var json = new LinkedHashMap<String, @Nullable Object>();
-    SchemaRefused refusal = keeper.refusal();
-    json.put("paths", keeper.paths().stream().map(Path::toString).toList());
-    json.put("ddl", keeper.ddl().name().toLowerCase(Locale.ROOT));
-    json.put("refused", refusal == null ? null : refused(refusal));
-    json.put("tables", stock.tables());
+    SchemaRefused rejection = reconciler.refusal();
+    json.put("paths", reconciler.paths().stream().map(Path::toString).toList());
+    json.put("ddl", reconciler.ddl().name().toLowerCase(Locale.ROOT));
+    json.put("refused", rejection == null ? null : rejectionJson(rejection));
+    json.put("tables", stats.tables());
     var origins = new LinkedHashMap<String, @Nullable Object>();
-    view.tables().forEach(table -> origins.put(table.name(), origin(keeper, table)));
+    view.tables().forEach(table -> origins.put(table.name(), origin(reconciler, table)));
     json.put("origins", origins);
     json.put("unlike_cluster", view.refused());
     json.put("overruled", view.overruled());
-    json.put("absent", stock.absent().stream().map(SchemaReport::absent).toList());
-    json.put("altered", stock.altered().stream().map(SchemaReport::altered).toList());
-    json.put("parked", stock.parked());
+    json.put("absent", stats.absent().stream().map(SchemaReport::absent).toList());
+    json.put("altered", stats.altered().stream().map(SchemaReport::altered).toList());
+    json.put("parked", stats.parked());
     return json;
   }
 
   /// Returns where the table is defined: a file and line, or `cluster`. Returns null if it is no
   /// longer defined anywhere.
-  private static @Nullable String origin(SchemaReconciler keeper, SchemaView.Table table) {
-    SourceLocation place = keeper.places().get(table.name());
-    return place != null
-        ? place.origin() + " line " + place.line()
+  private static @Nullable String origin(SchemaReconciler reconciler, SchemaView.Table table) {
+    SourceLocation location = reconciler.places().get(table.name());
+    return location != null
+        ? location.origin() + " line " + location.line()
         : table.isOfCluster() ? "cluster" : null;
   }
 
   /// Returns the schema as the text of a schema file, with the origin of each table as a comment.
-  static String sql(SchemaReconciler keeper, SchemaView view) {
+  static String sql(SchemaReconciler reconciler, SchemaView view) {
     var text = new StringBuilder();
     for (SchemaView.Table table : view.tables()) {
-      String origin = origin(keeper, table);
+      String origin = origin(reconciler, table);
       text.append(text.isEmpty() ? "" : "\n")
           .append("-- ")
           .append(origin == null ? "no longer in any schema file" : "from " + origin)
@@ -58,14 +58,14 @@ final class SchemaReport {
     return text.toString();
   }
 
-  private static Map<String, @Nullable Object> refused(SchemaRefused refusal) {
-    SourceLocation place = refusal.place();
+  private static Map<String, @Nullable Object> rejectionJson(SchemaRefused rejection) {
+    SourceLocation location = rejection.place();
     var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("code", refusal.code().name());
-    json.put("file", place == null ? null : place.origin());
-    json.put("line", place == null ? null : place.line());
-    json.put("statement", place == null ? null : place.statement());
-    json.put("problem", refusal.problem());
+    json.put("code", rejection.code().name());
+    json.put("file", location == null ? null : location.origin());
+    json.put("line", location == null ? null : location.line());
+    json.put("statement", location == null ? null : location.statement());
+    json.put("problem", rejection.problem());
     return json;
   }
 

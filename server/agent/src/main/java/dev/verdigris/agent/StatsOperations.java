@@ -30,22 +30,23 @@ import org.jspecify.annotations.Nullable;
 /// its data.
 record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<?>> components) {
   Map<String, Object> all() throws InterruptedException {
-    ProtocolStats node = this.node.protocolStats();
+    ProtocolStats protocol = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();
-    json.put("peers", node.peers());
-    json.put("membership", membership(node.swim()));
+    json.put("peers", protocol.peers());
+    json.put("membership", membership(protocol.swim()));
     json.put("clocks", clocks(this.node.inspect(NodeStateMachine::clocks)));
-    json.put("lag", SyncOperations.lag(this.node.lag(), node.peers()));
-    json.put("broadcast", broadcast(node.broadcast(), this.node.skippedBroadcasts()));
-    json.put("intake", intake(node.intake(), this.node.droppedMessages()));
-    json.put("sync", sync(node.sync()));
+    json.put("lag", SyncOperations.lag(this.node.lag(), protocol.peers()));
+    json.put("broadcast", broadcast(protocol.broadcast(), this.node.skippedBroadcasts()));
+    json.put("intake", intake(protocol.intake(), this.node.droppedMessages()));
+    json.put("sync", sync(protocol.sync()));
     json.put("transport", transport(this.node.transportStats()));
     json.put("store", store(store.stats()));
     components.forEach(component -> json.putAll(component.stats()));
     json.put(
         "deletions",
         this.node.inspect(
-            asked -> deletions(asked.stability(), store.stats().reaper(), node.pushesBehind())));
+            machine ->
+                tombstoneGc(machine.stability(), store.stats().reaper(), protocol.pushesBehind())));
     return json;
   }
 
@@ -66,7 +67,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
 
   /// Returns the health status of the database, with the start and reason of any problem, and its
   /// free disk space.
-  static Map<String, Object> health(Health health, DiskSpace room) {
+  static Map<String, Object> health(Health health, DiskSpace diskSpace) {
     var json = new LinkedHashMap<String, Object>();
     switch (health) {
       case Health.Well() -> json.put("health", "well");
@@ -76,8 +77,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
         json.put("unwell_reason", reason);
       }
     }
-    json.put("disk_free_bytes", room.freeBytes());
-    json.put("disk_nearly_full", room.isNearlyFull());
+    json.put("disk_free_bytes", diskSpace.freeBytes());
+    json.put("disk_nearly_full", diskSpace.isNearlyFull());
     return json;
   }
 
@@ -91,8 +92,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
   }
 
   /// Returns the tombstone GC statistics. Must run on the event loop.
-  private static Map<String, @Nullable Object> deletions(
-      Stability stability, ReaperStats reaper, long pushesBehind) {
+  private static Map<String, @Nullable Object> tombstoneGc(
+      Stability stability, ReaperStats reaper, long stalePushes) {
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("remembered", reaper.held() < 0 ? null : reaper.held());
     json.put("forgotten", reaper.removed());
@@ -105,7 +106,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("waits_for", blocker == null ? null : blocker.member().toString());
     json.put("waits_why", blocker == null ? null : blocker.why().name().toLowerCase(Locale.ROOT));
     json.put("waits_away_seconds", blocker == null ? null : blocker.absent().toSeconds());
-    json.put("pushes_refused", pushesBehind);
+    json.put("pushes_refused", stalePushes);
     return json;
   }
 

@@ -5,21 +5,21 @@ import org.jspecify.annotations.Nullable;
 /// Forwards an operator's shutdown request to the owner of the process, because the node cannot
 /// exit the process itself.
 final class StopRequest {
-  private volatile @Nullable Runnable process;
+  private volatile @Nullable Runnable handler;
 
-  void answeredBy(Runnable process) {
-    this.process = process;
+  void setHandler(Runnable handler) {
+    this.handler = handler;
   }
 
   /// Runs the handler on a new thread.
   ///
   /// @throws IllegalStateException if there is no handler because the node is embedded in another
   ///     program
-  void make() {
-    Runnable asked = process;
-    if (asked == null) {
+  void submit() {
+    Runnable current = handler;
+    if (current == null) {
       throw new IllegalStateException("cannot shut down: the node is embedded in another program");
     }
-    Thread.ofPlatform().name("stop").daemon().start(asked);
+    Thread.ofPlatform().name("stop").daemon().start(current);
   }
 }

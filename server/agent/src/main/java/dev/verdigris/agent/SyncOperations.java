@@ -62,14 +62,15 @@ record SyncOperations(NodeContext node) {
     var partialNeed = new LinkedHashMap<String, @Nullable Object>();
     for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
       String actor = entry.getKey().toUuidString();
-      ActorVersions book = entry.getValue();
-      heads.put(actor, book.head().value());
-      if (!book.gaps().isEmpty()) {
-        need.put(actor, ranges(book.gaps()));
+      ActorVersions actorVersions = entry.getValue();
+      heads.put(actor, actorVersions.head().value());
+      if (!actorVersions.gaps().isEmpty()) {
+        need.put(actor, ranges(actorVersions.gaps()));
       }
-      if (!book.partials().isEmpty()) {
+      if (!actorVersions.partials().isEmpty()) {
         var versions = new LinkedHashMap<String, Object>();
-        book.partials()
+        actorVersions
+            .partials()
             .forEach(
                 (version, partial) -> versions.put(version.toString(), ranges(partial.missing())));
         partialNeed.put(actor, versions);

@@ -15,17 +15,17 @@ import java.util.concurrent.TimeoutException;
 /// Runs a vacuum and reports its progress periodically. The vacuum is cancelled if the client
 /// disconnects.
 final class VacuumOperation {
-  private static final long SAY_EVERY_MILLIS = 500;
+  private static final long PROGRESS_INTERVAL_MILLIS = 500;
 
   private VacuumOperation() {}
 
   static void run(Vacuum vacuum, Replies replies) throws IOException, InterruptedException {
-    var work = new FutureTask<>(vacuum::run);
-    Thread.ofVirtual().name("vacuum").start(work);
+    var task = new FutureTask<>(vacuum::run);
+    Thread.ofVirtual().name("vacuum").start(task);
     try {
       while (true) {
         try {
-          reply(work.get(SAY_EVERY_MILLIS, TimeUnit.MILLISECONDS), replies);
+          reply(task.get(PROGRESS_INTERVAL_MILLIS, TimeUnit.MILLISECONDS), replies);
           return;
         } catch (TimeoutException _) {
           replies.json(json(vacuum.progress()));
@@ -59,25 +59,25 @@ final class VacuumOperation {
                   + " is free, but it temporarily needs "
                   + mib(needed)
                   + " (twice the size of the data). The database is unchanged");
-      case Vacuum.Outcome.GivenUp(var at) ->
+      case Vacuum.Outcome.GivenUp(var progress) ->
           throw new IllegalStateException(
               "vacuum cancelled because writes were blocked for too long while "
-                  + text(at)
+                  + describeStage(progress)
                   + ". The database is unchanged; raise --max-wait to allow more time");
     }
   }
 
-  private static String text(Vacuum.Progress at) {
-    return switch (at.stage()) {
+  private static String describeStage(Vacuum.Progress progress) {
+    return switch (progress.stage()) {
       case WAITING -> "waiting for other writers";
-      case COPYING -> "copying the rows: " + part(at);
-      case REPLACING -> "replacing the database with the copy: " + part(at);
+      case COPYING -> "copying the rows: " + describeBytes(progress);
+      case REPLACING -> "replacing the database with the copy: " + describeBytes(progress);
       case CUTTING -> "truncating the file";
     };
   }
 
-  private static String part(Vacuum.Progress at) {
-    return mib(at.doneBytes()) + " of " + mib(at.allBytes());
+  private static String describeBytes(Vacuum.Progress progress) {
+    return mib(progress.doneBytes()) + " of " + mib(progress.allBytes());
   }
 
   private static String mib(long bytes) {

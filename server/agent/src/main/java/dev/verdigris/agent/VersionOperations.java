@@ -27,73 +27,82 @@ import org.jspecify.annotations.Nullable;
 record VersionOperations(NodeContext node, Replication store) {
   /// The maximum number of times that the comparison is repeated because version vectors changed
   /// during it.
-  private static final int READINGS_MAX = 20;
+  private static final int RETRIES_MAX = 20;
 
   void describe(ActorId actor, DbVersion version, Replies replies)
       throws IOException, InterruptedException {
-    replies.json(state(known(actor), actor, version));
+    replies.json(state(versionsInMemory(actor), actor, version));
   }
 
   /// The version vectors in memory and in the database, and the actors for which they differ.
   private record Comparison(
-      SortedMap<ActorId, ActorVersions> known,
-      SortedMap<ActorId, ActorVersions> stored,
+      SortedMap<ActorId, ActorVersions> inMemory,
+      SortedMap<ActorId, ActorVersions> readChunks,
       List<ActorId> different) {}
 
   private Comparison compare() throws InterruptedException {
     SortedMap<ActorId, ActorVersions> stored = store.storedBooks();
     var different = new ArrayList<ActorId>();
-    for (int reading = 0; ; reading++) {
-      SortedMap<ActorId, ActorVersions> known = node.inspect(NodeStateMachine::syncState).books();
+    for (int attempt = 0; ; attempt++) {
+      SortedMap<ActorId, ActorVersions> inMemory =
+          node.inspect(NodeStateMachine::syncState).books();
       SortedMap<ActorId, ActorVersions> before = stored;
       stored = store.storedBooks();
-      var actors = new TreeSet<>(known.keySet());
+      var actors = new TreeSet<>(inMemory.keySet());
       actors.addAll(stored.keySet());
       actors.remove(store.actor()); // the state machine learns of local commits with a short delay
-      boolean moves = false;
+      boolean anyChanged = false;
       different.clear();
       for (ActorId actor : actors) {
-        ActorVersions now = of(stored, actor);
-        if (!of(known, actor).equals(now)) {
-          boolean moved = !of(before, actor).equals(now);
-          moves |= moved;
-          if (!moved) {
+        ActorVersions now = versionsOf(stored, actor);
+        if (!versionsOf(inMemory, actor).equals(now)) {
+          boolean changed = !versionsOf(before, actor).equals(now);
+          anyChanged |= changed;
+          if (!changed) {
             different.add(actor);
           }
         }
       }
-      if (!moves || reading == READINGS_MAX) {
-        return new Comparison(known, stored, different);
+      if (!anyChanged || attempt == RETRIES_MAX) {
+        return new Comparison(inMemory, stored, different);
       }
     }
   }
 
-  private static ActorVersions of(SortedMap<ActorId, ActorVersions> books, ActorId actor) {
-    return books.getOrDefault(actor, ActorVersions.EMPTY);
+  private static ActorVersions versionsOf(
+      SortedMap<ActorId, ActorVersions> vectors, ActorId actor) {
+    return vectors.getOrDefault(actor, ActorVersions.EMPTY);
   }
 
   void check(Replies replies) throws IOException, InterruptedException {
-    Comparison found = compare();
-    List<ActorId> onlyKnown =
-        found.different().stream().filter(actor -> !found.stored().containsKey(actor)).toList();
+    Comparison comparison = compare();
+    List<ActorId> onlyInMemory =
+        comparison.different().stream()
+            .filter(actor -> !comparison.readChunks().containsKey(actor))
+            .toList();
     List<ActorId> onlyStored =
-        found.different().stream().filter(actor -> !found.known().containsKey(actor)).toList();
-    List<ActorId> others =
-        found.different().stream()
-            .filter(actor -> found.known().containsKey(actor) && found.stored().containsKey(actor))
+        comparison.different().stream()
+            .filter(actor -> !comparison.inMemory().containsKey(actor))
+            .toList();
+    List<ActorId> mismatched =
+        comparison.different().stream()
+            .filter(
+                actor ->
+                    comparison.inMemory().containsKey(actor)
+                        && comparison.readChunks().containsKey(actor))
             .toList();
     var json = new LinkedHashMap<String, Object>();
-    json.put("ok", found.different().isEmpty());
-    json.put("in_memory_actors", found.known().size());
-    json.put("db_actors", found.stored().size());
-    json.put("value_mismatch_actors", ids(others));
-    json.put("only_in_memory_actors", ids(onlyKnown));
+    json.put("ok", comparison.different().isEmpty());
+    json.put("in_memory_actors", comparison.inMemory().size());
+    json.put("db_actors", comparison.readChunks().size());
+    json.put("value_mismatch_actors", ids(mismatched));
+    json.put("only_in_memory_actors", ids(onlyInMemory));
     json.put("only_in_db_actors", ids(onlyStored));
     replies.json(json);
-    if (!found.different().isEmpty()) {
+    if (!comparison.different().isEmpty()) {
       throw new IllegalStateException(
           "the in-memory version vectors of "
-              + found.different().size()
+              + comparison.different().size()
               + " actors differ from the database; run `verdigris sync reconcile-gaps` to fix"
               + " them");
     }
@@ -113,18 +122,18 @@ record VersionOperations(NodeContext node, Replication store) {
             + (different == 0 ? "none differ" : different + " differed and were corrected"));
   }
 
-  private ActorVersions known(ActorId actor) throws InterruptedException {
-    ActorVersions book = node.inspect(asked -> asked.book(actor));
-    if (book.equals(ActorVersions.EMPTY)) {
+  private ActorVersions versionsInMemory(ActorId actor) throws InterruptedException {
+    ActorVersions versions = node.inspect(machine -> machine.book(actor));
+    if (versions.equals(ActorVersions.EMPTY)) {
       throw new IllegalArgumentException("unknown actor " + actor.toUuidString());
     }
-    return book;
+    return versions;
   }
 
   void mergeParked(ActorId actor, DbVersion version, Replies replies)
       throws IOException, InterruptedException {
-    ActorVersions book = known(actor);
-    Partial partial = book.partials().get(version);
+    ActorVersions versions = versionsInMemory(actor);
+    Partial partial = versions.partials().get(version);
     if (partial != null) {
       throw new IllegalArgumentException(
           "version "
@@ -133,7 +142,7 @@ record VersionOperations(NodeContext node, Replication store) {
               + partial.missing()
               + " are missing and will be requested from peers");
     }
-    if (!book.holds(version)) {
+    if (!versions.holds(version)) {
       throw new IllegalArgumentException("version " + version + " has not been received");
     }
     RemoteResult retried = store.retryParked();
@@ -152,8 +161,8 @@ record VersionOperations(NodeContext node, Replication store) {
   }
 
   /// Returns the state of a version in Corrosion's format, including its misspelling of "unknown".
-  private @Nullable Object state(ActorVersions book, ActorId actor, DbVersion version) {
-    Partial partial = book.partials().get(version);
+  private @Nullable Object state(ActorVersions versions, ActorId actor, DbVersion version) {
+    Partial partial = versions.partials().get(version);
     if (partial != null) {
       return Map.of(
           "partial",
@@ -164,15 +173,15 @@ record VersionOperations(NodeContext node, Replication store) {
                       .toList(),
               "last_seq", partial.lastSeq().value(),
               "ts",
-                  stored(new Need.Part(actor, version, partial.held()))
+                  readChunks(new Need.Part(actor, version, partial.held()))
                       .getFirst()
                       .timestamp()
                       .ntp64()));
     }
-    if (!book.holds(version)) {
+    if (!versions.holds(version)) {
       return null;
     }
-    List<Changeset.Full> chunks = stored(new Need.Whole(actor, VersionRange.single(version)));
+    List<Changeset.Full> chunks = readChunks(new Need.Whole(actor, VersionRange.single(version)));
     return chunks.isEmpty()
         ? "cleared or unkown"
         : Map.of(
@@ -180,7 +189,7 @@ record VersionOperations(NodeContext node, Replication store) {
             Map.of("db_version", version.value(), "last_seq", chunks.getFirst().lastSeq().value()));
   }
 
-  private List<Changeset.Full> stored(Need need) {
+  private List<Changeset.Full> readChunks(Need need) {
     var chunks = new ArrayList<Changeset.Full>();
     store.read(
         List.of(need),

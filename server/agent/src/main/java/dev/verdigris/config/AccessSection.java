@@ -40,7 +40,7 @@ final class AccessSection implements Section<AccessConfig> {
 
   @Override
   public void check(Values values) {
-    refuseMisspelled(values);
+    rejectMisspelledKeys(values);
     var names = new HashSet<String>();
     values.find(BEARER_TOKEN).ifPresent(token -> names.add(User.ofBearerToken(token).name()));
     var tokens = new HashSet<TokenHash>();
@@ -83,7 +83,7 @@ final class AccessSection implements Section<AccessConfig> {
 
   /// Rejects unknown keys that resemble access keys, because ignoring a misspelled user could leave
   /// the API unauthenticated.
-  private static void refuseMisspelled(Values values) {
+  private static void rejectMisspelledKeys(Values values) {
     for (Setting unknown : values.misspellings(TOKENS, SECTION)) {
       values.reject(
           unknown,

@@ -19,29 +19,29 @@ public final class ConfigSchema {
   /// A key together with a value for its wildcard.
   ///
   /// @param name the name or index that replaces the `*`; empty if the key has no wildcard
-  record Place(Key<?> key, String name) {
+  record ResolvedKey(Key<?> key, String name) {
     /// Returns the full path, spelled as in the manual.
     String path() {
-      return key.named(name);
+      return key.pathFor(name);
     }
 
     /// Returns the header of the TOML table that contains the key, for messages.
     String section() {
       String path = path();
       String section = path.substring(0, path.lastIndexOf('.'));
-      int any = key.path().indexOf("." + ANY);
-      return any < 0 || !name.matches("\\d+")
+      int wildcard = key.path().indexOf("." + WILDCARD);
+      return wildcard < 0 || !name.matches("\\d+")
           ? "[" + section + "]"
-          : "[[" + key.path().substring(0, any) + "]] number " + (Integer.parseInt(name) + 1);
+          : "[[" + key.path().substring(0, wildcard) + "]] number " + (Integer.parseInt(name) + 1);
     }
 
     /// Written by hand, because bootstrapping the generated methods of this record and of the key's
     /// components would slow down every start. A path identifies its key.
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Place place
-          && key.path().equals(place.key.path())
-          && name.equals(place.name);
+      return other instanceof ResolvedKey resolved
+          && key.path().equals(resolved.key.path())
+          && name.equals(resolved.name);
     }
 
     @Override
@@ -50,10 +50,10 @@ public final class ConfigSchema {
     }
   }
 
-  private record Pattern(List<String> parts, Key<?> key) {}
+  private record PathPattern(List<String> parts, Key<?> key) {}
 
-  private static final String ANY = "*";
-  private static final int LETTERS_WRONG_MAX = 2;
+  private static final String WILDCARD = "*";
+  private static final int SUGGESTION_DISTANCE_MAX = 2;
 
   /// The schema of the standard server.
   public static final ConfigSchema DEFAULT = new ConfigSchema(Components.ALL);
@@ -61,7 +61,7 @@ public final class ConfigSchema {
   private final List<Section<?>> sections;
   private final List<Key<?>> keys = new ArrayList<>();
   private final Map<String, Key<?>> secretsByFileKey = new HashMap<>();
-  private final List<Pattern> patterns = new ArrayList<>();
+  private final List<PathPattern> patterns = new ArrayList<>();
 
   public ConfigSchema(List<Section<?>> sections) {
     this.sections = List.copyOf(sections);
@@ -70,10 +70,10 @@ public final class ConfigSchema {
     }
     for (Key<?> key : keys) {
       if (key.is(Key.Trait.SECRET)) {
-        secretsByFileKey.put(key.inFile().path(), key);
+        secretsByFileKey.put(key.fileKey().path(), key);
       }
-      patterns.add(new Pattern(parts(key.path()), key));
-      key.aliases().forEach(alias -> patterns.add(new Pattern(parts(alias), key)));
+      patterns.add(new PathPattern(parts(key.path()), key));
+      key.aliases().forEach(alias -> patterns.add(new PathPattern(parts(alias), key)));
     }
   }
 
@@ -87,7 +87,7 @@ public final class ConfigSchema {
     for (Key<?> key : section.keys()) {
       all.add(key);
       if (key.is(Key.Trait.SECRET)) {
-        all.add(key.inFile());
+        all.add(key.fileKey());
       }
     }
     return all;
@@ -103,29 +103,30 @@ public final class ConfigSchema {
   }
 
   static List<String> parts(String path) {
-    return List.of(normal(path).split("\\.", -1));
+    return List.of(normalize(path).split("\\.", -1));
   }
 
-  private static String normal(String path) {
+  private static String normalize(String path) {
     return path.toLowerCase(Locale.ROOT).replace('-', '_');
   }
 
   /// Returns the key at the path `written`, ignoring case, treating `-` as `_`, and resolving
   /// aliases.
-  Optional<Place> at(List<String> written) {
+  Optional<ResolvedKey> resolve(List<String> written) {
     return patterns.stream()
         .filter(
-            pattern -> pattern.parts().size() == written.size() && begins(written, pattern.parts()))
-        .map(pattern -> new Place(pattern.key(), name(pattern, written)))
+            pattern ->
+                pattern.parts().size() == written.size() && startsWith(written, pattern.parts()))
+        .map(pattern -> new ResolvedKey(pattern.key(), name(pattern, written)))
         .findFirst();
   }
 
-  private static String name(Pattern pattern, List<String> written) {
-    int any = pattern.parts().indexOf(ANY);
-    if (any >= 0) {
-      return written.get(any);
+  private static String name(PathPattern pattern, List<String> written) {
+    int wildcard = pattern.parts().indexOf(WILDCARD);
+    if (wildcard >= 0) {
+      return written.get(wildcard);
     }
-    return pattern.key().path().contains(ANY) ? "0" : "";
+    return pattern.key().path().contains(WILDCARD) ? "0" : "";
   }
 
   /// Returns whether `written` is a section or a table nested in one.
@@ -134,48 +135,48 @@ public final class ConfigSchema {
         .anyMatch(
             pattern ->
                 pattern.parts().size() > written.size()
-                    && begins(pattern.parts().subList(0, written.size()), written));
+                    && startsWith(pattern.parts().subList(0, written.size()), written));
   }
 
   /// Returns whether `written` is a table with a fixed name rather than a user-defined one.
-  boolean isNamedByUs(List<String> written) {
+  boolean isPredefinedTable(List<String> written) {
     return patterns.stream()
         .anyMatch(
             pattern ->
                 pattern.parts().size() > written.size()
-                    && !pattern.parts().subList(0, written.size()).contains(ANY)
-                    && begins(pattern.parts().subList(0, written.size()), written));
+                    && !pattern.parts().subList(0, written.size()).contains(WILDCARD)
+                    && startsWith(pattern.parts().subList(0, written.size()), written));
   }
 
   /// Returns whether `path` is `table` or is nested in it.
   static boolean isIn(String table, String path) {
-    return begins(parts(path), parts(table));
+    return startsWith(parts(path), parts(table));
   }
 
   /// Returns whether `path` starts with `prefix`. A `*` on either side matches any name.
-  private static boolean begins(List<String> path, List<String> start) {
-    return start.size() <= path.size()
-        && IntStream.range(0, start.size())
+  private static boolean startsWith(List<String> path, List<String> prefix) {
+    return prefix.size() <= path.size()
+        && IntStream.range(0, prefix.size())
             .allMatch(
                 i ->
-                    start.get(i).equals(ANY)
-                        || path.get(i).equals(ANY)
-                        || normal(path.get(i)).equals(normal(start.get(i))));
+                    prefix.get(i).equals(WILDCARD)
+                        || path.get(i).equals(WILDCARD)
+                        || normalize(path.get(i)).equals(normalize(prefix.get(i))));
   }
 
   /// Suggests the key that an unknown key was probably meant to be: one with the same name in
   /// another section, or one within an edit distance of two.
-  Optional<String> meantBy(String unknown) {
-    String written = normal(unknown);
+  Optional<String> suggestKey(String unknown) {
+    String written = normalize(unknown);
     String name = lastPart(written);
-    List<Key<?>> namesakes =
-        keys.stream().filter(key -> normal(lastPart(key.path())).equals(name)).toList();
-    if (namesakes.size() == 1) {
-      return Optional.of(namesakes.getFirst().path());
+    List<Key<?>> sameName =
+        keys.stream().filter(key -> normalize(lastPart(key.path())).equals(name)).toList();
+    if (sameName.size() == 1) {
+      return Optional.of(sameName.getFirst().path());
     }
     return keys.stream()
         .map(Key::path)
-        .filter(path -> distance(path, written) <= LETTERS_WRONG_MAX)
+        .filter(path -> distance(path, written) <= SUGGESTION_DISTANCE_MAX)
         .min(Comparator.comparingInt(path -> distance(path, written)));
   }
 
@@ -187,16 +188,16 @@ public final class ConfigSchema {
   private static int distance(String path, String written) {
     List<String> parts = parts(path);
     List<String> given = parts(written);
-    int any = parts.indexOf(ANY);
-    if (any >= 0 && any < given.size()) {
-      return letters(normal(path).replace(ANY, given.get(any)), written);
+    int wildcard = parts.indexOf(WILDCARD);
+    if (wildcard >= 0 && wildcard < given.size()) {
+      return editDistance(normalize(path).replace(WILDCARD, given.get(wildcard)), written);
     }
-    return letters(normal(path), written);
+    return editDistance(normalize(path), written);
   }
 
   /// Returns the Levenshtein distance: the number of insertions, deletions and substitutions that
   /// turn one string into the other.
-  private static int letters(String a, String b) {
+  private static int editDistance(String a, String b) {
     int[] row = IntStream.rangeClosed(0, b.length()).toArray();
     for (int i = 1; i <= a.length(); i++) {
       int diagonal = row[0];

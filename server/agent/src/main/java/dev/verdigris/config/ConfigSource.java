@@ -80,7 +80,7 @@ public record ConfigSource(
     defaults.forEach(option -> set(settings, option));
     List<String> warnings = new Environment(settings).add(environment);
     if (file != null) {
-      new RelativePaths(settings, file, options).settle().ifPresent(warnings::add);
+      new RelativePaths(settings, file, options).resolve().ifPresent(warnings::add);
     }
     options.forEach(option -> set(settings, option));
     List<Path> secrets = new SecretFiles(settings).read();

@@ -24,14 +24,14 @@ public record EffectiveSetting(
   static List<EffectiveSetting> of(ConfigSchema schema, ParsedValues values) {
     var all = new ArrayList<EffectiveSetting>();
     for (Key<?> key : schema.keys()) {
-      for (ConfigSchema.Place place : values.places(key)) {
+      for (ConfigSchema.ResolvedKey place : values.instancesOf(key)) {
         all.add(
             new EffectiveSetting(
                 place.path(),
                 values.find(key, place.name()).map(Object.class::cast),
                 values.origin(place),
                 key.is(Key.Trait.SECRET),
-                key.is(Key.Trait.LIVE)));
+                key.is(Key.Trait.RELOADABLE)));
       }
     }
     return List.copyOf(all);

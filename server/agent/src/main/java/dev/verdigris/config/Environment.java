@@ -1,7 +1,7 @@
 package dev.verdigris.config;
 
 import dev.verdigris.component.config.Setting;
-import dev.verdigris.config.ConfigSchema.Place;
+import dev.verdigris.config.ConfigSchema.ResolvedKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +26,7 @@ final class Environment {
   /// In increasing order of precedence.
   private static final List<String> PREFIXES = List.of("CORROSION__", PREFIX);
 
-  private static final Set<String> CORROSIONS_SECTIONS =
+  private static final Set<String> CORROSION_SECTIONS =
       Set.of("admin", "api", "consul", "db", "gossip", "log", "perf", "reaper", "telemetry");
   private static final Pattern ELEMENT = Pattern.compile("(.*)\\[(.*)]");
 
@@ -48,13 +48,14 @@ final class Environment {
 
   /// Returns the variables that have a known prefix or set the log filter.
   static Map<String, String> prefixed(Map<String, String> variables) {
-    var some = new TreeMap<>(variables);
-    some.keySet()
+    var filtered = new TreeMap<>(variables);
+    filtered
+        .keySet()
         .removeIf(
             name ->
                 !LOG_LEVEL.contains(name)
                     && PREFIXES.stream().noneMatch(name.toUpperCase(Locale.ROOT)::startsWith));
-    return some;
+    return filtered;
   }
 
   /// Applies the variables to the settings.
@@ -73,7 +74,7 @@ final class Environment {
         (name, value) -> {
           String path = name.toLowerCase(Locale.ROOT);
           int end = path.indexOf("__");
-          if (end > 0 && CORROSIONS_SECTIONS.contains(path.substring(0, end))) {
+          if (end > 0 && CORROSION_SECTIONS.contains(path.substring(0, end))) {
             warnings.add(
                 "environment "
                     + name
@@ -108,8 +109,12 @@ final class Environment {
     boolean isList =
         // Corrosion never parses the value of an unprefixed variable as a list.
         !variable.equals(name)
-            && settings.schema().at(path).filter(place -> place.key().type().isList()).isPresent();
-    settings.override(isList ? list(setting, value) : setting, path);
+            && settings
+                .schema()
+                .resolve(path)
+                .filter(resolved -> resolved.key().type().isList())
+                .isPresent();
+    settings.override(isList ? parseList(setting, value) : setting, path);
   }
 
   private static List<String> path(String name) {
@@ -117,36 +122,36 @@ final class Environment {
   }
 
   /// Parses a comma-separated list, or a TOML or JSON array, whose elements may contain commas.
-  private static Setting list(Setting setting, String text) {
+  private static Setting parseList(Setting setting, String text) {
     var elements = new ArrayList<Setting>();
     if (text.strip().startsWith("[")) {
       TomlParseResult toml = Toml.parse("list = " + text.strip());
       if (!toml.hasErrors() && toml.get("list") instanceof TomlArray array) {
-        array.toList().forEach(value -> elements.add(with(setting, value)));
-        return with(setting, List.copyOf(elements));
+        array.toList().forEach(value -> elements.add(withValue(setting, value)));
+        return withValue(setting, List.copyOf(elements));
       }
     }
     for (String element : text.split(",", -1)) {
       if (!element.isBlank()) {
-        elements.add(with(setting, element.strip()));
+        elements.add(withValue(setting, element.strip()));
       }
     }
-    return with(setting, List.copyOf(elements));
+    return withValue(setting, List.copyOf(elements));
   }
 
-  private static Setting with(Setting setting, Object value) {
+  private static Setting withValue(Setting setting, Object value) {
     return new Setting(value, setting.name(), setting.origin(), 0);
   }
 
   /// Sets one element of a list, as in `GOSSIP__BOOTSTRAP[0]`. Shells reject such a name, but `env`
   /// accepts it.
   private void setElement(List<String> path, String index, Setting value) {
-    Place place = settings.schema().at(path).orElse(null);
-    Setting before = place == null ? null : settings.at(place);
+    ResolvedKey resolved = settings.schema().resolve(path).orElse(null);
+    Setting before = resolved == null ? null : settings.find(resolved);
     var list = new ArrayList<Setting>(before == null ? List.of() : before.elements());
-    int at = index.matches("\\d{1,4}") ? Integer.parseInt(index) : -1;
-    if (at < 0 || at > list.size()) {
-      settings.refuse(
+    int position = index.matches("\\d{1,4}") ? Integer.parseInt(index) : -1;
+    if (position < 0 || position > list.size()) {
+      settings.reject(
           value,
           value.origin()
               + ": the list has "
@@ -155,12 +160,12 @@ final class Environment {
               + index
               + "] must be from 0 to "
               + list.size());
-    } else if (at == list.size()) {
+    } else if (position == list.size()) {
       list.add(value);
-      settings.override(with(value, List.copyOf(list)), path);
+      settings.override(withValue(value, List.copyOf(list)), path);
     } else {
-      list.set(at, value);
-      settings.override(with(value, List.copyOf(list)), path);
+      list.set(position, value);
+      settings.override(withValue(value, List.copyOf(list)), path);
     }
   }
 }

@@ -96,14 +96,14 @@ final class GossipSection implements Section<Gossip> {
     for (String peer : values.find(BOOTSTRAP).orElse(List.of())) {
       try {
         BootstrapPeer.parse(peer);
-      } catch (IllegalArgumentException wrong) {
+      } catch (IllegalArgumentException invalid) {
         values.warn(
             "gossip.bootstrap ("
                 + values.origin(BOOTSTRAP)
                 + ") contains \""
                 + peer
                 + "\", which is ignored: "
-                + wrong.getMessage());
+                + invalid.getMessage());
       }
     }
     if (values.get(PLAINTEXT)) {

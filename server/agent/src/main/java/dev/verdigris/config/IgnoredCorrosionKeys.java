@@ -7,7 +7,7 @@ import java.util.Optional;
 /// have no effect. `docs/reference/configuration.md` has the same table.
 ///
 /// @param keys the paths of the keys; the path of a table covers all keys in it
-record IgnoredCorrosionKeys(List<String> keys, String why) {
+record IgnoredCorrosionKeys(List<String> keys, String reason) {
   static final List<IgnoredCorrosionKeys> ALL =
       List.of(
           new IgnoredCorrosionKeys(
@@ -54,10 +54,10 @@ record IgnoredCorrosionKeys(List<String> keys, String why) {
               "primary keys are stored with the CRDT metadata of their rows and cannot be"
                   + " orphaned"));
 
-  static Optional<String> why(String path) {
+  static Optional<String> reason(String path) {
     return ALL.stream()
-        .filter(unused -> unused.keys().stream().anyMatch(key -> ConfigSchema.isIn(key, path)))
-        .map(IgnoredCorrosionKeys::why)
+        .filter(ignored -> ignored.keys().stream().anyMatch(key -> ConfigSchema.isIn(key, path)))
+        .map(IgnoredCorrosionKeys::reason)
         .findFirst();
   }
 }

@@ -4,7 +4,7 @@ import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Values;
-import dev.verdigris.config.ConfigSchema.Place;
+import dev.verdigris.config.ConfigSchema.ResolvedKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,61 +29,63 @@ final class ParsedValues implements Values {
               + " ("
               + unknown.origin()
               + ") "
-              + IgnoredCorrosionKeys.why(unknown.name())
-                  .map(why -> "has no effect: " + why)
+              + IgnoredCorrosionKeys.reason(unknown.name())
+                  .map(reason -> "has no effect: " + reason)
                   .orElseGet(
                       () ->
                           "is an unknown key and has no effect"
                               + settings
                                   .schema()
-                                  .meantBy(unknown.name())
+                                  .suggestKey(unknown.name())
                                   .map(key -> "; did you mean " + key + "?")
                                   .orElse("")));
     }
     for (Key<?> key : settings.schema().keys()) {
-      places(key).forEach(this::check);
+      instancesOf(key).forEach(this::check);
     }
     settings.schema().sections().forEach(section -> section.check(this));
   }
 
   /// Returns every instance of a key, whether set or not: one for each table that its wildcard
   /// matches.
-  List<Place> places(Key<?> key) {
-    int any = key.path().indexOf(".*");
-    return any < 0
-        ? List.of(new Place(key, ""))
-        : names(key.path().substring(0, any)).stream().map(name -> new Place(key, name)).toList();
+  List<ResolvedKey> instancesOf(Key<?> key) {
+    int wildcard = key.path().indexOf(".*");
+    return wildcard < 0
+        ? List.of(new ResolvedKey(key, ""))
+        : names(key.path().substring(0, wildcard)).stream()
+            .map(name -> new ResolvedKey(key, name))
+            .toList();
   }
 
-  private void check(Place place) {
-    Setting setting = settings.at(place);
+  private void check(ResolvedKey resolved) {
+    Setting setting = settings.find(resolved);
     if (setting == null) {
-      if (place.key().is(Key.Trait.REQUIRED)) {
-        refuseAbsence(place);
+      if (resolved.key().is(Key.Trait.REQUIRED)) {
+        rejectMissing(resolved);
       }
       return;
     }
     try {
-      place.key().type().read(setting);
-    } catch (InvalidValueException unfit) {
-      Setting wrong = unfit.setting();
+      resolved.key().type().read(setting);
+    } catch (InvalidValueException invalid) {
+      Setting rejected = invalid.setting();
       reject(
-          wrong,
-          place.path()
+          rejected,
+          resolved.path()
               + " ("
-              + wrong.origin()
+              + rejected.origin()
               + ") must be "
-              + unfit.getMessage()
-              + (place.key().is(Key.Trait.SECRET) ? "" : ", not " + wrong.shown()));
+              + invalid.getMessage()
+              + (resolved.key().is(Key.Trait.SECRET) ? "" : ", not " + rejected.displayValue()));
     }
   }
 
-  private void refuseAbsence(Place place) {
-    String path = place.path();
+  private void rejectMissing(ResolvedKey resolved) {
+    String path = resolved.path();
     reject(
         path
             + " is missing: "
-            + writtenInstead(place.key())
+            + findMisspelling(resolved.key())
                 .map(
                     setting ->
                         "is "
@@ -95,7 +97,7 @@ final class ParsedValues implements Values {
             + "add "
             + path.substring(path.lastIndexOf('.') + 1)
             + " = … to the section "
-            + place.section()
+            + resolved.section()
             + " of "
             + settings.fileName()
             + ", or set "
@@ -103,39 +105,39 @@ final class ParsedValues implements Values {
   }
 
   /// Returns an unknown setting that may be a misspelling of `key`.
-  private Optional<Setting> writtenInstead(Key<?> key) {
+  private Optional<Setting> findMisspelling(Key<?> key) {
     return settings.unknown().stream()
         .filter(
             setting ->
-                settings.schema().meantBy(setting.name()).filter(key.path()::equals).isPresent())
+                settings.schema().suggestKey(setting.name()).filter(key.path()::equals).isPresent())
         .findFirst();
   }
 
   @Override
   public <T> Optional<T> find(Key<T> key, String name) {
-    Setting setting = settings.at(new Place(key, name));
+    Setting setting = settings.find(new ResolvedKey(key, name));
     try {
-      return Optional.ofNullable(setting == null ? key.fallback() : key.type().read(setting));
+      return Optional.ofNullable(setting == null ? key.defaultValue() : key.type().read(setting));
     } catch (InvalidValueException _) {
       // The constructor has already reported the error.
-      return Optional.ofNullable(key.fallback());
+      return Optional.ofNullable(key.defaultValue());
     }
   }
 
   @Override
   public String origin(Key<?> key) {
-    return origin(new Place(key, ""));
+    return origin(new ResolvedKey(key, ""));
   }
 
   /// Returns where the value of a key comes from.
-  String origin(Place place) {
-    Setting setting = settings.at(place);
+  String origin(ResolvedKey resolved) {
+    Setting setting = settings.find(resolved);
     return setting == null ? DEFAULT : setting.origin();
   }
 
   @Override
   public boolean isSet(Key<?> key) {
-    return settings.at(new Place(key, "")) != null;
+    return settings.find(new ResolvedKey(key, "")) != null;
   }
 
   @Override
@@ -156,16 +158,16 @@ final class ParsedValues implements Values {
                 Stream.of(tables).anyMatch(table -> ConfigSchema.isIn(table, unknown.name()))
                     || settings
                         .schema()
-                        .meantBy(unknown.name())
-                        .filter(meant -> meant.startsWith(key.path()))
+                        .suggestKey(unknown.name())
+                        .filter(suggestion -> suggestion.startsWith(key.path()))
                         .isPresent())
         .toList();
   }
 
   @Override
   public void require(Key<?> key, String name) {
-    if (settings.at(new Place(key, name)) == null) {
-      refuseAbsence(new Place(key, name));
+    if (settings.find(new ResolvedKey(key, name)) == null) {
+      rejectMissing(new ResolvedKey(key, name));
     }
   }
 
@@ -181,7 +183,7 @@ final class ParsedValues implements Values {
 
   @Override
   public void reject(Key<?> key, String name, String problem) {
-    Setting setting = settings.at(new Place(key, name));
+    Setting setting = settings.find(new ResolvedKey(key, name));
     problems.add(
         setting == null
             ? new Problem(0, problem)
@@ -189,8 +191,8 @@ final class ParsedValues implements Values {
   }
 
   @Override
-  public void warn(String oddity) {
-    warnings.add(oddity);
+  public void warn(String warning) {
+    warnings.add(warning);
   }
 
   /// Returns the errors in file order, followed by those that have no line in the file.

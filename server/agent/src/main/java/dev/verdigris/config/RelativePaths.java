@@ -3,7 +3,7 @@ package dev.verdigris.config;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
-import dev.verdigris.config.ConfigSchema.Place;
+import dev.verdigris.config.ConfigSchema.ResolvedKey;
 import dev.verdigris.config.PathsConfig.RelativeTo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ final class RelativePaths {
 
   private final Settings settings;
   private final Path file;
-  private final Path folder;
+  private final Path directory;
   private final List<ConfigSource.Option> options;
 
   /// @param file the configuration file
@@ -31,69 +31,72 @@ final class RelativePaths {
     this.options = options;
     this.settings = settings;
     this.file = file;
-    this.folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    this.directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
   }
 
   /// Makes the paths absolute if they are relative to the directory of the file.
   ///
   /// @return a warning if there are relative paths, `paths.relative_to` is not set, and the working
   ///     directory is not the directory of the file
-  Optional<String> settle() {
-    Setting said = settings.at(new Place(PathsSection.RELATIVE_TO, ""));
-    if (said != null) {
-      if (isToFile(said)) {
-        places().forEach(place -> settings.put(place, whole(settings.get(place))));
+  Optional<String> resolve() {
+    Setting relativeTo = settings.find(new ResolvedKey(PathsSection.RELATIVE_TO, ""));
+    if (relativeTo != null) {
+      if (isRelativeToFile(relativeTo)) {
+        pathKeys().forEach(resolved -> settings.put(resolved, toAbsolute(settings.get(resolved))));
       }
       return Optional.empty();
     }
-    List<String> found =
-        isCurrent(folder)
+    List<String> examples =
+        isWorkingDirectory(directory)
             ? List.of()
-            : places().stream()
+            : pathKeys().stream()
                 .flatMap(
-                    place ->
-                        settings.get(place).elements().stream()
+                    resolved ->
+                        settings.get(resolved).elements().stream()
                             .filter(RelativePaths::isRelative)
                             .map(
                                 path ->
-                                    place.path() + " is " + Path.of(text(path)).toAbsolutePath()))
+                                    resolved.path()
+                                        + " is "
+                                        + Path.of(text(path)).toAbsolutePath()))
                 .toList();
-    return found.isEmpty()
+    return examples.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "relative paths are resolved against the working directory, not the directory of "
                 + file
                 + ": "
-                + String.join(", ", found.subList(0, Math.min(found.size(), SHOWN_MAX)))
-                + (found.size() > SHOWN_MAX ? " and others" : "")
+                + String.join(", ", examples.subList(0, Math.min(examples.size(), SHOWN_MAX)))
+                + (examples.size() > SHOWN_MAX ? " and others" : "")
                 + ". Use absolute paths, or set "
                 + PathsSection.RELATIVE_TO.path()
                 + " = \"file\"");
   }
 
-  private static boolean isToFile(Setting said) {
+  private static boolean isRelativeToFile(Setting relativeTo) {
     try {
-      return PathsSection.RELATIVE_TO.type().read(said) == RelativeTo.FILE;
+      return PathsSection.RELATIVE_TO.type().read(relativeTo) == RelativeTo.FILE;
     } catch (InvalidValueException _) {
       return false; // ParsedValues reports the error later.
     }
   }
 
-  private List<Place> places() {
-    return settings.places().stream()
-        .filter(place -> place.key().type().isOfPaths())
-        .filter(place -> options.stream().noneMatch(option -> option.key().equals(place.path())))
+  private List<ResolvedKey> pathKeys() {
+    return settings.keys().stream()
+        .filter(resolved -> resolved.key().type().containsPaths())
+        .filter(
+            resolved -> options.stream().noneMatch(option -> option.key().equals(resolved.path())))
         .toList();
   }
 
-  private Setting whole(Setting setting) {
+  private Setting toAbsolute(Setting setting) {
     Object value = setting.value();
     if (value instanceof List<?>) {
       var elements = new ArrayList<Setting>();
-      setting.elements().forEach(element -> elements.add(whole(element)));
+      setting.elements().forEach(element -> elements.add(toAbsolute(element)));
       value = List.copyOf(elements);
     } else if (isRelative(setting)) {
-      value = folder.resolve(text(setting)).toString();
+      value = directory.resolve(text(setting)).toString();
     }
     return new Setting(value, setting.name(), setting.origin(), setting.line());
   }
@@ -111,9 +114,9 @@ final class RelativePaths {
     return path.value().toString();
   }
 
-  private static boolean isCurrent(Path folder) {
+  private static boolean isWorkingDirectory(Path directory) {
     try {
-      return Files.isSameFile(folder, Path.of("").toAbsolutePath());
+      return Files.isSameFile(directory, Path.of("").toAbsolutePath());
     } catch (IOException _) {
       return false;
     }

@@ -4,7 +4,7 @@ import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
-import dev.verdigris.config.ConfigSchema.Place;
+import dev.verdigris.config.ConfigSchema.ResolvedKey;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;
@@ -28,68 +28,70 @@ final class SecretFiles {
   ///
   /// @return the secret files that the configuration specifies
   List<Path> read() {
-    for (Place place : settings.places()) {
-      Key<?> secret = settings.schema().secretOf(place.key());
+    for (ResolvedKey resolved : settings.keys()) {
+      Key<?> secret = settings.schema().secretOf(resolved.key());
       if (secret != null) {
-        read(new Place(secret, place.name()), settings.get(place));
+        read(new ResolvedKey(secret, resolved.name()), settings.get(resolved));
       }
     }
     return files;
   }
 
-  private void read(Place secret, Setting named) {
-    Setting given = settings.at(secret);
-    if (given != null && given.isInFile() == named.isInFile()) {
-      settings.refuse(
-          named,
+  private void read(ResolvedKey secret, Setting fileSetting) {
+    Setting direct = settings.find(secret);
+    if (direct != null && direct.isInFile() == fileSetting.isInFile()) {
+      settings.reject(
+          fileSetting,
           secret.path()
               + " is set twice, as "
-              + given.name()
+              + direct.name()
               + " ("
-              + given.origin()
+              + direct.origin()
               + ") and as "
-              + named.name()
+              + fileSetting.name()
               + " ("
-              + named.origin()
+              + fileSetting.origin()
               + "): remove one");
       return;
     }
-    if (given != null && named.isInFile()) {
+    if (direct != null && fileSetting.isInFile()) {
       return; // A value from outside the configuration file takes precedence.
     }
     try {
-      Path file = Types.PATH.read(named);
+      Path file = Types.PATH.read(fileSetting);
       files.add(file);
       boolean isList = secret.key().type().isList();
-      String origin = file + ", specified by " + named.origin();
+      String origin = file + ", specified by " + fileSetting.origin();
       List<Setting> lines =
           lines(file, isList).stream()
-              .map(line -> new Setting(line, named.name(), origin, named.line()))
+              .map(line -> new Setting(line, fileSetting.name(), origin, fileSetting.line()))
               .toList();
       settings.put(
           secret,
-          isList ? new Setting(lines, named.name(), origin, named.line()) : lines.getFirst());
+          isList
+              ? new Setting(lines, fileSetting.name(), origin, fileSetting.line())
+              : lines.getFirst());
     } catch (InvalidValueException _) {
       // ParsedValues reports every invalid path.
     } catch (TextFileException problem) {
-      settings.refuse(
-          named,
-          named.name()
+      settings.reject(
+          fileSetting,
+          fileSetting.name()
               + " ("
-              + named.origin()
+              + fileSetting.origin()
               + ") specifies an unusable secret file: "
               + problem.getMessage());
     }
   }
 
   /// Returns the non-empty lines of a file, without surrounding whitespace.
-  private static List<String> lines(Path file, boolean several) throws TextFileException {
+  private static List<String> lines(Path file, boolean isList) throws TextFileException {
     String text = TextFile.readUtf8(file).strip();
     if (text.isEmpty()) {
       throw new TextFileException(file.toString(), 0, "is empty");
     }
     List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-    if (text.length() > CHARS_MAX || !several && lines.size() > 1) {
+    if (text.length() > CHARS_MAX || !isList && lines.size() > 1) {
       throw new TextFileException(
           file.toString(),
           0,

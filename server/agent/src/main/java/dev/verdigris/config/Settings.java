@@ -1,7 +1,7 @@
 package dev.verdigris.config;
 
 import dev.verdigris.component.config.Setting;
-import dev.verdigris.config.ConfigSchema.Place;
+import dev.verdigris.config.ConfigSchema.ResolvedKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +17,7 @@ import org.tomlj.TomlTable;
 /// The raw settings, indexed by the key that they resolve to. The file is added first, and the
 /// overrides after it.
 final class Settings {
-  private final Map<Place, Setting> byPlace = new LinkedHashMap<>();
+  private final Map<ResolvedKey, Setting> byKey = new LinkedHashMap<>();
   private final Set<List<String>> tables = new LinkedHashSet<>();
   private final List<Setting> unknown = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();
@@ -47,7 +47,10 @@ final class Settings {
     tables.add(path);
     for (Map.Entry<String, Object> entry : table.entrySet()) {
       TomlPosition position = table.inputPositionOf(List.of(entry.getKey()));
-      add(entry.getValue(), below(path, entry.getKey()), position == null ? 0 : position.line());
+      add(
+          entry.getValue(),
+          childPath(path, entry.getKey()),
+          position == null ? 0 : position.line());
     }
   }
 
@@ -58,7 +61,7 @@ final class Settings {
         && array.size() > 0
         && array.toList().stream().allMatch(TomlTable.class::isInstance)) {
       for (int i = 0; i < array.size(); i++) {
-        addTable(array.getTable(i), below(path, String.valueOf(i)));
+        addTable(array.getTable(i), childPath(path, String.valueOf(i)));
       }
     } else {
       addLeaf(setting(value, String.join(".", path), line), path);
@@ -66,35 +69,35 @@ final class Settings {
   }
 
   private Setting setting(Object value, String name, int line) {
-    Object read = value;
+    Object converted = value;
     if (value instanceof TomlArray array) {
       var elements = new ArrayList<Setting>();
       for (int i = 0; i < array.size(); i++) {
         elements.add(setting(array.get(i), name, array.inputPositionOf(i).line()));
       }
-      read = List.copyOf(elements);
+      converted = List.copyOf(elements);
     }
-    return new Setting(read, name, fileName + " line " + line, line);
+    return new Setting(converted, name, fileName + " line " + line, line);
   }
 
-  private static List<String> below(List<String> path, String name) {
-    var longer = new ArrayList<>(path);
-    longer.add(name);
-    return List.copyOf(longer);
+  private static List<String> childPath(List<String> path, String name) {
+    var child = new ArrayList<>(path);
+    child.add(name);
+    return List.copyOf(child);
   }
 
   private void addLeaf(Setting setting, List<String> path) {
-    Place place = placeOf(setting, path);
-    if (place == null) {
+    ResolvedKey resolved = resolve(setting, path);
+    if (resolved == null) {
       return;
     }
-    Setting before = byPlace.putIfAbsent(place, setting);
-    if (before != null) {
-      refuse(
+    Setting previous = byKey.putIfAbsent(resolved, setting);
+    if (previous != null) {
+      reject(
           setting,
-          place.path()
+          resolved.path()
               + " is set twice, at "
-              + before.origin()
+              + previous.origin()
               + " and at "
               + setting.origin()
               + " as "
@@ -105,18 +108,18 @@ final class Settings {
 
   /// Sets a key, replacing any previous value.
   void override(Setting setting, List<String> path) {
-    Place place = placeOf(setting, path);
-    if (place != null) {
-      byPlace.put(place, setting);
+    ResolvedKey resolved = resolve(setting, path);
+    if (resolved != null) {
+      byKey.put(resolved, setting);
     }
   }
 
   /// Resolves a path to its key. If there is none, records the setting as unknown or invalid and
   /// returns null.
-  private @Nullable Place placeOf(Setting setting, List<String> path) {
-    Place place = schema.at(path).orElse(null);
-    if (place == null && schema.isTable(path)) {
-      refuse(
+  private @Nullable ResolvedKey resolve(Setting setting, List<String> path) {
+    ResolvedKey resolved = schema.resolve(path).orElse(null);
+    if (resolved == null && schema.isTable(path)) {
+      reject(
           setting,
           setting.name()
               + " ("
@@ -124,32 +127,32 @@ final class Settings {
               + ") is a section: write ["
               + setting.name()
               + "] on its own line, followed by its keys");
-    } else if (place == null) {
+    } else if (resolved == null) {
       unknown.add(setting);
     }
-    return place;
+    return resolved;
   }
 
-  void refuse(Setting setting, String problem) {
+  void reject(Setting setting, String problem) {
     problems.add(new Problem(setting.line(), problem));
   }
 
   /// Returns every key that has a value.
-  List<Place> places() {
-    return List.copyOf(byPlace.keySet());
+  List<ResolvedKey> keys() {
+    return List.copyOf(byKey.keySet());
   }
 
   /// Returns the value of a key that [#keys] lists.
-  Setting get(Place place) {
-    return Objects.requireNonNull(byPlace.get(place));
+  Setting get(ResolvedKey resolved) {
+    return Objects.requireNonNull(byKey.get(resolved));
   }
 
-  void put(Place place, Setting setting) {
-    byPlace.put(place, setting);
+  void put(ResolvedKey resolved, Setting setting) {
+    byKey.put(resolved, setting);
   }
 
-  @Nullable Setting at(Place place) {
-    return byPlace.get(place);
+  @Nullable Setting find(ResolvedKey resolved) {
+    return byKey.get(resolved);
   }
 
   /// Returns the settings whose keys are unknown.
@@ -165,18 +168,18 @@ final class Settings {
   /// Returns whether a table, or any key in it, is present.
   boolean has(String table) {
     return tables.stream().anyMatch(path -> isBelow(path, table, 0))
-        || byPlace.keySet().stream().anyMatch(place -> ConfigSchema.isIn(table, place.path()));
+        || byKey.keySet().stream().anyMatch(resolved -> ConfigSchema.isIn(table, resolved.path()));
   }
 
   /// Returns the user-defined names in a table: those that match the `*` of `table.*`.
   List<String> names(String table) {
     var names = new LinkedHashSet<String>();
     tables.stream()
-        .filter(path -> isBelow(path, table, 1) && !schema.isNamedByUs(path))
+        .filter(path -> isBelow(path, table, 1) && !schema.isPredefinedTable(path))
         .forEach(path -> names.add(path.getLast()));
-    byPlace.keySet().stream()
-        .filter(place -> place.key().path().startsWith(table + ".*"))
-        .forEach(place -> names.add(place.name()));
+    byKey.keySet().stream()
+        .filter(resolved -> resolved.key().path().startsWith(table + ".*"))
+        .forEach(resolved -> names.add(resolved.name()));
     return List.copyOf(names);
   }
 

@@ -56,12 +56,12 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
       if (directive.isEmpty()) {
         continue;
       }
-      String objection =
+      String error =
           valid.size() == DIRECTIVES_MAX
               ? "exceeds the limit of " + DIRECTIVES_MAX + " directives"
-              : objection(directive);
-      if (!objection.isEmpty()) {
-        invalid.add('"' + directive + "\" " + objection);
+              : validationError(directive);
+      if (!error.isEmpty()) {
+        invalid.add('"' + directive + "\" " + error);
         continue;
       }
       valid.add(directive);
@@ -70,9 +70,9 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
         continue;
       }
       int equals = directive.indexOf('=');
-      Level wanted = equals < 0 ? Level.TRACE : level(directive.substring(equals + 1));
+      Level targetLevel = equals < 0 ? Level.TRACE : level(directive.substring(equals + 1));
       Targets.loggers(equals < 0 ? directive : directive.substring(0, equals))
-          .forEach(logger -> levels.put(logger, wanted));
+          .forEach(logger -> levels.put(logger, targetLevel));
     }
     return new LogFilter(String.join(",", valid), level, levels, invalid);
   }
@@ -84,7 +84,7 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
 
   /// Returns why a directive is invalid, as a phrase that follows the directive, or an empty string
   /// if it is valid.
-  private static String objection(String directive) {
+  private static String validationError(String directive) {
     Matcher parts = DIRECTIVE.matcher(directive);
     if (!parts.matches()) {
       return "is neither a level nor TARGET=LEVEL";
@@ -97,8 +97,8 @@ public record LogFilter(String text, Level level, Map<String, Level> levels, Lis
       return "has an invalid level: it must be off, error, warn, info, debug, trace or 0 to 5";
     }
     String target = parts.group("target");
-    boolean isWord = level == null && !LEVEL.matcher(target).matches();
-    if (target.isEmpty() || target.endsWith(".") || isWord && !Targets.isKnown(target)) {
+    boolean isBareTarget = level == null && !LEVEL.matcher(target).matches();
+    if (target.isEmpty() || target.endsWith(".") || isBareTarget && !Targets.isKnown(target)) {
       return "is neither a level (off, error, warn, info, debug, trace) nor a target";
     }
     return "";

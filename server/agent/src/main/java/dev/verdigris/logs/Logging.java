@@ -46,8 +46,8 @@ public final class Logging {
   }
 
   private static boolean wantsColors() {
-    String refused = System.getenv("NO_COLOR");
-    return (refused == null || refused.isEmpty()) && Descriptor.OUTPUT.isTerminal();
+    String noColor = System.getenv("NO_COLOR");
+    return (noColor == null || noColor.isEmpty()) && Descriptor.OUTPUT.isTerminal();
   }
 
   /// Replaces the current filter.

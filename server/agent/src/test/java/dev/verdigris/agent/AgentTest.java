@@ -17,32 +17,32 @@ class AgentTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"db.subscriptions_path = '%s/file/live'", "admin.uds_path = '%s/file/admin.sock'"})
-  void whatKeepsANodeFromStartingIsSaidWithTheKeyToChange(String line, @TempDir Path folder)
-      throws Exception {
-    Files.createFile(folder.resolve("file"));
-    assertThatThrownBy(() -> start(folder, line.formatted(folder)))
+  void startupErrorIncludesTheKeyToChange(String line, @TempDir Path directory) throws Exception {
+    Files.createFile(directory.resolve("file"));
+    assertThatThrownBy(() -> start(directory, line.formatted(directory)))
         .isInstanceOf(AgentException.class)
         .hasMessageContaining(line.substring(0, line.indexOf(' ')));
   }
 
   @Test
-  void whereItCannotWriteIsSaid(@TempDir Path folder) throws Exception {
-    Files.createDirectories(folder.resolve("subscriptions/live.db"));
-    assertThatThrownBy(() -> start(folder, "admin.uds_path = '" + folder + "/admin.sock'"))
+  void startupErrorIncludesTheUnwritablePath(@TempDir Path directory) throws Exception {
+    Files.createDirectories(directory.resolve("subscriptions/live.db"));
+    assertThatThrownBy(() -> start(directory, "admin.uds_path = '" + directory + "/admin.sock'"))
         .isInstanceOf(AgentException.class)
-        .hasMessageContainingAll("cannot write", folder + "/subscriptions");
+        .hasMessageContainingAll("cannot write", directory + "/subscriptions");
   }
 
   @Test
   @Timeout(60)
-  void aFalseInvariantStopsTheNodeOnWhicheverThreadItIs(@TempDir Path folder) throws Exception {
-    try (Agent agent = start(folder, "admin.uds_path = '" + folder + "/admin.sock'")) {
+  void invariantViolationOnAnyThreadFailsTheNode(@TempDir Path directory) throws Exception {
+    try (Agent agent = start(directory, "admin.uds_path = '" + directory + "/admin.sock'")) {
       agent.threadDied(Thread.currentThread(), new InvariantViolation("one is two"));
       agent.awaitFailure();
     }
   }
 
-  private static Agent start(Path folder, String line) throws AgentException, InterruptedException {
+  private static Agent start(Path directory, String line)
+      throws AgentException, InterruptedException {
     return Agent.start(
         Config.parse(
             """
@@ -51,7 +51,7 @@ class AgentTest {
             gossip.bind_addr = '127.0.0.1:0'
             gossip.plaintext = true
             """
-                    .formatted(folder)
+                    .formatted(directory)
                 + line,
             "test",
             Map.of()));

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterTest {
   private static final String SCHEMA =
       "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT, b TEXT);";
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static void write(Agent agent, String sql) {
     agent.store().transact(Deadline.NONE, session -> session.execute(sql));
@@ -34,7 +34,7 @@ class ClusterTest {
     return agent
         .store()
         .query(
-            Deadline.after(SOON),
+            Deadline.after(TIMEOUT),
             session -> {
               try (var statement = session.prepare(sql)) {
                 return statement.step()
@@ -46,14 +46,14 @@ class ClusterTest {
 
   private static void awaitRead(Agent agent, String sql, String expected) {
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .untilAsserted(() -> assertThat(read(agent, sql)).isEqualTo(expected));
   }
 
   @Test
-  void aRowWrittenOnOneNodeIsReadOnTheOthers() throws Exception {
-    try (var cluster = new TestCluster(3, folder, SCHEMA)) {
+  void writeReplicatesToAllNodes() throws Exception {
+    try (var cluster = new TestCluster(3, directory, SCHEMA)) {
       write(cluster.agent(0), "INSERT INTO t VALUES (1, 'one', 'x')");
       awaitRead(cluster.agent(1), "SELECT a FROM t WHERE id = 1", "one");
       awaitRead(cluster.agent(2), "SELECT a FROM t WHERE id = 1", "one");
@@ -69,14 +69,14 @@ class ClusterTest {
   }
 
   @Test
-  void aBigTransactionIsVisibleWhole() throws Exception {
-    try (var cluster = new TestCluster(2, folder, SCHEMA)) {
+  void largeTransactionBecomesVisibleAtomically() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       write(
           cluster.agent(0),
           "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
               + " WHERE i < 10000) INSERT INTO t SELECT i, 'row ' || i, 'b' FROM n");
       await()
-          .atMost(SOON)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(1))
           .until(
               () -> {
@@ -88,8 +88,8 @@ class ClusterTest {
   }
 
   @Test
-  void aRowOfManyMegabytesReplicatesLikeAnyOther() throws Exception {
-    try (var cluster = new TestCluster(2, folder, SCHEMA)) {
+  void multiMegabyteRowReplicates() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       write(cluster.agent(0), "INSERT INTO t VALUES (1, hex(zeroblob(3600000)), 'x')");
       awaitRead(cluster.agent(1), "SELECT length(a) FROM t", "7200000");
       write(cluster.agent(0), "INSERT INTO t VALUES (2, 'small', 'x')");
@@ -98,12 +98,12 @@ class ClusterTest {
   }
 
   @Test
-  void nodesThatBothWroteWhileApartMeetAgain() throws Exception {
-    try (var cluster = new TestCluster(3, folder, SCHEMA)) {
+  void concurrentWritesConvergeAfterPartitionHeals() throws Exception {
+    try (var cluster = new TestCluster(3, directory, SCHEMA)) {
       write(cluster.agent(0), "INSERT INTO t VALUES (1, 'common', 'common')");
       awaitRead(cluster.agent(2), "SELECT a FROM t", "common");
 
-      cluster.cut(List.of(0), List.of(1, 2));
+      cluster.partition(List.of(0), List.of(1, 2));
       write(cluster.agent(0), "UPDATE t SET a = 'left'");
       write(cluster.agent(0), "INSERT INTO t VALUES (2, 'left', 'left')");
       write(cluster.agent(2), "UPDATE t SET b = 'right' WHERE id = 1");
@@ -125,8 +125,8 @@ class ClusterTest {
   }
 
   @Test
-  void tablesThatClientsMakeWhileTheirNodesAreApartAreTheSameOnBoth() throws Exception {
-    try (var cluster = new TestCluster(2, folder, "")) {
+  void concurrentDdlConvergesAfterPartitionHeals() throws Exception {
+    try (var cluster = new TestCluster(2, directory, "")) {
       client(cluster.agent(0))
           .transact(
               List.of(
@@ -136,7 +136,7 @@ class ClusterTest {
       awaitRead(cluster.agent(1), "SELECT count(*) FROM sqlite_schema WHERE name = 'note'", "1");
       awaitRead(cluster.agent(1), "SELECT text FROM note", "one");
 
-      cluster.cut(List.of(0), List.of(1));
+      cluster.partition(List.of(0), List.of(1));
       client(cluster.agent(0))
           .transact(
               List.of(
@@ -173,8 +173,8 @@ class ClusterTest {
   }
 
   @Test
-  void aNodeThatWasAwayCatchesUp() throws Exception {
-    try (var cluster = new TestCluster(3, folder, SCHEMA)) {
+  void restartedNodeCatchesUp() throws Exception {
+    try (var cluster = new TestCluster(3, directory, SCHEMA)) {
       write(cluster.agent(0), "INSERT INTO t VALUES (1, 'before', '')");
       awaitRead(cluster.agent(1), "SELECT count(*) FROM t", "1");
       cluster.stop(1);

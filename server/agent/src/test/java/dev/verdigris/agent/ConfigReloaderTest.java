@@ -50,21 +50,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConfigReloaderTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file;
   private final List<String> levels = new ArrayList<>();
 
   @BeforeEach
   void write() throws IOException {
-    file = folder.resolve("node.toml");
+    file = directory.resolve("node.toml");
     write("log.level = 'warn'");
   }
 
-  private void write(String more) throws IOException {
+  private void write(String extraLines) throws IOException {
     Path next =
         Files.writeString(
-            folder.resolve("next"),
+            directory.resolve("next"),
             """
             db.path = '%1$s/state.db'
             api.bind_addr = '127.0.0.1:0'
@@ -72,18 +72,18 @@ class ConfigReloaderTest {
             gossip.plaintext = true
             admin.uds_path = '%1$s/admin.sock'
             """
-                    .formatted(folder)
-                + more);
+                    .formatted(directory)
+                + extraLines);
     Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private ConfigReloader reloading(Store store) {
+  private ConfigReloader newReloader(Store store) {
     Config config = Config.load(file, Map.of());
-    var reloading =
+    var reloader =
         new ConfigReloader(
             config, new SchemaReconciler(store, NodeSettingsMapper.of(config).schema()));
-    reloading.on(List.of("log"), next -> levels.add(next.log().filter().text()));
-    return reloading;
+    reloader.on(List.of("log"), next -> levels.add(next.log().filter().text()));
+    return reloader;
   }
 
   private Store store() throws IOException {
@@ -96,91 +96,91 @@ class ConfigReloaderTest {
   }
 
   @Test
-  void whatCanChangeIsTakenUpAndTheRestNamedUntilTheNextStart() throws IOException {
+  void appliesReloadableKeysAndReportsOthersUntilRestart() throws IOException {
     try (Store store = store()) {
-      ConfigReloader reloading = reloading(store);
-      assertThat(reloading.read().lines()).containsExactly("the configuration is unchanged");
+      ConfigReloader reloader = newReloader(store);
+      assertThat(reloader.reload().lines()).containsExactly("the configuration is unchanged");
 
       write("log.level = 'debug'\ngossip.client_addr = '127.0.0.1:9'\nlog.levle = 'x'");
-      ConfigReloader.Outcome outcome = reloading.read();
+      ConfigReloader.Outcome outcome = reloader.reload();
       assertThat(outcome.changed()).containsExactly("log.level");
-      assertThat(outcome.left()).containsExactly("gossip.client_addr");
-      assertThat(outcome.oddities()).singleElement().asString().contains("did you mean log.level");
+      assertThat(outcome.needRestart()).containsExactly("gossip.client_addr");
+      assertThat(outcome.warnings()).singleElement().asString().contains("did you mean log.level");
       assertThat(levels).containsExactly("debug");
-      assertThat(reloading.inForce().stream().map(EffectiveSetting::toml))
+      assertThat(reloader.effectiveSettings().stream().map(EffectiveSetting::toml))
           .anyMatch(line -> line.startsWith("log.level = \"debug\" "))
           .anyMatch(line -> line.equals("# gossip.client_addr is not set"));
 
-      outcome = reloading.read();
+      outcome = reloader.reload();
       assertThat(outcome.changed()).isEmpty();
-      assertThat(outcome.left()).containsExactly("gossip.client_addr");
-      assertThat(outcome.oddities()).isEmpty();
+      assertThat(outcome.needRestart()).containsExactly("gossip.client_addr");
+      assertThat(outcome.warnings()).isEmpty();
       assertThat(levels).containsExactly("debug");
     }
   }
 
   @Test
-  void whatAPartCannotGoByIsSaidAndTriedAgain() throws IOException {
+  void reportsListenerFailureAndRetriesAtNextReload() throws IOException {
     try (Store store = store()) {
-      ConfigReloader reloading = reloading(store);
-      var taken = new AtomicBoolean(true);
-      reloading.on(
+      ConfigReloader reloader = newReloader(store);
+      var portInUse = new AtomicBoolean(true);
+      reloader.on(
           List.of("telemetry"),
           _ -> {
-            if (taken.get()) {
+            if (portInUse.get()) {
               throw new ReloadFailedException("the port is taken", new IOException());
             }
           });
       write("log.level = 'debug'\ntelemetry.prometheus.addr = '127.0.0.1:1'");
-      ConfigReloader.Outcome outcome = reloading.read();
+      ConfigReloader.Outcome outcome = reloader.reload();
       assertThat(outcome.changed()).containsExactly("log.level");
-      assertThat(outcome.refused()).containsExactly("the port is taken");
+      assertThat(outcome.failures()).containsExactly("the port is taken");
 
-      taken.set(false);
-      outcome = reloading.read();
+      portInUse.set(false);
+      outcome = reloader.reload();
       assertThat(outcome.changed()).containsExactly("telemetry.prometheus.bind_addr");
-      assertThat(outcome.refused()).isEmpty();
+      assertThat(outcome.failures()).isEmpty();
     }
   }
 
   @Test
-  void aMistakeChangesNothing() throws IOException {
+  void invalidConfigurationChangesNothing() throws IOException {
     try (Store store = store()) {
-      ConfigReloader reloading = reloading(store);
+      ConfigReloader reloader = newReloader(store);
       write("log.level = 'debug'\nperf.wal_threshold_mb = 0");
-      assertThatThrownBy(reloading::read)
+      assertThatThrownBy(reloader::reload)
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("node.toml line 7");
       Files.delete(file);
-      assertThatThrownBy(reloading::read)
+      assertThatThrownBy(reloader::reload)
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("node.toml does not exist");
       assertThat(levels).isEmpty();
-      assertThat(reloading.config().log().filter().text()).isEqualTo("warn");
+      assertThat(reloader.config().log().filter().text()).isEqualTo("warn");
     }
   }
 
   @Test
-  void aFileThatHasChangedIsReadOnceItRestsAndItsNewTablesAreMade() throws IOException {
+  void pollReloadsFileOnceStableAndCreatesNewTables() throws IOException {
     try (Store store = store()) {
-      ConfigReloader reloading = reloading(store);
-      reloading.look();
+      ConfigReloader reloader = newReloader(store);
+      reloader.poll();
       Path schema =
           Files.writeString(
-              folder.resolve("t.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+              directory.resolve("t.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
       write("log.level = 'debug'\ndb.schema_paths = '" + schema + "'");
-      reloading.look();
+      reloader.poll();
       assertThat(levels).isEmpty();
-      reloading.look();
+      reloader.poll();
       assertThat(levels).containsExactly("debug");
       assertThat(store.schemaStock().tables()).containsExactly("t");
 
       write("log.level = ");
-      reloading.look();
-      reloading.look();
+      reloader.poll();
+      reloader.poll();
       write("log.level = 'info'");
-      reloading.look();
-      reloading.look();
+      reloader.poll();
+      reloader.poll();
       assertThat(levels)
           .as("polling continues after an invalid configuration")
           .containsExactly("debug", "info");
@@ -188,38 +188,38 @@ class ConfigReloaderTest {
   }
 
   @Test
-  void whatAFileLacksIsTakenUpWhenItComes() throws IOException {
+  void pollAppliesConfigurationOnceMissingSecretFileExists() throws IOException {
     try (Store store = store()) {
-      ConfigReloader reloading = reloading(store);
-      reloading.look();
-      Path token = folder.resolve("token");
+      ConfigReloader reloader = newReloader(store);
+      reloader.poll();
+      Path token = directory.resolve("token");
       write("log.level = 'debug'\napi.authorization.bearer-token-file = '" + token + "'");
       for (int i = 0; i < 3; i++) {
-        reloading.look();
+        reloader.poll();
       }
       assertThat(levels).isEmpty();
       Files.writeString(token, "one");
-      reloading.look();
+      reloader.poll();
       assertThat(levels).containsExactly("debug");
     }
   }
 
   @Test
-  void aNodeThatBeginsAnewGoesOnWithWhatItHasTakenUp() throws IOException {
+  void restartAsNewActorKeepsReloadedConfiguration() throws IOException {
     try (Store store = store();
-        ConfigReloader again = reloading(store)) {
-      again.on(
+        ConfigReloader reloader = newReloader(store)) {
+      reloader.on(
           List.of("api", "backup", "consul", "db", "gossip", "perf", "reaper", "telemetry"),
           _ -> {});
       write("log.level = 'debug'");
-      again.start(Config.load(file, Map.of()));
+      reloader.start(Config.load(file, Map.of()));
       assertThat(levels).containsExactly("debug");
     }
   }
 
   @Test
-  void aTokenIsReplacedWhileTheNodeRuns() throws Exception {
-    Path token = Files.writeString(folder.resolve("token"), "one");
+  void reloadReplacesBearerToken() throws Exception {
+    Path token = Files.writeString(directory.resolve("token"), "one");
     write("api.authorization.bearer-token-file = '" + token + "'");
     try (Agent agent = Agent.start(Config.load(file, Map.of()));
         HttpClient client = HttpClient.newHttpClient()) {
@@ -236,7 +236,7 @@ class ConfigReloaderTest {
   }
 
   @Test
-  void usersComeAndGoWhileTheNodeRuns() throws Exception {
+  void reloadAddsUserAndRequiresAuthentication() throws Exception {
     write("");
     try (Agent agent = Agent.start(Config.load(file, Map.of()));
         HttpClient client = HttpClient.newHttpClient()) {
@@ -256,17 +256,17 @@ class ConfigReloaderTest {
   }
 
   @Test
-  void clientsOfPostgresWhoConnectAfterAChangeFollowTheNewRules() throws Exception {
+  void reloadedPostgresSettingsApplyOnlyToNewConnections() throws Exception {
     String listener = "api.pg = { addr = '127.0.0.1:0', trust = true, connections_max = 1";
     write(listener + " }");
     try (Agent agent = Agent.start(Config.load(file, Map.of()));
-        Connection former = logIn(agent, "verdigris")) {
+        Connection existing = logIn(agent, "verdigris")) {
       assertThatThrownBy(() -> logIn(agent, "verdigris")).hasMessageContaining("too many");
       write(listener + "0, databases = ['other'] }");
       agent.reload();
       assertThatThrownBy(() -> logIn(agent, "verdigris")).hasMessageContaining("not exist");
       logIn(agent, "other").close();
-      assertThat(former.isValid(0)).isTrue();
+      assertThat(existing.isValid(0)).isTrue();
     }
   }
 
@@ -285,7 +285,7 @@ class ConfigReloaderTest {
     write("");
     try (Agent agent = Agent.start(Config.load(file, Map.of()))) {
       assertThat(agent.metricsAddress()).isNull();
-      Path backups = folder.resolve("backups");
+      Path backups = directory.resolve("backups");
       write(
           """
           telemetry.prometheus.addr = '127.0.0.1:0'
@@ -322,7 +322,7 @@ class ConfigReloaderTest {
                       (ReloadableSettings) arguments[0], (NodeSettings) arguments[1]);
                 });
     try (Store store = store()) {
-      ConfigReloader reloader = reloading(store);
+      ConfigReloader reloader = newReloader(store);
       ReloadBindings.bind(reloader, node, new Identities(List.of()));
       var lines = new StringBuilder("log.level = 'warn'");
       Function<String, Set<ReloadableSettings>> add =
@@ -330,7 +330,7 @@ class ConfigReloaderTest {
             applied.clear();
             assertThatCode(() -> write(lines.append('\n').append(line).toString()))
                 .doesNotThrowAnyException();
-            reloader.read();
+            reloader.reload();
             return applied.keySet();
           };
 
@@ -356,7 +356,7 @@ class ConfigReloaderTest {
   void runningNodeAcceptsChangedNodeKeys() throws Exception {
     write("");
     try (Agent agent = Agent.start(Config.load(file, Map.of()));
-        AdminClient admin = AdminClient.connect(folder.resolve("admin.sock"))) {
+        AdminClient admin = AdminClient.connect(directory.resolve("admin.sock"))) {
       write(
           "gossip.broadcast = 'gossip'\n"
               + "gossip.compression = true\n"

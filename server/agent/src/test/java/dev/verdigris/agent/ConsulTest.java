@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConsulTest {
-  private static final Map<String, String> ANSWERS =
+  private static final Map<String, String> RESPONSES =
       Map.of(
           "/v1/agent/services",
               """
@@ -72,11 +72,11 @@ class ConsulTest {
       tls.key_file = '%1$s/client.key'
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void aNodeThatKnowsItsConsulReplicatesWhatThatHas() throws Exception {
-    HttpsServer consul = consul();
+  void importsServicesAndChecksFromConfiguredConsul() throws Exception {
+    HttpsServer consul = startMockConsul();
     write(NODE + CONSUL, consul);
     try (Agent agent = Agent.start(Config.load(file("node.toml"), Map.of()))) {
       var rows = new ConsulRows(agent.store());
@@ -91,8 +91,8 @@ class ConsulTest {
   }
 
   @Test
-  void aConsulThatIsNamedLaterCountsFromThenOn() throws Exception {
-    HttpsServer consul = consul();
+  void reloadStartsConsulSync() throws Exception {
+    HttpsServer consul = startMockConsul();
     write(NODE, consul);
     try (Agent agent = Agent.start(Config.load(file("node.toml"), Map.of()))) {
       write(NODE + CONSUL, consul);
@@ -105,7 +105,8 @@ class ConsulTest {
 
   private void write(String config, HttpsServer consul) throws IOException {
     Files.writeString(file("schema.sql"), SCHEMA);
-    Files.writeString(file("node.toml"), config.formatted(folder, consul.getAddress().getPort()));
+    Files.writeString(
+        file("node.toml"), config.formatted(directory, consul.getAddress().getPort()));
   }
 
   private static void awaitCheck(ConsulRows rows) {
@@ -114,7 +115,7 @@ class ConsulTest {
         .until(() -> !rows.query(Statement.of("SELECT 1 FROM consul_checks")).isEmpty());
   }
 
-  private void certificates() throws Exception {
+  private void createCertificates() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
     authority
@@ -126,12 +127,12 @@ class ConsulTest {
   }
 
   private Path file(String name) {
-    return folder.resolve(name);
+    return directory.resolve(name);
   }
 
   /// Starts a mock Consul agent that requires a client certificate.
-  private HttpsServer consul() throws Exception {
-    certificates();
+  private HttpsServer startMockConsul() throws Exception {
+    createCertificates();
     SSLContext tls =
         Objects.requireNonNull(
             ConsulSetup.tls(
@@ -148,12 +149,12 @@ class ConsulTest {
             parameters.setSSLParameters(strict);
           }
         });
-    ANSWERS.forEach(
-        (path, answer) ->
+    RESPONSES.forEach(
+        (path, response) ->
             server.createContext(
                 path,
                 exchange -> {
-                  byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+                  byte[] body = response.getBytes(StandardCharsets.UTF_8);
                   exchange.sendResponseHeaders(200, body.length);
                   exchange.getResponseBody().write(body);
                   exchange.close();

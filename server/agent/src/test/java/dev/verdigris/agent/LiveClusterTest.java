@@ -32,7 +32,7 @@ class LiveClusterTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);";
   private static final Statement QUERY = Statement.of("SELECT id, a FROM t");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static URI uri(Agent agent) {
     InetSocketAddress api = agent.apiAddresses().getFirst();
@@ -52,29 +52,31 @@ class LiveClusterTest {
   }
 
   private static String health(Agent agent) throws Exception {
-    try (InputStream answer = uri(agent).resolve("/v1/health").toURL().openStream()) {
-      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    try (InputStream response = uri(agent).resolve("/v1/health").toURL().openStream()) {
+      return new String(response.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
   @Test
-  void cases86And94WritesOfPeersAreToldAndARestartLosesNone() throws Exception {
-    try (var cluster = new TestCluster(2, folder, SCHEMA)) {
-      Position kept;
+  void subscriberReceivesRemoteWritesAndMissesNoneAcrossRestart() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      Position position;
       try (Subscription live = new VerdigrisClient(uri(cluster.agent(0)), null).subscribe(QUERY)) {
         assertThat(take(live, 2)).containsExactly(new Start(List.of("id", "a")), new Complete(0));
         write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
         assertThat(take(live, 1)).containsExactly(new Change(Kind.INSERT, 1, List.of(1L, "x"), 1));
-        kept = Objects.requireNonNull(live.position());
+        position = Objects.requireNonNull(live.position());
       }
       cluster.stop(0);
       write(cluster.agent(1), "INSERT INTO t VALUES (2, 'meanwhile')");
       cluster.start(0);
-      URI back = uri(cluster.agent(0));
+      URI restartedUri = uri(cluster.agent(0));
       try (Subscription live =
-          new VerdigrisClient(back, null)
+          new VerdigrisClient(restartedUri, null)
               .subscribe(
-                  QUERY, StreamOptions.DEFAULT.from(new Position(back, kept.subscription(), 1)))) {
+                  QUERY,
+                  StreamOptions.DEFAULT.from(
+                      new Position(restartedUri, position.subscription(), 1)))) {
         assertThat(take(live, 1))
             .containsExactly(new Change(Kind.INSERT, 2, List.of(2L, "meanwhile"), 2));
       }
@@ -82,8 +84,8 @@ class LiveClusterTest {
   }
 
   @Test
-  void case123HealthCountsMembersAndTheLagOfTheirChanges() throws Exception {
-    try (var cluster = new TestCluster(2, folder, SCHEMA)) {
+  void healthReportsMemberCountAndReplicationLag() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
       await()
           .atMost(Duration.ofSeconds(60))

@@ -20,12 +20,12 @@ import tools.jackson.core.json.JsonFactory;
 /// compares the documented metrics with those of a running node.
 class MonitoringFilesTest {
   private static final Path DOCS = Path.of("../..", "docs");
-  private static final Pattern DESCRIBED =
+  private static final Pattern DOCUMENTED_METRIC =
       Pattern.compile("^\\| `(\\w+)` \\| (\\w+) \\|", Pattern.MULTILINE);
 
   /// Matches the parts of an expression that are not metric or function names: strings, labels,
   /// ranges and keywords.
-  private static final Pattern NO_NAMES =
+  private static final Pattern NON_METRIC_SYNTAX =
       Pattern.compile(
           "\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]"
               + "|\\b(by|on|without|ignoring)\\s*\\([^)]*\\)|\\b(and|or|unless|bool)\\b");
@@ -35,7 +35,7 @@ class MonitoringFilesTest {
   private final Set<String> series = new TreeSet<>();
 
   MonitoringFilesTest() throws IOException {
-    DESCRIBED
+    DOCUMENTED_METRIC
         .matcher(Files.readString(DOCS.resolve("reference/metrics.md")))
         .results()
         .forEach(
@@ -49,12 +49,12 @@ class MonitoringFilesTest {
   }
 
   @Test
-  void theDashboardAsksForWhatThereIs() throws IOException {
+  void dashboardUsesOnlyDocumentedMetrics() throws IOException {
     assertThat(names(expressions("dashboard.json"))).hasSizeGreaterThan(20).isSubsetOf(series);
   }
 
   @Test
-  void theAlertsAskForWhatThereIs() throws IOException {
+  void alertsUseOnlyDocumentedMetrics() throws IOException {
     List<String> rules =
         Pattern.compile("^ +expr: (.+)$", Pattern.MULTILINE)
             .matcher(Files.readString(DOCS.resolve("monitoring/alerts.yml")))
@@ -65,7 +65,7 @@ class MonitoringFilesTest {
   }
 
   @Test
-  void aNameThatIsWrongIsFound() {
+  void extractsMetricNamesFromExpression() {
     assertThat(names(List.of("sum by (x) (rate(corro_nothing{a=\"b\"}[5m])) > 2 and up")))
         .containsExactly("corro_nothing", "up");
   }
@@ -90,7 +90,7 @@ class MonitoringFilesTest {
   private static Set<String> names(List<String> expressions) {
     var names = new TreeSet<String>();
     for (String expression : expressions) {
-      NAME.matcher(NO_NAMES.matcher(expression).replaceAll(" "))
+      NAME.matcher(NON_METRIC_SYNTAX.matcher(expression).replaceAll(" "))
           .results()
           .forEach(name -> names.add(name.group()));
     }

@@ -42,14 +42,14 @@ class OperationsTest {
   private static final ActorId OTHER = new ActorId(7, 9);
   private static final String VERSION = "{\"actor_id\":\"%s\",\"version\":%d}";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Agent agent;
   private AdminClient admin;
 
   @BeforeEach
   void start() throws Exception {
     Files.writeString(
-        folder.resolve("schema.sql"),
+        directory.resolve("schema.sql"),
         "CREATE TABLE t (id INTEGER NOT NULL"
             + " PRIMARY KEY, a TEXT CHECK (a <> 'odd'));"
             + "CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT UNIQUE);");
@@ -64,10 +64,10 @@ class OperationsTest {
                 gossip.plaintext = true
                 admin.uds_path = '%1$s/admin.sock'
                 """
-                    .formatted(folder),
+                    .formatted(directory),
                 "test",
                 Map.of()));
-    admin = AdminClient.connect(folder.resolve("admin.sock"));
+    admin = AdminClient.connect(directory.resolve("admin.sock"));
   }
 
   @AfterEach
@@ -77,26 +77,26 @@ class OperationsTest {
   }
 
   /// Sends a command and returns its replies: log lines as strings, and JSON values unchanged.
-  private List<@Nullable Object> ask(String command) {
-    var answers = new ArrayList<@Nullable Object>();
+  private List<@Nullable Object> send(String command) {
+    var received = new ArrayList<@Nullable Object>();
     admin.ask(
         command,
         new AdminClient.Replies() {
           @Override
           public void log(String message) {
-            answers.add(message);
+            received.add(message);
           }
 
           @Override
           public void json(@Nullable Object value) {
-            answers.add(value);
+            received.add(value);
           }
         });
-    return answers;
+    return received;
   }
 
-  private Map<?, ?> askOne(String command) {
-    return (Map<?, ?>) Objects.requireNonNull(ask(command).getFirst());
+  private Map<?, ?> sendForObject(String command) {
+    return (Map<?, ?>) Objects.requireNonNull(send(command).getFirst());
   }
 
   private void write(String sql) throws InterruptedException {
@@ -134,26 +134,26 @@ class OperationsTest {
   }
 
   @Test
-  void theNodeSaysWhoAndWhereItIsAndHowItDoes() {
-    assertThat(askOne("\"Version\"").get("version")).isInstanceOf(String.class);
-    Map<?, ?> status = askOne("\"Status\"");
+  void statusReportsIdentityDatabaseAndHealth() {
+    assertThat(sendForObject("\"Version\"").get("version")).isInstanceOf(String.class);
+    Map<?, ?> status = sendForObject("\"Status\"");
     assertThat(status.get("actor_id")).isEqualTo(agent.actor().toUuidString());
     assertThat(status.get("pid")).isEqualTo(ProcessHandle.current().pid());
-    assertThat(status.get("database")).isEqualTo(folder.resolve("state.db").toString());
+    assertThat(status.get("database")).isEqualTo(directory.resolve("state.db").toString());
     assertThat(status.get("health")).isEqualTo("well");
-    assertThat(askOne("\"Health\"").get("behind"))
+    assertThat(sendForObject("\"Health\"").get("behind"))
         .asInstanceOf(InstanceOfAssertFactories.MAP)
         .containsEntry("versions", 0L);
-    assertThat(askOne("{\"Cluster\":\"Lag\"}").get("versions")).isEqualTo(0L);
+    assertThat(sendForObject("{\"Cluster\":\"Lag\"}").get("versions")).isEqualTo(0L);
   }
 
   @Test
-  void whatNodesHaveBrokenTogetherIsListed() throws Exception {
-    assertThat(ask("\"Conflicts\"")).containsExactly(List.of());
-    assertThat(askOne("\"Status\"").get("conflicts")).isNull();
+  void listsConflictsFromConcurrentWrites() throws Exception {
+    assertThat(send("\"Conflicts\"")).containsExactly(List.of());
+    assertThat(sendForObject("\"Status\"").get("conflicts")).isNull();
     write("INSERT INTO person VALUES (17, 'ida')");
     receive("person", 1, "ida", 0);
-    assertThat((List<?>) ask("\"Conflicts\"").getFirst())
+    assertThat((List<?>) send("\"Conflicts\"").getFirst())
         .singleElement()
         .asInstanceOf(InstanceOfAssertFactories.MAP)
         .containsEntry("kind", "unique")
@@ -162,27 +162,27 @@ class OperationsTest {
         .containsEntry("columns", "a")
         .containsEntry("value", "ida")
         .containsEntry("other_key", 1L);
-    assertThat(askOne("\"Status\"").get("conflicts")).isEqualTo(1L);
+    assertThat(sendForObject("\"Status\"").get("conflicts")).isEqualTo(1L);
   }
 
   @Test
-  void theConfigurationThatIsInForceIsShown() {
-    assertThat(ask("\"Config\""))
+  void showsEffectiveConfiguration() {
+    assertThat(send("\"Config\""))
         .singleElement()
         .asString()
         .contains("gossip.plaintext = true ", "# test line 5\n", "# db.ddl is not set\n");
   }
 
   @Test
-  void aCheckpointEmptiesTheWriteAheadLog() throws Exception {
+  void checkpointEmptiesTheWriteAheadLog() throws Exception {
     write("INSERT INTO t VALUES (1, 'a')");
-    assertThat(folder.resolve("state.db-wal")).isNotEmptyFile();
-    assertThat(ask("\"Checkpoint\"").toString()).contains("emptied");
-    assertThat(folder.resolve("state.db-wal")).isEmptyFile();
+    assertThat(directory.resolve("state.db-wal")).isNotEmptyFile();
+    assertThat(send("\"Checkpoint\"").toString()).contains("emptied");
+    assertThat(directory.resolve("state.db-wal")).isEmptyFile();
   }
 
   @Test
-  void theFileShrinksWhileALiveQueryGoesOn() throws Exception {
+  void vacuumShrinksFileWithoutInterruptingLiveQuery() throws Exception {
     write("INSERT INTO t SELECT value, hex(zeroblob(1000)) FROM generate_series(1, 3000)");
     URI api = URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort());
     try (Subscription ids =
@@ -192,17 +192,17 @@ class OperationsTest {
       assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
       assertThat(events.next()).isInstanceOf(LiveEvent.Complete.class);
       write("DELETE FROM t WHERE id > 100");
-      assertThat(askOne("\"Status\"").get("database_free_bytes"))
+      assertThat(sendForObject("\"Status\"").get("database_free_bytes"))
           .asInstanceOf(InstanceOfAssertFactories.LONG)
           .isGreaterThan(4 << 20);
       var shrunk = "the database file was \\d+ MiB and is now 1 MiB; writes .* s";
       await()
           .untilAsserted(
               () -> // the live query may still have a read transaction open
-              assertThat(ask("{\"Vacuum\":{\"max_wait_seconds\":60}}").getLast())
+              assertThat(send("{\"Vacuum\":{\"max_wait_seconds\":60}}").getLast())
                       .asString()
                       .matches(shrunk));
-      assertThat(askOne("\"Status\"").get("database_free_bytes")).isEqualTo(0L);
+      assertThat(sendForObject("\"Status\"").get("database_free_bytes")).isEqualTo(0L);
       write("INSERT INTO t VALUES (5000, 'new')");
       assertThat(events.next())
           .isInstanceOfSatisfying(
@@ -211,27 +211,27 @@ class OperationsTest {
   }
 
   @Test
-  void theBookIsComparedWithTheDatabase() throws Exception {
+  void detectsAndCorrectsVersionVectorMismatch() throws Exception {
     write("INSERT INTO t VALUES (1, 'a')");
-    assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
+    assertThat(sendForObject("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
     // Write to the store directly, so that the state machine does not learn of the version.
     receive(3, "b", 0);
-    assertThatThrownBy(() -> ask("{\"Sync\":\"CheckBookieConsistency\"}"))
+    assertThatThrownBy(() -> send("{\"Sync\":\"CheckBookieConsistency\"}"))
         .isInstanceOf(ClientException.class)
         .hasMessageContaining("reconcile-gaps");
-    assertThat(ask("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("1 differed");
-    assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
-    assertThat(ask("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("none differ");
+    assertThat(send("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("1 differed");
+    assertThat(sendForObject("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
+    assertThat(send("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("none differ");
   }
 
   @Test
-  void aVersionIsWholeOrPartialOrUnknown() throws Exception {
+  void describesCompletePartialAndUnknownVersions() throws Exception {
     write("INSERT INTO t VALUES (1, 'a')");
     assertThat(String.valueOf(version(agent.actor(), 1))).contains("db_version=1", "last_seq=");
     assertThat(version(agent.actor(), 2)).isNull();
     assertThatThrownBy(() -> version(OTHER, 1)).hasMessageContaining("unknown actor");
     receive(2, "b", 1);
-    ask("{\"Sync\":\"ReconcileGaps\"}");
+    send("{\"Sync\":\"ReconcileGaps\"}");
     assertThat(version(OTHER, 1)).isNull();
     assertThat(version(OTHER, 2))
         .isEqualTo(
@@ -241,38 +241,39 @@ class OperationsTest {
   }
 
   private @Nullable Object version(ActorId actor, long version) {
-    return ask("{\"Actor\":{\"Version\":" + VERSION.formatted(actor, version) + "}}").getFirst();
+    return send("{\"Actor\":{\"Version\":" + VERSION.formatted(actor, version) + "}}").getFirst();
   }
 
   @Test
-  void whatWaitsIsMergedOrSaysWhatItWaitsFor() throws Exception {
+  void mergeParkedSucceedsOrReportsTheReason() throws Exception {
     receive(1, "b", 0);
     receive(2, "b", 1);
     receive(4, "odd", 0);
-    ask("{\"Sync\":\"ReconcileGaps\"}");
-    assertThat(process(1)).contains("is merged");
-    assertThatThrownBy(() -> process(2)).hasMessageContaining("missing");
-    assertThatThrownBy(() -> process(3)).hasMessageContaining("has not been received");
-    assertThatThrownBy(() -> process(4)).hasMessageContaining("CHECK");
+    send("{\"Sync\":\"ReconcileGaps\"}");
+    assertThat(mergeParked(1)).contains("is merged");
+    assertThatThrownBy(() -> mergeParked(2)).hasMessageContaining("missing");
+    assertThatThrownBy(() -> mergeParked(3)).hasMessageContaining("has not been received");
+    assertThatThrownBy(() -> mergeParked(4)).hasMessageContaining("CHECK");
   }
 
-  private String process(long version) {
-    return ask("{\"Sync\":{\"ProcessBufferedChanges\":" + VERSION.formatted(OTHER, version) + "}}")
+  private String mergeParked(long version) {
+    return send("{\"Sync\":{\"ProcessBufferedChanges\":" + VERSION.formatted(OTHER, version) + "}}")
         .toString();
   }
 
   @Test
-  void onlyAProcessThatAgreesIsEnded() throws Exception {
-    assertThatThrownBy(() -> ask("\"Shutdown\"")).hasMessageContaining("another program");
-    var told = new CompletableFuture<Boolean>();
-    agent.onShutdownRequest(() -> told.complete(true));
-    ask("\"Shutdown\"");
-    assertThat(told.get()).isTrue();
+  void shutdownRequiresARegisteredHandler() throws Exception {
+    assertThatThrownBy(() -> send("\"Shutdown\"")).hasMessageContaining("another program");
+    var shutdownRequested = new CompletableFuture<Boolean>();
+    agent.onShutdownRequest(() -> shutdownRequested.complete(true));
+    send("\"Shutdown\"");
+    assertThat(shutdownRequested.get()).isTrue();
   }
 
   @Test
-  void whatIsNotOursIsAnsweredAllTheSame() {
-    assertThat(ask("\"ReloadDicts\"").toString()).contains("nothing to reload");
-    assertThatThrownBy(() -> ask("{\"Plumtree\":\"Stats\"}")).hasMessageContaining("cluster stats");
+  void respondsToCorrosionOnlyCommands() {
+    assertThat(send("\"ReloadDicts\"").toString()).contains("nothing to reload");
+    assertThatThrownBy(() -> send("{\"Plumtree\":\"Stats\"}"))
+        .hasMessageContaining("cluster stats");
   }
 }

@@ -34,9 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests PostgreSQL clients on the two nodes of a cluster.
 @Timeout(120)
 class PostgresClusterTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static Agent one;
   private static Agent other;
@@ -44,7 +44,8 @@ class PostgresClusterTest {
   @BeforeAll
   static void start() throws Exception {
     Files.writeString(
-        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, a TEXT);");
+        directory.resolve("schema.sql"),
+        "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, a TEXT);");
     one = start("one", "[]");
     other = start("other", "['127.0.0.1:" + one.gossipAddress().getPort() + "']");
   }
@@ -63,7 +64,7 @@ class PostgresClusterTest {
             access.users = [
                 { name = 'reader', role = 'read' }, { name = 'writer', role = 'write' }]
             """
-                .formatted(folder, name, peers),
+                .formatted(directory, name, peers),
             name,
             Map.of()));
   }
@@ -91,7 +92,7 @@ class PostgresClusterTest {
 
   private static void awaitRead(Connection connection, String query, String expected) {
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               try (var statement = connection.createStatement();
@@ -107,7 +108,7 @@ class PostgresClusterTest {
   }
 
   private static List<List<Object>> readOverHttp(Agent agent, String query) {
-    var answer = new ArrayList<List<Object>>();
+    var rows = new ArrayList<List<Object>>();
     http(agent)
         .query(
             Statement.of(query),
@@ -118,37 +119,37 @@ class PostgresClusterTest {
 
               @Override
               public void row(List<Object> values) {
-                answer.add(values);
+                rows.add(values);
               }
             });
-    return answer;
+    return rows;
   }
 
   private static String metrics(Agent agent) throws Exception {
     int port = Objects.requireNonNull(agent.metricsAddress()).getPort();
-    try (InputStream answer =
+    try (InputStream response =
         URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+      return new String(response.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
   @BeforeEach
-  void empty() throws SQLException {
+  void clearTable() throws SQLException {
     run(one, "DELETE FROM t");
-    try (Connection there = logIn(other, "reader")) {
-      awaitRead(there, "SELECT count(*) FROM t", "0");
+    try (Connection remote = logIn(other, "reader")) {
+      awaitRead(remote, "SELECT count(*) FROM t", "0");
     }
   }
 
   @Test
-  void aRowThatAClientInsertsIsReadElsewhereInEveryWayAndIsAnEventThere() throws Exception {
+  void insertReachesPeerOverPostgresHttpAndLiveQuery() throws Exception {
     try (Subscription live = http(other).subscribe(Statement.of("SELECT id, a FROM t"));
-        Connection here = logIn(one, "writer");
-        Connection there = logIn(other, "reader")) {
+        Connection local = logIn(one, "writer");
+        Connection remote = logIn(other, "reader")) {
       var events = live.iterator();
       assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
       assertThat(events.next()).isInstanceOf(LiveEvent.Complete.class);
-      try (var insert = here.prepareStatement("INSERT INTO t VALUES (?, ?)")) {
+      try (var insert = local.prepareStatement("INSERT INTO t VALUES (?, ?)")) {
         insert.setInt(1, 7);
         insert.setString(2, "seven");
         assertThat(insert.executeUpdate()).isEqualTo(1);
@@ -160,46 +161,45 @@ class PostgresClusterTest {
                 assertThat(change.kind()).isEqualTo(LiveEvent.Kind.INSERT);
                 assertThat(change.values()).isEqualTo(List.of(7L, "seven"));
               });
-      awaitRead(there, "SELECT a FROM t WHERE id = 7", "seven");
+      awaitRead(remote, "SELECT a FROM t WHERE id = 7", "seven");
       assertThat(readOverHttp(other, "SELECT id, a FROM t")).containsExactly(List.of(7L, "seven"));
     }
   }
 
   @Test
-  void aTransactionIsSeenElsewhereAsAWholeAndOnlyOnceItIsCommitted() throws Exception {
-    try (Connection here = logIn(one, "writer");
-        Connection there = logIn(other, "reader")) {
-      here.setAutoCommit(false);
-      here.createStatement().execute("INSERT INTO t VALUES (1, 'not yet')");
+  void transactionReplicatesAtomicallyAfterCommit() throws Exception {
+    try (Connection local = logIn(one, "writer");
+        Connection remote = logIn(other, "reader")) {
+      local.setAutoCommit(false);
+      local.createStatement().execute("INSERT INTO t VALUES (1, 'not yet')");
       run(one, "INSERT INTO t VALUES (2, 'meanwhile')");
-      awaitRead(there, "SELECT a FROM t WHERE id = 2", "meanwhile");
-      awaitRead(there, "SELECT count(*) FROM t", "1");
-      here.createStatement().execute("INSERT INTO t VALUES (3, 'as well')");
-      here.commit();
-      awaitRead(there, "SELECT count(*) FROM t WHERE id = 3", "1");
-      awaitRead(there, "SELECT group_concat(id) FROM (SELECT id FROM t ORDER BY id)", "1,2,3");
+      awaitRead(remote, "SELECT a FROM t WHERE id = 2", "meanwhile");
+      awaitRead(remote, "SELECT count(*) FROM t", "1");
+      local.createStatement().execute("INSERT INTO t VALUES (3, 'as well')");
+      local.commit();
+      awaitRead(remote, "SELECT count(*) FROM t WHERE id = 3", "1");
+      awaitRead(remote, "SELECT group_concat(id) FROM (SELECT id FROM t ORDER BY id)", "1,2,3");
     }
   }
 
   @Test
-  void whoMayOnlyReadWritesNowhere() throws Exception {
+  void readRoleCannotWriteOnAnyNode() throws Exception {
     for (Agent agent : List.of(one, other)) {
       try (Connection reader = logIn(agent, "reader")) {
         assertThatThrownBy(() -> reader.createStatement().execute("INSERT INTO t VALUES (1, 'x')"))
             .isInstanceOfSatisfying(
-                SQLException.class,
-                refusal -> assertThat(refusal.getSQLState()).isEqualTo("42501"));
+                SQLException.class, error -> assertThat(error.getSQLState()).isEqualTo("42501"));
       }
     }
   }
 
   @Test
-  void metricsCountTheClientsAndWhatTheyDo() throws Exception {
-    try (Connection here = logIn(one, "writer")) {
-      here.createStatement().execute("INSERT INTO t VALUES (1, 'x')");
-      awaitRead(here, "SELECT a FROM t", "x");
+  void metricsCountPostgresConnectionsAndRequests() throws Exception {
+    try (Connection local = logIn(one, "writer")) {
+      local.createStatement().execute("INSERT INTO t VALUES (1, 'x')");
+      awaitRead(local, "SELECT a FROM t", "x");
       await()
-          .atMost(SOON)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(metrics(one))

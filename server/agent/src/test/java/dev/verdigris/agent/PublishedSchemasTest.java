@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Order(1)
 @Timeout(300)
 class PublishedSchemasTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String TABLES =
       """
       SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'
@@ -46,7 +46,7 @@ class PublishedSchemasTest {
       ORDER BY rowid\
       """;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static Agent one;
   private static Agent other;
@@ -68,7 +68,7 @@ class PublishedSchemasTest {
             admin.uds_path = '%1$s/%2$s/admin.sock'
             access.users = [{ name = 'app', role = 'admin' }]
             """
-                .formatted(folder, name, peers),
+                .formatted(directory, name, peers),
             name,
             Map.of()));
   }
@@ -80,7 +80,7 @@ class PublishedSchemasTest {
   }
 
   /// The protocol over which a client sends its statements.
-  private interface Way {
+  private interface Protocol {
     void send(Agent agent, List<String> statements) throws Exception;
   }
 
@@ -92,8 +92,8 @@ class PublishedSchemasTest {
 
   @ParameterizedTest
   @MethodSource("schemas")
-  void aPublishedSchemaWorksOverHttp(Path schema) throws Exception {
-    work(
+  void publishedSchemaReplicatesOverHttp(Path schema) throws Exception {
+    runScript(
         schema,
         (agent, statements) ->
             http(agent).transact(statements.stream().map(Statement::of).toList(), null));
@@ -101,8 +101,8 @@ class PublishedSchemasTest {
 
   @ParameterizedTest
   @MethodSource("schemas")
-  void aPublishedSchemaWorksOverPostgresql(Path schema) throws Exception {
-    work(schema, PublishedSchemasTest::sendOverPostgresql);
+  void publishedSchemaReplicatesOverPostgresql(Path schema) throws Exception {
+    runScript(schema, PublishedSchemasTest::sendOverPostgresql);
   }
 
   private static void sendOverPostgresql(Agent agent, List<String> statements) throws SQLException {
@@ -121,18 +121,18 @@ class PublishedSchemasTest {
     }
   }
 
-  private static void work(Path schema, Way way) throws Exception {
+  private static void runScript(Path schema, Protocol protocol) throws Exception {
     String[] parts = Files.readString(schema).split("\n-- (?=one|other|then)");
-    way.send(one, statements(parts[0]));
+    protocol.send(one, statements(parts[0]));
     for (String part : Arrays.asList(parts).subList(1, parts.length - 1)) {
       awaitEqual();
-      way.send(part.startsWith("one") ? one : other, statements(part));
+      protocol.send(part.startsWith("one") ? one : other, statements(part));
     }
     awaitEqual();
     String[] end = parts[parts.length - 1].strip().split("\n");
     assertThat(read(one, end[1])).containsExactly(end[2]);
     assertThat(read(other, end[1])).containsExactly(end[2]);
-    dropAll(way);
+    dropAll(protocol);
   }
 
   /// Splits a section of a file into statements, skipping the comment on its first line.
@@ -145,7 +145,7 @@ class PublishedSchemasTest {
 
   private static void awaitEqual() {
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .ignoreException(ClientException.class) // a table was dropped during the read
         .untilAsserted(() -> assertThat(content(other)).isEqualTo(content(one)));
@@ -159,10 +159,10 @@ class PublishedSchemasTest {
                 table -> read(agent, "SELECT * FROM \"" + table + "\" ORDER BY 1, 2")));
   }
 
-  private static void dropAll(Way way) throws Exception {
+  private static void dropAll(Protocol protocol) throws Exception {
     var tables = new ArrayList<String>(read(one, TABLES));
     Collections.reverse(tables);
-    way.send(one, tables.stream().map(table -> "DROP TABLE \"" + table + '"').toList());
+    protocol.send(one, tables.stream().map(table -> "DROP TABLE \"" + table + '"').toList());
     awaitEqual();
     assertThat(read(other, TABLES)).isEmpty();
   }

@@ -25,15 +25,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Opens data directories that released versions wrote, one for each database format. In format 4,
 /// the column `port` was altered from INTEGER to TEXT.
 class ReleasedDataTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  private void unpack(String format, String name, String as) throws IOException {
-    Path file = folder.resolve(as);
+  private void unpack(String format, String name, String target) throws IOException {
+    Path file = directory.resolve(target);
     Files.createDirectories(file.getParent());
-    try (var packed =
+    try (var compressed =
         ReleasedDataTest.class.getResourceAsStream("/released/" + format + "/" + name + ".gz")) {
-      assertThat(packed).isNotNull();
-      Files.copy(new GZIPInputStream(packed), file);
+      assertThat(compressed).isNotNull();
+      Files.copy(new GZIPInputStream(compressed), file);
     }
   }
 
@@ -59,10 +59,11 @@ class ReleasedDataTest {
     "3, 64c0fd68-28b5-42ee-ab4a-85e16ced3533, 1, api:integer:7 db:integer:5432 web:integer:82",
     "4, 9eb89cea-d525-45d8-9f83-12386679c987, 5, api:text:7 db:text:x web:text:82"
   })
-  void opensWhole(String format, String subscription, long changes, String apps) throws Exception {
+  void opensReleasedFormatWithoutDataLoss(
+      String format, String subscription, long changes, String apps) throws Exception {
     unpack(format, "state.db", "state.db");
     unpack(format, "live.db", "subscriptions/live.db");
-    Path database = folder.resolve("state.db");
+    Path database = directory.resolve("state.db");
     assertThat(DatabaseCheck.run(database, CheckProgress.NONE).findings()).isEmpty();
     try (Agent agent =
         Agent.start(
@@ -74,7 +75,7 @@ class ReleasedDataTest {
                 gossip.plaintext = true
                 admin.uds_path = '%1$s/admin.sock'
                 """
-                    .formatted(folder),
+                    .formatted(directory),
                 "test",
                 Map.of()))) {
       assertThat(

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the metrics and traces that two nodes export after one of them has handled writes.
 class TelemetryServiceTest {
   private static final Path PAGE = Path.of("../..", "docs/reference/metrics.md");
-  private static final Pattern DESCRIBED =
+  private static final Pattern DOCUMENTED_METRIC =
       Pattern.compile(
           "^\\| `(\\w+)` \\| (counter|gauge|histogram|summary) \\| ([^|]+) \\| (.+) \\|$",
           Pattern.MULTILINE);
@@ -42,7 +42,8 @@ class TelemetryServiceTest {
       Pattern.compile("^# HELP (\\w+) (.+)\n# TYPE \\1 (\\w+)$", Pattern.MULTILINE);
 
   /// Metrics that appear only after the first JVM garbage collection.
-  private static final Pattern LATE = Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
+  private static final Pattern GC_METRICS =
+      Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
 
   /// Matches the trace ID, span ID, optional parent ID and name of a span in OTLP's protobuf
   /// encoding.
@@ -52,12 +53,12 @@ class TelemetryServiceTest {
               + "(?:\"\\x08(.{8}))?\\*.(POST /v1/transactions|commit|merge)",
           Pattern.DOTALL);
 
-  private static final String CLIENTS_TRACE = "0af7651916cd43dd8448eb211c80319c";
-  private static final String CLIENTS_SPAN = "b7ad6b7169203331";
+  private static final String CLIENT_TRACE_ID = "0af7651916cd43dd8448eb211c80319c";
+  private static final String CLIENT_SPAN_ID = "b7ad6b7169203331";
 
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static final List<Span> SPANS = new CopyOnWriteArrayList<>();
 
@@ -69,12 +70,13 @@ class TelemetryServiceTest {
   private record Span(String trace, String id, String parent, String name) {}
 
   @BeforeAll
-  static void write() throws Exception {
+  static void startNodesAndWrite() throws Exception {
     collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     collector.createContext("/v1/traces", TelemetryServiceTest::collect);
     collector.start();
     Files.writeString(
-        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, x TEXT);");
+        directory.resolve("schema.sql"),
+        "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, x TEXT);");
     writer = start("writer", "[]");
     reader = start("reader", "['127.0.0.1:" + writer.gossipAddress().getPort() + "']");
     post("/v1/transactions", "[\"INSERT INTO t VALUES (1, 'x')\"]");
@@ -82,7 +84,7 @@ class TelemetryServiceTest {
         "/v1/transactions",
         "[\"INSERT INTO t VALUES (2, 'y')\"]",
         "traceparent",
-        "00-" + CLIENTS_TRACE + "-" + CLIENTS_SPAN + "-01");
+        "00-" + CLIENT_TRACE_ID + "-" + CLIENT_SPAN_ID + "-01");
     post("/v1/transactions", "[\"INSERT INTO nowhere VALUES (1)\"]");
     post("/v1/queries", "\"SELECT * FROM t\"");
   }
@@ -101,7 +103,7 @@ class TelemetryServiceTest {
             telemetry.prometheus.addr = '127.0.0.1:0'
             telemetry.open-telemetry.exporter.endpoint = 'http://127.0.0.1:%4$d'
             """
-                .formatted(folder, name, peers, collector.getAddress().getPort()),
+                .formatted(directory, name, peers, collector.getAddress().getPort()),
             name,
             Map.of()));
   }
@@ -127,7 +129,7 @@ class TelemetryServiceTest {
   }
 
   private static void post(String path, String body, String... header) throws Exception {
-    ask(
+    send(
         HttpRequest.newBuilder(uri(writer.apiAddresses().getFirst(), path))
             .headers(header.length > 0 ? header : new String[] {"accept", "*/*"})
             .header("content-type", "application/json")
@@ -138,25 +140,25 @@ class TelemetryServiceTest {
     return URI.create("http://127.0.0.1:" + address.getPort() + path);
   }
 
-  private static HttpResponse<String> ask(HttpRequest.Builder request)
+  private static HttpResponse<String> send(HttpRequest.Builder request)
       throws IOException, InterruptedException {
     return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  private static HttpResponse<String> ask(Agent agent, String path, String method)
+  private static HttpResponse<String> send(Agent agent, String path, String method)
       throws IOException, InterruptedException {
     var address = Objects.requireNonNull(agent.metricsAddress());
-    return ask(
+    return send(
         HttpRequest.newBuilder(uri(address, path))
             .method(method, HttpRequest.BodyPublishers.noBody()));
   }
 
   private static String scrape(Agent agent) throws IOException, InterruptedException {
-    HttpResponse<String> answer = ask(agent, "/metrics", "GET");
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.headers().firstValue("content-type"))
+    HttpResponse<String> response = send(agent, "/metrics", "GET");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("content-type"))
         .contains("text/plain; version=0.0.4; charset=utf-8");
-    return answer.body();
+    return response.body();
   }
 
   @AfterAll
@@ -167,7 +169,7 @@ class TelemetryServiceTest {
   }
 
   @Test
-  void theWriterTellsOfRequestsAndTheOtherOfWhatCame() throws Exception {
+  void writerCountsRequestsAndPeerCountsReceivedChanges() throws Exception {
     assertThat(scrape(writer))
         .contains(
             "\ncorro_api_connection_count{protocol=\"http\"} 3",
@@ -186,16 +188,16 @@ class TelemetryServiceTest {
   }
 
   @Test
-  void aWriteAndItsMergeElsewhereAreOneTrace() {
+  void writeAndRemoteMergeShareATrace() {
     Span write = span("POST /v1/transactions", "");
     Span merge = span("merge", write.id());
     assertThat(merge.trace()).isEqualTo(write.trace());
   }
 
   @Test
-  void aClientsTraceHasTheWriteAndTheVersionsOwnItsMerge() {
-    Span write = span("POST /v1/transactions", CLIENTS_SPAN);
-    assertThat(write.trace()).isEqualTo(CLIENTS_TRACE);
+  void writeJoinsClientTraceAndMergeJoinsCommitTrace() {
+    Span write = span("POST /v1/transactions", CLIENT_SPAN_ID);
+    assertThat(write.trace()).isEqualTo(CLIENT_TRACE_ID);
     Span commit = span("commit", "");
     assertThat(span("merge", commit.id()).trace()).isEqualTo(commit.trace());
   }
@@ -213,9 +215,9 @@ class TelemetryServiceTest {
 
   /// Also compares the help texts with the manual, so that neither can change without the other.
   @Test
-  void everyMetricIsDescribedAndEveryDescribedMetricIsThere() throws Exception {
-    Map<String, String> described =
-        DESCRIBED
+  void exportedMetricsMatchTheManual() throws Exception {
+    Map<String, String> documented =
+        DOCUMENTED_METRIC
             .matcher(Files.readString(PAGE))
             .results()
             .collect(
@@ -225,28 +227,30 @@ class TelemetryServiceTest {
             EXPORTED
                 .matcher(scrape(writer))
                 .results()
-                .collect(Collectors.toMap(metric -> metric.group(1), TelemetryServiceTest::words)));
+                .collect(
+                    Collectors.toMap(
+                        metric -> metric.group(1), TelemetryServiceTest::typeAndHelp)));
     exported
         .keySet()
         .removeIf(
             name ->
                 name.endsWith("_max") // the maximum of a histogram
                     && exported.containsKey(name.substring(0, name.length() - "_max".length())));
-    described
+    documented
         .keySet()
-        .removeIf(name -> LATE.matcher(name).matches() && !exported.containsKey(name));
-    assertThat(described).containsExactlyInAnyOrderEntriesOf(exported);
+        .removeIf(name -> GC_METRICS.matcher(name).matches() && !exported.containsKey(name));
+    assertThat(documented).containsExactlyInAnyOrderEntriesOf(exported);
   }
 
-  private static String words(MatchResult metric) {
+  private static String typeAndHelp(MatchResult metric) {
     return metric.group(3) + ": " + metric.group(2);
   }
 
   @Test
-  void everyPathHasTheMetricsButThatOfTheHealth() throws Exception {
-    assertThat(ask(writer, "/", "GET").body()).contains("\ncorro_build_info{version=");
-    assertThat(ask(writer, "/health", "GET").body()).isEqualTo("OK");
-    assertThat(ask(writer, "/metrics", "HEAD").statusCode()).isEqualTo(200);
-    assertThat(ask(writer, "/metrics", "POST").statusCode()).isEqualTo(405);
+  void servesMetricsOnEveryPathExceptHealth() throws Exception {
+    assertThat(send(writer, "/", "GET").body()).contains("\ncorro_build_info{version=");
+    assertThat(send(writer, "/health", "GET").body()).isEqualTo("OK");
+    assertThat(send(writer, "/metrics", "HEAD").statusCode()).isEqualTo(200);
+    assertThat(send(writer, "/metrics", "POST").statusCode()).isEqualTo(405);
   }
 }

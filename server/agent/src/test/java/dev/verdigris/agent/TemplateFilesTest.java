@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the templates in the configuration of a node whose API requires a token.
 class TemplateFilesTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path file;
   private Agent agent;
   private VerdigrisClient api;
@@ -34,11 +34,12 @@ class TemplateFilesTest {
   @BeforeEach
   void start() throws Exception {
     Files.writeString(
-        folder.resolve("t.sql"), "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY);");
+        directory.resolve("t.sql"), "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY);");
     Files.writeString(
-        folder.resolve("count.rhai"), "<%= sql(\"SELECT count(*) AS n FROM apps\")[0].n %> apps");
-    Files.writeString(folder.resolve("broken.rhai"), "<% for");
-    file = folder.resolve("node.toml");
+        directory.resolve("count.rhai"),
+        "<%= sql(\"SELECT count(*) AS n FROM apps\")[0].n %> apps");
+    Files.writeString(directory.resolve("broken.rhai"), "<% for");
+    file = directory.resolve("node.toml");
     configure("count", "broken");
     agent = Agent.start(Config.load(file, Map.of()));
     InetSocketAddress address = agent.apiAddresses().getFirst();
@@ -65,7 +66,7 @@ class TemplateFilesTest {
             role = "write"
             tokens = ["%2$s"]
             """
-                .formatted(folder, TokenHash.of("secret").text()));
+                .formatted(directory, TokenHash.of("secret").text()));
     for (String name : templates) {
       text.append(
           """
@@ -73,45 +74,45 @@ class TemplateFilesTest {
           source = "%1$s/%2$s.rhai"
           target = "%1$s/%2$s.txt"
           """
-              .formatted(folder, name));
+              .formatted(directory, name));
     }
     Files.writeString(file, text);
   }
 
   private void awaitText(String name, String text) {
     await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(folder.resolve(name + ".txt")).hasContent(text));
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(directory.resolve(name + ".txt")).hasContent(text));
   }
 
   private String status() {
-    var answers = new StringBuilder();
-    try (AdminClient admin = AdminClient.connect(folder.resolve("s"))) {
+    var received = new StringBuilder();
+    try (AdminClient admin = AdminClient.connect(directory.resolve("s"))) {
       admin.ask(
           "{\"Templates\":\"Status\"}",
           new AdminClient.Replies() {
             @Override
             public void log(String message) {
-              answers.append(message);
+              received.append(message);
             }
 
             @Override
             public void json(@Nullable Object value) {
-              answers.append(value);
+              received.append(value);
             }
           });
     }
-    return answers.toString();
+    return received.toString();
   }
 
   @Test
-  void theNodeKeepsFilesAsItsRowsAreAndTellsHowTheyAre() {
+  void rendersTemplatesOnChangeAndReportsTheirStatus() {
     awaitText("count", "0 apps");
     api.transact(List.of(Statement.of("INSERT INTO apps VALUES ('web')")), null);
     awaitText("count", "1 apps");
 
     await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(status())
@@ -124,9 +125,9 @@ class TemplateFilesTest {
   }
 
   @Test
-  void templatesThatComeIntoTheConfigurationAreTakenUp() throws IOException {
+  void reloadReplacesConfiguredTemplates() throws IOException {
     awaitText("count", "0 apps");
-    Files.writeString(folder.resolve("new.rhai"), "new");
+    Files.writeString(directory.resolve("new.rhai"), "new");
     configure("new");
 
     agent.reload();

@@ -26,23 +26,23 @@ import org.jspecify.annotations.Nullable;
 /// 127.0.0.(i + 2), and its peers reach it through a proxy that can simulate a network partition.
 /// Even-numbered nodes compress their messages.
 final class TestCluster implements AutoCloseable {
-  private final Path folder;
+  private final Path directory;
   private final boolean hasSchema;
   private final List<@Nullable Agent> agents = new ArrayList<>();
-  private final List<UdpProxy> wires = new ArrayList<>();
+  private final List<UdpProxy> proxies = new ArrayList<>();
   private final List<InetSocketAddress> gossip = new ArrayList<>();
 
   /// @param schema the contents of the schema file of every node; if empty, the nodes have no
   ///     schema file
-  TestCluster(int nodes, Path folder, String schema)
+  TestCluster(int nodes, Path directory, String schema)
       throws IOException, TlsException, AgentException, InterruptedException {
-    this.folder = folder;
+    this.directory = directory;
     this.hasSchema = !schema.isEmpty();
-    Files.writeString(folder.resolve("schema.sql"), schema);
-    certificates(nodes);
+    Files.writeString(directory.resolve("schema.sql"), schema);
+    createCertificates(nodes);
     for (int i = 0; i < nodes; i++) {
       gossip.add(new InetSocketAddress(host(i), freePort(host(i))));
-      wires.add(new UdpProxy(new InetSocketAddress(wireHost(i), 0), gossip.get(i)));
+      proxies.add(new UdpProxy(new InetSocketAddress(proxyHost(i), 0), gossip.get(i)));
     }
     agents.addAll(Collections.nCopies(nodes, null));
     for (int i = 0; i < nodes; i++) {
@@ -50,23 +50,26 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  private void certificates(int nodes) throws TlsException {
+  private void createCertificates(int nodes) throws TlsException {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     authority
         .credentials()
-        .save(folder.resolve("ca.pem"), folder.resolve("ca.key"), CertificateFiles.Existing.REFUSE);
-    List<InetAddress> hosts = IntStream.range(0, nodes).mapToObj(TestCluster::wireHost).toList();
+        .save(
+            directory.resolve("ca.pem"),
+            directory.resolve("ca.key"),
+            CertificateFiles.Existing.REFUSE);
+    List<InetAddress> hosts = IntStream.range(0, nodes).mapToObj(TestCluster::proxyHost).toList();
     authority
         .issueServer(hosts, List.of(), Instant.now())
         .save(
-            folder.resolve("server.pem"),
-            folder.resolve("server.key"),
+            directory.resolve("server.pem"),
+            directory.resolve("server.key"),
             CertificateFiles.Existing.REFUSE);
     authority
         .issueClient(Instant.now())
         .save(
-            folder.resolve("client.pem"),
-            folder.resolve("client.key"),
+            directory.resolve("client.pem"),
+            directory.resolve("client.key"),
             CertificateFiles.Existing.REFUSE);
   }
 
@@ -74,7 +77,7 @@ final class TestCluster implements AutoCloseable {
     return InetAddress.ofLiteral("127.0.0." + (node + 2));
   }
 
-  private static InetAddress wireHost(int node) {
+  private static InetAddress proxyHost(int node) {
     return InetAddress.ofLiteral("127.0.1." + (node + 2));
   }
 
@@ -97,9 +100,9 @@ final class TestCluster implements AutoCloseable {
 
   void start(int node) throws AgentException, InterruptedException {
     String peers =
-        wires.stream()
-            .filter(wire -> wire != wires.get(node))
-            .map(wire -> '"' + text(wire.address()) + '"')
+        proxies.stream()
+            .filter(proxy -> proxy != proxies.get(node))
+            .map(proxy -> '"' + text(proxy.address()) + '"')
             .collect(Collectors.joining(", "));
     String config =
         """
@@ -123,14 +126,14 @@ final class TestCluster implements AutoCloseable {
         uds_path = "%1$s/%2$d/admin.sock"
         """
             .formatted(
-                folder,
+                directory,
                 node,
                 host(node).getHostAddress(),
                 text(gossip.get(node)),
-                text(wires.get(node).address()),
+                text(proxies.get(node).address()),
                 peers,
                 node % 2 == 0,
-                hasSchema ? '"' + folder.resolve("schema.sql").toString() + '"' : "");
+                hasSchema ? '"' + directory.resolve("schema.sql").toString() + '"' : "");
     agents.set(node, Agent.start(Config.parse(config, "node " + node, Map.of())));
   }
 
@@ -148,17 +151,17 @@ final class TestCluster implements AutoCloseable {
   }
 
   /// Drops all traffic between the two groups of nodes.
-  void cut(List<Integer> some, List<Integer> others) {
-    for (int one : some) {
-      for (int other : others) {
-        wires.get(one).cut(host(other));
-        wires.get(other).cut(host(one));
+  void partition(List<Integer> left, List<Integer> right) {
+    for (int one : left) {
+      for (int other : right) {
+        proxies.get(one).block(host(other));
+        proxies.get(other).block(host(one));
       }
     }
   }
 
   void heal() {
-    wires.forEach(UdpProxy::heal);
+    proxies.forEach(UdpProxy::heal);
   }
 
   @Override
@@ -168,8 +171,8 @@ final class TestCluster implements AutoCloseable {
         agent.close();
       }
     }
-    for (UdpProxy wire : wires) {
-      wire.close();
+    for (UdpProxy proxy : proxies) {
+      proxy.close();
     }
   }
 }

@@ -15,43 +15,43 @@ import java.util.concurrent.ConcurrentHashMap;
 final class UdpProxy implements AutoCloseable {
   private static final int PACKET_BYTES_MAX = 65_536;
 
-  private final DatagramChannel front;
+  private final DatagramChannel frontend;
   private final InetSocketAddress node;
-  private final Map<InetSocketAddress, DatagramChannel> backs = new ConcurrentHashMap<>();
-  private final Set<InetAddress> cut = ConcurrentHashMap.newKeySet();
+  private final Map<InetSocketAddress, DatagramChannel> backends = new ConcurrentHashMap<>();
+  private final Set<InetAddress> blocked = ConcurrentHashMap.newKeySet();
 
   /// @param listen the address that peers send to
   /// @param node the address to which their packets are forwarded
   UdpProxy(InetSocketAddress listen, InetSocketAddress node) throws IOException {
     this.node = node;
-    front = DatagramChannel.open().bind(listen);
+    frontend = DatagramChannel.open().bind(listen);
     Thread.ofPlatform().daemon().name("proxy-" + listen).start(this::forward);
   }
 
   InetSocketAddress address() {
     try {
-      return (InetSocketAddress) front.getLocalAddress();
+      return (InetSocketAddress) frontend.getLocalAddress();
     } catch (IOException closed) {
       throw new IllegalStateException(closed);
     }
   }
 
   /// Drops all packets from and to `host` until [#heal] is called.
-  void cut(InetAddress host) {
-    cut.add(host);
+  void block(InetAddress host) {
+    blocked.add(host);
   }
 
   void heal() {
-    cut.clear();
+    blocked.clear();
   }
 
   private void forward() {
     var packet = ByteBuffer.allocate(PACKET_BYTES_MAX);
     try {
       while (true) {
-        var from = (InetSocketAddress) front.receive(packet.clear());
-        if (!cut.contains(from.getAddress())) {
-          back(from).send(packet.flip(), node);
+        var from = (InetSocketAddress) frontend.receive(packet.clear());
+        if (!blocked.contains(from.getAddress())) {
+          backendFor(from).send(packet.flip(), node);
         }
       }
     } catch (ClosedChannelException _) {
@@ -62,13 +62,14 @@ final class UdpProxy implements AutoCloseable {
   }
 
   /// Returns the socket that forwards one client's packets to the node and relays the responses.
-  private DatagramChannel back(InetSocketAddress client) throws IOException {
-    DatagramChannel known = backs.get(client);
-    if (known != null) {
-      return known;
+  private DatagramChannel backendFor(InetSocketAddress client) throws IOException {
+    DatagramChannel existing = backends.get(client);
+    if (existing != null) {
+      return existing;
     }
-    DatagramChannel back = DatagramChannel.open().bind(new InetSocketAddress(node.getAddress(), 0));
-    backs.put(client, back);
+    DatagramChannel backend =
+        DatagramChannel.open().bind(new InetSocketAddress(node.getAddress(), 0));
+    backends.put(client, backend);
     Thread.ofPlatform()
         .daemon()
         .name("proxy-back")
@@ -77,9 +78,9 @@ final class UdpProxy implements AutoCloseable {
               var packet = ByteBuffer.allocate(PACKET_BYTES_MAX);
               try {
                 while (true) {
-                  back.receive(packet.clear());
-                  if (!cut.contains(client.getAddress())) {
-                    front.send(packet.flip(), client);
+                  backend.receive(packet.clear());
+                  if (!blocked.contains(client.getAddress())) {
+                    frontend.send(packet.flip(), client);
                   }
                 }
               } catch (ClosedChannelException _) {
@@ -88,14 +89,14 @@ final class UdpProxy implements AutoCloseable {
                 throw new IllegalStateException(failure);
               }
             });
-    return back;
+    return backend;
   }
 
   @Override
   public void close() throws IOException {
-    front.close();
-    for (DatagramChannel back : backs.values()) {
-      back.close();
+    frontend.close();
+    for (DatagramChannel backend : backends.values()) {
+      backend.close();
     }
   }
 }

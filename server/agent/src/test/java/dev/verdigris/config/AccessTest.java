@@ -29,28 +29,28 @@ class AccessTest {
       role = "write"
       """;
 
-  private static Config parse(String more) {
-    return parse(more, Map.of());
+  private static Config parse(String extraLines) {
+    return parse(extraLines, Map.of());
   }
 
-  private static Config parse(String more, Map<String, String> environment) {
+  private static Config parse(String extraLines, Map<String, String> environment) {
     return Config.parse(
         """
         gossip = { addr = "127.0.0.1:8787", plaintext = true }
         db.path = "db"
         api.addr = "127.0.0.1:8080"
         """
-            + more,
+            + extraLines,
         "verdigris.toml",
         environment);
   }
 
-  private static List<Listener> listeners(String more) {
-    return parse(more).get(PostgresConfig.class).listeners();
+  private static List<Listener> listeners(String extraLines) {
+    return parse(extraLines).get(PostgresConfig.class).listeners();
   }
 
   @Test
-  void aUserHasARoleAndAllThatProvesToBeThem() {
+  void readsUserRoleAndCredentials() {
     Config config =
         parse(
             APP
@@ -79,14 +79,14 @@ class AccessTest {
   }
 
   @Test
-  void whoHasTheBearerTokenIsAnAdmin() {
+  void bearerTokenDefinesAnAdminUser() {
     assertThat(parse("api.authorization.bearer-token = 'secret'").get(AccessConfig.class).users())
         .containsExactly(User.ofBearerToken("secret"));
   }
 
   @Test
-  void hashesCanStandInAFileALineEach(@TempDir Path folder) throws IOException {
-    Path file = Files.writeString(folder.resolve("app"), OLD.text() + "\n" + NEW.text() + "\n");
+  void readsHashesFromFileOnePerLine(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("app"), OLD.text() + "\n" + NEW.text() + "\n");
 
     assertThat(
             parse(APP + "passwords-file = '" + file + "'")
@@ -98,7 +98,7 @@ class AccessTest {
   }
 
   @Test
-  void aSecretThatStandsInTheFileItselfIsRefusedAndNotShown() {
+  void rejectsPlaintextSecretWithoutShowingIt() {
     assertThatThrownBy(() -> parse(APP + "passwords = 'hunter2'\ntokens = ['hunter3']"))
         .hasMessageContaining("access.users.0.passwords (verdigris.toml line 7)")
         .hasMessageContaining("`verdigris access password`")
@@ -107,17 +107,17 @@ class AccessTest {
   }
 
   @Test
-  void passwordsThatWereMadeApartAreRefusedWithWhatToRun() {
-    PasswordHash apart = PasswordHash.of("new", new byte[8], 1);
+  void rejectsPasswordsWithDifferentSaltsAndSuggestsCommand() {
+    PasswordHash otherSalt = PasswordHash.of("new", new byte[8], 1);
 
     assertThatThrownBy(
-            () -> parse(APP + "passwords = ['" + OLD.text() + "', '" + apart.text() + "']"))
+            () -> parse(APP + "passwords = ['" + OLD.text() + "', '" + otherSalt.text() + "']"))
         .hasMessageContaining("verdigris.toml line 7: the passwords of app")
         .hasMessageContaining("`verdigris access password --user app`");
   }
 
   @Test
-  void usersUnderAWrongKeyDoNotLeaveTheApiOpen() {
+  void rejectsMisspelledUserKeys() {
     for (String wrong : List.of("[[access.user]]", "[[acces.users]]")) {
       assertThatThrownBy(() -> parse(wrong + "\ntokens = 'sha256:00'"))
           .hasMessageContaining("could leave the API unauthenticated");
@@ -127,14 +127,14 @@ class AccessTest {
   }
 
   @Test
-  void whatIsMissingIsSaidOfTheUserByNumber() {
+  void missingKeyErrorIdentifiesUserByPosition() {
     assertThatThrownBy(() -> parse(APP + "[[access.users]]\nname = 'app'"))
         .hasMessageContaining("add role = … to the section [[access.users]] number 2")
         .hasMessageContaining("two users named app");
   }
 
   @Test
-  void onePostgresListenerMayBeATableAndSeveralAreAList() {
+  void readsPostgresListenersFromTableOrArray() {
     assertThat(
             listeners(
                 "[api.pg]\naddr = '127.0.0.1:5470'\nreadonly = true\n"
@@ -162,13 +162,13 @@ class AccessTest {
   }
 
   @Test
-  void onlyThisHostIsTakenAtItsWord() {
+  void trustRequiresLoopbackAddress() {
     assertThatThrownBy(() -> listeners("[api.pg]\naddr = '0.0.0.0:5470'\ntrust = true"))
         .hasMessageContaining("trust = true is only for a loopback address");
   }
 
   @Test
-  void aListenerThatLetsNobodyInIsNamedWithWhatToWrite() {
+  void warnsOfListenerThatNoUserCanLogInTo() {
     String listener = "[api.pg]\naddr = '127.0.0.1:5470'\n";
 
     assertThat(parse(listener).warnings())
@@ -180,7 +180,7 @@ class AccessTest {
   }
 
   @Test
-  void anApiThatIsOpenToTheNetworkIsNamedUntilSomebodyHasAToken() {
+  void warnsOfExposedApiUnlessATokenIsConfigured() {
     var open = Map.of("VERDIGRIS__API__ADDR", "127.0.0.1:1,0.0.0.0:1");
 
     assertThat(parse("", open).warnings())
@@ -194,7 +194,7 @@ class AccessTest {
   }
 
   @Test
-  void anOpenNetworkIsNamed() {
+  void warnsOfListenerWithoutTlsAndUserWithoutCredentials() {
     String user = APP + "passwords = '" + OLD.text() + "'\n";
 
     assertThat(parse(user + "[api.pg]\naddr = '0.0.0.0:5470'").warnings())

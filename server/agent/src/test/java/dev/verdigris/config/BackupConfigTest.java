@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupConfigTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void backupSectionIsReadAndValidated() throws IOException {
@@ -29,7 +29,7 @@ class BackupConfigTest {
                 .get(BackupConfig.class))
         .isEqualTo(new BackupConfig(Path.of("kept"), null, Duration.ofDays(1), 7));
     assertThat(Config.parse(node, "c.toml", Map.of()).get(BackupConfig.class).folder()).isNull();
-    Path secret = Files.writeString(folder.resolve("secret"), "hidden\n");
+    Path secret = Files.writeString(directory.resolve("secret"), "hidden\n");
     assertThat(
             Config.parse(
                     node

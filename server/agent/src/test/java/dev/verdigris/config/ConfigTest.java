@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigTest {
-  private static final String LEAST =
+  private static final String MINIMAL =
       """
       [db]
       path = "/var/lib/verdigris/db.sqlite"
@@ -32,31 +32,31 @@ class ConfigTest {
   }
 
   @Test
-  void whatSwitchesCertificatesOffIsNamed() {
+  void warnsOfTlsSettingsWithoutEffect() {
     String tls = "[gossip.tls]\ncert_file = 'c'\nkey_file = 'k'\nca_file = 'a'\n";
-    assertThat(parse(LEAST + tls).warnings())
+    assertThat(parse(MINIMAL + tls).warnings())
         .singleElement()
         .asString()
         .startsWith("gossip.tls has no effect because gossip.plaintext (verdigris.toml");
-    String checked = LEAST.replace("plaintext = true", "") + tls;
-    assertThat(parse(checked).warnings()).isEmpty();
-    assertThat(parse(checked + "insecure = true").warnings())
+    String withTls = MINIMAL.replace("plaintext = true", "") + tls;
+    assertThat(parse(withTls).warnings()).isEmpty();
+    assertThat(parse(withTls + "insecure = true").warnings())
         .singleElement()
         .asString()
         .startsWith("gossip.tls.insecure (verdigris.toml line 12) has no effect because");
   }
 
   @Test
-  void aPeerThatMakesNoSenseIsNamedAndLeftOut() {
-    assertThat(parse(LEAST + "bootstrap = ['a:1', '_a._udp.b@[::1]', 'b:port']").warnings())
+  void warnsOfInvalidBootstrapPeer() {
+    assertThat(parse(MINIMAL + "bootstrap = ['a:1', '_a._udp.b@[::1]', 'b:port']").warnings())
         .containsExactly(
             "gossip.bootstrap (verdigris.toml line 8) contains \"b:port\", which is ignored:"
                 + " expected HOST[:PORT], got b:port");
   }
 
   @Test
-  void theLeastFileIsEnoughAndTheRestHasUpstreamsDefaults() {
-    Config config = parse(LEAST);
+  void minimalFileGetsDefaultValues() {
+    Config config = parse(MINIMAL);
     assertThat(config.db().path()).isEqualTo(Path.of("/var/lib/verdigris/db.sqlite"));
     assertThat(config.db().schemaPaths()).isEmpty();
     assertThat(config.db().cacheSizeKib()).isEqualTo(-65_536);
@@ -70,7 +70,7 @@ class ConfigTest {
   }
 
   @Test
-  void everySectionIsRead() {
+  void readsEverySection() {
     Config config =
         parse(
             """
@@ -119,7 +119,7 @@ class ConfigTest {
   }
 
   @Test
-  void aFileOfCorrosionIsTakenWhole() {
+  void acceptsCorrosionConfigurationFile() {
     Config config =
         parse(
             """
@@ -155,10 +155,10 @@ class ConfigTest {
   }
 
   @Test
-  void aRetentionBelowTheLeastIsNamed() {
+  void warnsOfRetentionBelowMinimum() {
     assertThat(
             parse(
-                    LEAST
+                    MINIMAL
                         + """
                         [reaper]
                         retention = "24h"
@@ -172,8 +172,8 @@ class ConfigTest {
   }
 
   @Test
-  void aKeyWithoutEffectIsNamedWithWhyAndNotFatal() {
-    assertThat(parse(LEAST + "[perf]\napply_channel_len = 1\n").warnings())
+  void ignoredCorrosionKeyCausesWarningWithReason() {
+    assertThat(parse(MINIMAL + "[perf]\napply_channel_len = 1\n").warnings())
         .containsExactly(
             "perf.apply_channel_len (verdigris.toml line 9) has no effect: queues have fixed"
                 + " limits");
@@ -188,11 +188,11 @@ class ConfigTest {
         "addr = \"127.0.0.1:8787\"|gossip.bind_addr is missing|GOSSIP__BIND_ADDR",
         "plaintext = true|gossip.tls is missing|gossip.plaintext = true",
       })
-  void aMissingKeyIsNamedWithAWayOut(String line, String message, String wayOut) {
-    assertThatThrownBy(() -> parse(LEAST.replace(line, "")))
+  void missingKeyErrorSuggestsRemedy(String line, String message, String remedy) {
+    assertThatThrownBy(() -> parse(MINIMAL.replace(line, "")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message)
-        .hasMessageContaining(wayOut);
+        .hasMessageContaining(remedy);
   }
 
   @ParameterizedTest
@@ -206,22 +206,24 @@ class ConfigTest {
         "gossip.idle_timeout_secs|'soon'|must be an integer, not \"soon\"",
         "gossip.idle_timeout_secs|7.5|must be an integer, not 7.5",
       })
-  void aWrongValueIsShownWithItsPlace(String key, String value, String message) {
+  void invalidValueErrorShowsValueAndLocation(String key, String value, String message) {
     String line =
         key.substring(key.indexOf('.') + 1)
             + " = "
             + (value.matches("[\\d.]+") ? value : '"' + value + '"')
             + "\n";
-    assertThatThrownBy(() -> parse(LEAST + line))
+    assertThatThrownBy(() -> parse(MINIMAL + line))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void capitalsAndHyphensDoNotMatter() {
+  void keysIgnoreCaseAndHyphens() {
     Config config =
         parse(
-            LEAST.replace("[db]", "[DB]\nSchema-Paths = \"s\"").replace("plaintext", "PlainText"));
+            MINIMAL
+                .replace("[db]", "[DB]\nSchema-Paths = \"s\"")
+                .replace("plaintext", "PlainText"));
     assertThat(config.db().schemaPaths()).containsExactly(Path.of("s"));
     assertThat(config.gossip().plaintext()).isTrue();
   }
@@ -236,8 +238,8 @@ class ConfigTest {
             + " admin.uds_path?",
         "[database]!file = 's'|database.file (verdigris.toml line 9)",
       })
-  void aKeyThatIsNotReadIsShownWithTheOneThatMayBeMeant(String lines, String message) {
-    assertThat(parse(LEAST + lines.replace('!', '\n')).warnings())
+  void unknownKeyWarningSuggestsSimilarKey(String lines, String message) {
+    assertThat(parse(MINIMAL + lines.replace('!', '\n')).warnings())
         .singleElement()
         .asString()
         .isEqualTo(message.replace(")", ") is an unknown key and has no effect"));
@@ -252,8 +254,8 @@ class ConfigTest {
         "authorization.token = 't'",
         "authorization = 't'",
       })
-  void aSecretUnderAWrongKeyDoesNotLeaveTheApiOpen(String line) {
-    assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\n" + line)))
+  void rejectsTokenUnderMisspelledKey(String line) {
+    assertThatThrownBy(() -> parse(MINIMAL.replace("[api]", "[api]\n" + line)))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("verdigris.toml line 4")
         .hasMessageContaining("write");
@@ -268,39 +270,40 @@ class ConfigTest {
         "Paht = 'x'|db.path is missing: is db.Paht (verdigris.toml line 2) a misspelling of it?",
         "log = 'x'|db.path is missing: add path = … to the section [db] of verdigris.toml",
       })
-  void aWrongPathIsShownWithWhatToWrite(String line, String message) {
-    assertThatThrownBy(() -> parse(LEAST.replace("path = \"/var/lib/verdigris/db.sqlite\"", line)))
+  void invalidPathErrorSuggestsCorrection(String line, String message) {
+    assertThatThrownBy(
+            () -> parse(MINIMAL.replace("path = \"/var/lib/verdigris/db.sqlite\"", line)))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void aSecretThatIsWrongIsNotShown() {
-    assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\nauthz.bearer = [7531]")))
+  void invalidSecretIsNotShown() {
+    assertThatThrownBy(() -> parse(MINIMAL.replace("[api]", "[api]\nauthz.bearer = [7531]")))
         .hasMessageContaining("bearer-token (verdigris.toml line 4) must be a quoted string")
         .hasMessageNotContaining("7531");
   }
 
   @Test
-  void aValueInThePlaceOfASectionIsRefused() {
-    assertThatThrownBy(() -> parse("log = \"json\"\n" + LEAST))
+  void rejectsValueWhereSectionIsExpected() {
+    assertThatThrownBy(() -> parse("log = \"json\"\n" + MINIMAL))
         .hasMessageContaining("log (verdigris.toml line 1) is a section: write [log]");
   }
 
   @Test
-  void aPathMayBeginInTheHomeFolder() {
-    assertThat(parse(LEAST.replace("/var/lib", "~")).db().path())
+  void expandsTildeToHomeDirectory() {
+    assertThat(parse(MINIMAL.replace("/var/lib", "~")).db().path())
         .isEqualTo(Path.of(System.getProperty("user.home"), "verdigris/db.sqlite"));
   }
 
   @Test
-  void oneKeyInTwoSpellingsIsRefused() {
-    assertThatThrownBy(() -> parse(LEAST + "bind_addr = \"127.0.0.1:1\"\n"))
+  void rejectsKeySetTwiceThroughAlias() {
+    assertThatThrownBy(() -> parse(MINIMAL + "bind_addr = \"127.0.0.1:1\"\n"))
         .hasMessageContaining("gossip.bind_addr is set twice");
   }
 
   @Test
-  void aSyntaxErrorNamesLineAndColumnAndWhatToWrite() {
+  void syntaxErrorShowsLineColumnAndHint() {
     assertThatThrownBy(() -> parse("[db]\npath = /var/lib/state.db\n"))
         .hasMessageContaining("verdigris.toml line 2 column 8")
         .hasMessageContaining("in straight quotes");
@@ -309,7 +312,7 @@ class ConfigTest {
   }
 
   @Test
-  void allThatIsWrongIsSaidAtOnceInTheOrderOfTheFile() {
+  void reportsAllErrorsInFileOrder() {
     assertThatThrownBy(
             () ->
                 parse(
@@ -358,11 +361,11 @@ class ConfigTest {
   }
 
   @Test
-  void clientCertificatesNeedTheAuthority() {
+  void clientCertificatesRequireCaFile() {
     assertThatThrownBy(
             () ->
                 parse(
-                    LEAST.replace(
+                    MINIMAL.replace(
                         "plaintext = true",
                         """
                         [gossip.tls]

@@ -15,7 +15,7 @@ class DocsTest {
   private static final Path PAGE = Path.of("../..", "docs/reference/configuration.md");
   private static final Pattern ROW =
       Pattern.compile("^\\| `([a-z_]+\\.[a-z0-9_.*-]+)`", Pattern.MULTILINE);
-  private static final String UNUSED = "## Keys without effect";
+  private static final String IGNORED_KEYS_HEADING = "## Keys without effect";
 
   private final String page;
 
@@ -24,21 +24,21 @@ class DocsTest {
   }
 
   @Test
-  void everyKeyIsDescribedAndEveryDescribedKeyIsRead() {
-    List<String> described =
-        ROW.matcher(page.substring(0, page.indexOf(UNUSED)))
+  void documentedKeysMatchTheSchema() {
+    List<String> documented =
+        ROW.matcher(page.substring(0, page.indexOf(IGNORED_KEYS_HEADING)))
             .results()
             .map(row -> row.group(1))
             .toList();
-    assertThat(described)
+    assertThat(documented)
         .containsExactlyInAnyOrderElementsOf(
             ConfigSchema.DEFAULT.keys().stream().map(Key::path).toList());
   }
 
   @Test
-  void theKeysThatNeedARestartAreNamed() {
+  void manualListsKeysThatRequireRestart() {
     String paragraph = page.substring(page.indexOf("need a restart,"));
-    List<String> named =
+    List<String> listed =
         Pattern.compile("`([a-z_.*]+)`")
             .matcher(paragraph.substring(0, paragraph.indexOf("\n\n")))
             .results()
@@ -47,21 +47,25 @@ class DocsTest {
     assertThat(
             ConfigSchema.DEFAULT.keys().stream()
                 .map(Key::path)
-                .filter(key -> named.stream().anyMatch(name -> ConfigSchema.isIn(name, key))))
+                .filter(key -> listed.stream().anyMatch(name -> ConfigSchema.isIn(name, key))))
         .containsExactlyElementsOf(
             ConfigSchema.DEFAULT.keys().stream()
-                .filter(key -> !key.is(Key.Trait.LIVE))
+                .filter(key -> !key.is(Key.Trait.RELOADABLE))
                 .map(Key::path)
                 .toList());
   }
 
   @Test
-  void theKeysWithoutEffectAreThoseOfTheTableInTheCode() {
+  void manualListsIgnoredCorrosionKeys() {
     String rows =
         IgnoredCorrosionKeys.ALL.stream()
             .map(
-                unused ->
-                    "| `" + String.join("`, `", unused.keys()) + "` | " + unused.why() + " |\n")
+                ignored ->
+                    "| `"
+                        + String.join("`, `", ignored.keys())
+                        + "` | "
+                        + ignored.reason()
+                        + " |\n")
             .collect(Collectors.joining());
     assertThat(page).contains("\n|---|---|\n" + rows);
     assertThat(IgnoredCorrosionKeys.ALL)
@@ -69,6 +73,6 @@ class DocsTest {
         .noneMatch(
             key ->
                 ConfigSchema.DEFAULT.keys().stream()
-                    .anyMatch(read -> ConfigSchema.isIn(key, read.path())));
+                    .anyMatch(schemaKey -> ConfigSchema.isIn(key, schemaKey.path())));
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvironmentTest {
-  private static Config with(Map<String, String> environment) {
+  private static Config parseWith(Map<String, String> environment) {
     return Config.parse(
         """
         db.path = "db.sqlite"
@@ -30,9 +30,9 @@ class EnvironmentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"VERDIGRIS__", "CORROSION__", ""})
-  void theEnvironmentOverridesTheFileInEitherSpelling(String prefix) {
+  void variablesOverrideFileWithAnyPrefix(String prefix) {
     Config config =
-        with(
+        parseWith(
             Map.of(
                 prefix + "DB__PATH",
                 "/x",
@@ -59,9 +59,10 @@ class EnvironmentTest {
   }
 
   @Test
-  void aNameWithoutPrefixIsWarnedOfWithTheNewOneWhichWins() {
+  void unprefixedVariableCausesWarningAndPrefixedOneWins() {
     Config config =
-        with(Map.of("DB__PATH", "/a", "CORROSION__DB__PATH", "/b", "VERDIGRIS__DB__PATH", "/c"));
+        parseWith(
+            Map.of("DB__PATH", "/a", "CORROSION__DB__PATH", "/b", "VERDIGRIS__DB__PATH", "/c"));
     assertThat(config.db().path()).isEqualTo(Path.of("/c"));
     assertThat(config.warnings())
         .singleElement()
@@ -79,8 +80,8 @@ class EnvironmentTest {
         "[\"10.0.0.1:1\", \"peer.example\"]|10.0.0.1:1 peer.example",
         "''|''",
       })
-  void aListIsSeparatedByCommasOrWrittenAsInTheFile(String value, String peers) {
-    assertThat(with(Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", value)).gossip().bootstrap())
+  void parsesCommaSeparatedListOrTomlArray(String value, String peers) {
+    assertThat(parseWith(Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", value)).gossip().bootstrap())
         .isEqualTo(peers.isEmpty() ? List.of() : List.of(peers.split(" ")));
   }
 
@@ -92,15 +93,15 @@ class EnvironmentTest {
         "VERDIGRIS__GOSSIP|x|gossip (environment VERDIGRIS__GOSSIP) is a section",
         "VERDIGRIS__GOSSIP__BOOTSTRAP[5]|x|the list has 1 elements, so the index [5] must be",
       })
-  void whatIsWrongIsShownWithTheNameOfTheVariable(String name, String value, String message) {
-    assertThatThrownBy(() -> with(Map.of(name, value)))
+  void errorIncludesVariableName(String name, String value, String message) {
+    assertThatThrownBy(() -> parseWith(Map.of(name, value)))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void aVariableThatMeansNoKeyIsNamed() {
-    assertThat(with(Map.of("VERDIGRIS__DB__PAHT", "x")).warnings())
+  void warnsOfVariableForUnknownKey() {
+    assertThat(parseWith(Map.of("VERDIGRIS__DB__PAHT", "x")).warnings())
         .singleElement()
         .asString()
         .contains(
@@ -117,13 +118,13 @@ class EnvironmentTest {
         "VERDIGRIS_LOG=debug VERDIGRIS__LOG__LEVEL=error|error",
         "RUST_LOG=inof,warn|warn",
       })
-  void howMuchIsLoggedHasVariablesOfItsOwn(String variables, String filter) {
+  void logVariablesSetFilterInOrderOfPrecedence(String variables, String filter) {
     Map<String, String> environment =
         Stream.of(variables.split(" "))
             .filter(variable -> !variable.isEmpty())
             .map(variable -> variable.split("=", 2))
             .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
-    Config config = with(environment);
+    Config config = parseWith(environment);
     assertThat(config.log().filter().text()).isEqualTo(filter);
     assertThat(config.warnings()).hasSize(variables.contains("inof") ? 1 : 0);
   }

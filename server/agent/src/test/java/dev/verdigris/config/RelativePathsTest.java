@@ -26,34 +26,34 @@ class RelativePathsTest {
       source = "../a.template"
       target = "~/a.conf"
       """;
-  private static final String TO_FILE = "[paths]\nrelative_to = \"file\"\n";
+  private static final String RELATIVE_TO_FILE = "[paths]\nrelative_to = \"file\"\n";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Config read(String text, Map<String, String> environment, ConfigSource.Option... options)
       throws IOException {
-    Path file = Files.writeString(folder.resolve("config.toml"), text);
+    Path file = Files.writeString(directory.resolve("config.toml"), text);
     return new ConfigSource(file, environment, List.of(options)).read();
   }
 
   @Test
-  void theyBeginInTheFolderOfTheFileIfItSaysSo() throws IOException {
-    Files.writeString(folder.resolve("token"), "secret");
-    Config config = read(TO_FILE + FILE, Map.of());
-    assertThat(config.db().path()).isEqualTo(folder.resolve("data/state.db"));
+  void resolvesAgainstFileDirectoryWhenConfigured() throws IOException {
+    Files.writeString(directory.resolve("token"), "secret");
+    Config config = read(RELATIVE_TO_FILE + FILE, Map.of());
+    assertThat(config.db().path()).isEqualTo(directory.resolve("data/state.db"));
     assertThat(config.db().schemaPaths())
-        .containsExactly(folder.resolve("schema"), Path.of("/etc/more.sql"));
+        .containsExactly(directory.resolve("schema"), Path.of("/etc/more.sql"));
     assertThat(config.api().bearerToken()).isEqualTo("secret");
-    assertThat(config.files()).contains(folder.resolve("token"));
+    assertThat(config.files()).contains(directory.resolve("token"));
     TemplatesConfig.Entry template = config.get(TemplatesConfig.class).entries().getFirst();
-    assertThat(template.source()).isEqualTo(folder.resolve("../a.template"));
+    assertThat(template.source()).isEqualTo(directory.resolve("../a.template"));
     assertThat(template.target()).isEqualTo(Path.of(System.getProperty("user.home"), "a.conf"));
     assertThat(config.warnings()).isEmpty();
   }
 
   @Test
-  void variablesAreMeantAsTheFileAndOptionsAsTheyAreTyped() throws IOException {
-    Files.writeString(folder.resolve("token"), "secret");
+  void resolvesVariablesAgainstFileButLeavesOptionsUnchanged() throws IOException {
+    Files.writeString(directory.resolve("token"), "secret");
     Config config =
         read(
             FILE,
@@ -61,12 +61,12 @@ class RelativePathsTest {
                 "VERDIGRIS__PATHS__RELATIVE_TO", "file", "VERDIGRIS__DB__SCHEMA_PATHS", "one,two"),
             new ConfigSource.Option("db.path", "typed.db", "--db-path"));
     assertThat(config.db().schemaPaths())
-        .containsExactly(folder.resolve("one"), folder.resolve("two"));
+        .containsExactly(directory.resolve("one"), directory.resolve("two"));
     assertThat(config.db().path()).isEqualTo(Path.of("typed.db"));
   }
 
   @Test
-  void withoutThatTheyBeginWhereTheCommandWasStartedAndTheWholePathIsSaid() throws IOException {
+  void defaultsToWorkingDirectoryAndWarnsWithAbsolutePaths() throws IOException {
     String plain = FILE.replace("authorization.bearer-token-file = \"token\"\n", "");
     Config config = read(plain, Map.of());
     assertThat(config.db().path()).isEqualTo(Path.of("data/state.db"));
@@ -88,7 +88,7 @@ class RelativePathsTest {
   }
 
   @Test
-  void whoStartsItInTheFolderOfTheFileIsNotWarned() {
+  void doesNotWarnWhenFileIsInWorkingDirectory() {
     var here = new ConfigSource(Path.of("config.toml"), Map.of(), List.of());
     assertThat(
             here.parse(

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SecretFilesTest {
   private static final String VARIABLE = "VERDIGRIS__API__AUTHORIZATION__BEARER_TOKEN";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  private static Config with(String line, Map<String, String> environment) {
+  private static Config parseWith(String line, Map<String, String> environment) {
     return Config.parse(
         """
         gossip = { addr = "127.0.0.1:8787", plaintext = true }
@@ -31,32 +31,34 @@ class SecretFilesTest {
   }
 
   private Path file(String contents) throws IOException {
-    return Files.writeString(folder.resolve("token"), contents);
+    return Files.writeString(directory.resolve("token"), contents);
   }
 
   @ParameterizedTest
   @CsvSource({"authorization.bearer-token-file", "authz.bearer_file"})
-  void aSecretIsReadFromTheFileThatIsNamed(String key) throws IOException {
-    Config config = with(key + " = '" + file("s3cret\n") + "'", Map.of());
+  void readsSecretFromSpecifiedFile(String key) throws IOException {
+    Config config = parseWith(key + " = '" + file("s3cret\n") + "'", Map.of());
     assertThat(config.api().bearerToken()).isEqualTo("s3cret");
-    assertThat(config.files()).containsExactly(folder.resolve("token"));
+    assertThat(config.files()).containsExactly(directory.resolve("token"));
     assertThat(config.settings())
         .extracting(EffectiveSetting::toml)
         .noneMatch(line -> line.contains("s3cret"))
-        .anyMatch(line -> line.contains("is set and not shown # " + folder));
+        .anyMatch(line -> line.contains("is set and not shown # " + directory));
     assertThat(config.settings().toString()).doesNotContain("s3cret");
   }
 
   @Test
-  void aVariableOverridesWhatTheFileSaysInEitherForm() throws IOException {
+  void variableOverridesInlineSecretAndSecretFile() throws IOException {
     String inFile = file("of the file").toString();
     assertThat(
-            with("authz.bearer-file = '" + inFile + "'", Map.of(VARIABLE, "given"))
+            parseWith("authz.bearer-file = '" + inFile + "'", Map.of(VARIABLE, "given"))
                 .api()
                 .bearerToken())
         .isEqualTo("given");
     assertThat(
-            with("authz.bearer = 'given'", Map.of(VARIABLE + "_FILE", inFile)).api().bearerToken())
+            parseWith("authz.bearer = 'given'", Map.of(VARIABLE + "_FILE", inFile))
+                .api()
+                .bearerToken())
         .isEqualTo("of the file");
   }
 
@@ -68,22 +70,22 @@ class SecretFilesTest {
         "' \n'|is empty",
         "'user\ns3cret'|must contain only the secret",
       })
-  void aFileWithoutASecretKeepsTheNodeFromStarting(String contents, String why) throws IOException {
+  void rejectsEmptyOrMultilineSecretFile(String contents, String reason) throws IOException {
     Path file = file(contents);
-    assertThatThrownBy(() -> with("authz.bearer-file = '" + file + "'", Map.of()))
+    assertThatThrownBy(() -> parseWith("authz.bearer-file = '" + file + "'", Map.of()))
         .hasMessageContaining(
             "bearer-file (verdigris.toml line 5) specifies an unusable secret file")
-        .hasMessageContaining(file + " " + why)
+        .hasMessageContaining(file + " " + reason)
         .hasMessageNotContaining("s3cret");
   }
 
   @Test
-  void aFileThatIsAbsentOrNamedByAWrongKeyDoesNotLeaveTheApiOpen() {
-    assertThatThrownBy(() -> with("authz.bearer-file = 'absent'", Map.of()))
+  void rejectsMissingFileMisspelledKeyAndDuplicateSecret() {
+    assertThatThrownBy(() -> parseWith("authz.bearer-file = 'absent'", Map.of()))
         .hasMessageContaining("absent does not exist");
-    assertThatThrownBy(() -> with("bearer_token_file = 'token'", Map.of()))
+    assertThatThrownBy(() -> parseWith("bearer_token_file = 'token'", Map.of()))
         .hasMessageContaining("the API would be open to all");
-    assertThatThrownBy(() -> with("authz.bearer = 'a'\nauthz.bearer-file = 'b'", Map.of()))
+    assertThatThrownBy(() -> parseWith("authz.bearer = 'a'\nauthz.bearer-file = 'b'", Map.of()))
         .hasMessageContaining("is set twice");
   }
 }

@@ -37,7 +37,7 @@ class LogFilterTest {
         "hyper::client=warn|INFO|{hyper.client=WARN}",
         "http=debug,http=error|INFO|{dev.verdigris.http=ERROR}",
       })
-  void aFilterIsReadAsCorrosionReadsItWithOurNames(String text, String level, String levels) {
+  void parsesCorrosionSyntaxAndMapsTargetsToLoggers(String text, String level, String levels) {
     LogFilter filter = LogFilter.parse(text);
     assertThat(filter.level()).hasToString(level);
     assertThat(new TreeMap<>(filter.levels())).hasToString(levels);
@@ -55,24 +55,24 @@ class LogFilterTest {
         "a b=debug|neither a level nor TARGET=LEVEL",
         "corro_agent[sync{peer=1,id=2}]=debug|specifies a span",
       })
-  void whatMakesNoSenseIsNamedAndTheRestApplies(String directive, String why) {
+  void reportsInvalidDirectiveAndKeepsTheOthers(String directive, String reason) {
     LogFilter filter = LogFilter.parse("warn," + directive + ",live=debug");
     assertThat(filter.invalid())
         .singleElement()
         .asString()
         .startsWith('"' + directive + '"')
-        .contains(why);
+        .contains(reason);
     assertThat(filter.text()).isEqualTo("warn,live=debug");
   }
 
   @Test
-  void onlySoManyDirectivesAreTaken() {
+  void limitsNumberOfDirectives() {
     LogFilter filter = LogFilter.parse(String.join(",", Collections.nCopies(102, "info")));
     assertThat(filter.invalid()).hasSize(2);
   }
 
   @Test
-  void theMostSpecificTargetWinsAndTheNextFilterBeginsAnew() {
+  void mostSpecificTargetWinsAndNewFilterResetsLevels() {
     Logger http = logger("dev.verdigris.http.Dispatcher");
     Logger store = logger("dev.verdigris.store.Store");
     Logger netty = logger("io.netty.channel.Channel");

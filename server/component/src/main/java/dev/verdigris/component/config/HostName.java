@@ -17,10 +17,10 @@ final class HostName {
 
   /// Thrown when a name resolves to no address or to several. The message continues a sentence
   /// whose subject is the name.
-  static final class Unclear extends Exception {
+  static final class ResolutionException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private Unclear(String message) {
+    private ResolutionException(String message) {
       super(message);
     }
   }
@@ -29,14 +29,14 @@ final class HostName {
   ///
   /// @throws IllegalArgumentException if `name` is neither an IP address nor a syntactically valid
   ///     name
-  static InetAddress address(String name) throws Unclear {
+  static InetAddress resolve(String name) throws ResolutionException {
     try {
       return InetAddress.ofLiteral(name);
     } catch (IllegalArgumentException notAnAddress) {
       if (!NAME.matcher(name).matches()) {
         throw notAnAddress;
       }
-      return theOne(addresses(name));
+      return selectSingle(addresses(name));
     }
   }
 
@@ -44,10 +44,10 @@ final class HostName {
   /// the same name, because a third party cannot change its addresses.
   private static List<InetAddress> addresses(String name) {
     try {
-      NetworkInterface own = NetworkInterface.getByName(name);
-      return own == null
+      NetworkInterface networkInterface = NetworkInterface.getByName(name);
+      return networkInterface == null
           ? List.of(InetAddress.getAllByName(name))
-          : own.inetAddresses().filter(each -> !each.isLinkLocalAddress()).toList();
+          : networkInterface.inetAddresses().filter(each -> !each.isLinkLocalAddress()).toList();
     } catch (SocketException | UnknownHostException _) {
       return List.of();
     }
@@ -55,17 +55,20 @@ final class HostName {
 
   /// Returns the only address in `found`. IPv4 is preferred if there are both families, because
   /// `localhost` often also resolves to `::1`.
-  static InetAddress theOne(List<InetAddress> found) throws Unclear {
-    List<InetAddress> old = found.stream().filter(Inet4Address.class::isInstance).toList();
-    List<InetAddress> meant = old.isEmpty() ? found : old;
-    if (meant.isEmpty()) {
-      throw new Unclear("is neither an interface with an address nor a resolvable host name");
+  static InetAddress selectSingle(List<InetAddress> found) throws ResolutionException {
+    List<InetAddress> ipv4 = found.stream().filter(Inet4Address.class::isInstance).toList();
+    List<InetAddress> candidates = ipv4.isEmpty() ? found : ipv4;
+    if (candidates.isEmpty()) {
+      throw new ResolutionException(
+          "is neither an interface with an address nor a resolvable host name");
     }
-    if (meant.size() > 1) {
-      throw new Unclear(
+    if (candidates.size() > 1) {
+      throw new ResolutionException(
           "has several addresses; specify one of "
-              + meant.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", ")));
+              + candidates.stream()
+                  .map(InetAddress::getHostAddress)
+                  .collect(Collectors.joining(", ")));
     }
-    return meant.getFirst();
+    return candidates.getFirst();
   }
 }

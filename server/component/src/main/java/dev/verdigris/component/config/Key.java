@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param defaultValue the value if the key is not set; null if there is no default, or if it is
 ///     only known at startup
 public record Key<T>(
-    String path, Type<T> type, List<String> aliases, @Nullable T fallback, Set<Trait> traits) {
+    String path, Type<T> type, List<String> aliases, @Nullable T defaultValue, Set<Trait> traits) {
   public enum Trait {
     /// The node does not start unless the key is set.
     REQUIRED,
@@ -28,10 +28,10 @@ public record Key<T>(
     /// suffix `-file` specifies.
     SECRET,
     /// A change takes effect without a restart.
-    LIVE
+    RELOADABLE
   }
 
-  private static final String IN_FILE = "-file";
+  private static final String FILE_SUFFIX = "-file";
 
   /// Returns an optional key that is not reloadable.
   public static <T> Key<T> of(String path, Type<T> type) {
@@ -42,21 +42,21 @@ public record Key<T>(
     return new Key<>(path, type, aliases, value, traits);
   }
 
-  public Key<T> or(String... others) {
+  public Key<T> or(String... moreAliases) {
     var all = new ArrayList<>(aliases);
-    all.addAll(List.of(others));
-    return new Key<>(path, type, List.copyOf(all), fallback, traits);
+    all.addAll(List.of(moreAliases));
+    return new Key<>(path, type, List.copyOf(all), defaultValue, traits);
   }
 
   /// Returns the `-file` variant of this secret key, which specifies a file that contains the
   /// value.
-  public Key<Path> inFile() {
+  public Key<Path> fileKey() {
     return new Key<>(
-        path + IN_FILE,
+        path + FILE_SUFFIX,
         Types.PATH,
-        aliases.stream().map(alias -> alias + IN_FILE).toList(),
+        aliases.stream().map(alias -> alias + FILE_SUFFIX).toList(),
         null,
-        is(Trait.LIVE) ? Set.of(Trait.LIVE) : Set.of());
+        is(Trait.RELOADABLE) ? Set.of(Trait.RELOADABLE) : Set.of());
   }
 
   public Key<T> required() {
@@ -70,13 +70,13 @@ public record Key<T>(
   /// Marks the key as reloadable. A component must then apply changes in its `reload` method; any
   /// other key needs an entry in the server's `ReloadBindings`.
   public Key<T> live() {
-    return with(Trait.LIVE);
+    return with(Trait.RELOADABLE);
   }
 
   private Key<T> with(Trait trait) {
     Set<Trait> all = EnumSet.of(trait);
     all.addAll(traits);
-    return new Key<>(path, type, aliases, fallback, Set.copyOf(all));
+    return new Key<>(path, type, aliases, defaultValue, Set.copyOf(all));
   }
 
   public boolean is(Trait trait) {
@@ -84,15 +84,16 @@ public record Key<T>(
   }
 
   /// Returns the path with `name` in place of its `*`, if it has one.
-  public String named(String name) {
+  public String pathFor(String name) {
     return path.replace("*", name);
   }
 
   /// Returns whether `fullPath` is this key's path, with any name in place of its `*`.
   public boolean matches(String fullPath) {
-    int any = path.indexOf('*');
-    return any < 0
+    int wildcard = path.indexOf('*');
+    return wildcard < 0
         ? path.equals(fullPath)
-        : fullPath.startsWith(path.substring(0, any)) && fullPath.endsWith(path.substring(any + 1));
+        : fullPath.startsWith(path.substring(0, wildcard))
+            && fullPath.endsWith(path.substring(wildcard + 1));
   }
 }

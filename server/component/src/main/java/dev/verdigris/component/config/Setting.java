@@ -25,10 +25,10 @@ public record Setting(Object value, String name, String origin, int line) {
   }
 
   /// Returns the value formatted for messages.
-  public String shown() {
+  public String displayValue() {
     return switch (value) {
       case String text -> '"' + text + '"';
-      case List<?> _ -> elements().stream().map(Setting::shown).toList().toString();
+      case List<?> _ -> elements().stream().map(Setting::displayValue).toList().toString();
       default -> value.toString();
     };
   }

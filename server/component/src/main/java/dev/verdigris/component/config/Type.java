@@ -6,7 +6,7 @@ public interface Type<T> {
   T read(Setting setting) throws InvalidValueException;
 
   /// Returns whether the value is a path or a list of paths.
-  default boolean isOfPaths() {
+  default boolean containsPaths() {
     return false;
   }
 

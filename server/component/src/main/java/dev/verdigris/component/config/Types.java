@@ -30,7 +30,7 @@ public final class Types {
         }
 
         @Override
-        public boolean isOfPaths() {
+        public boolean containsPaths() {
           return true;
         }
       };
@@ -41,19 +41,19 @@ public final class Types {
   private Types() {}
 
   /// Returns the type of an integer from `min` to `max`, inclusive.
-  public static Type<Long> number(long least, long most) {
+  public static Type<Long> number(long min, long max) {
     return setting -> {
-      long number = whole(setting);
-      if (number < least || number > most) {
-        throw new InvalidValueException(setting, "a number from " + least + " to " + most);
+      long number = integer(setting);
+      if (number < min || number > max) {
+        throw new InvalidValueException(setting, "a number from " + min + " to " + max);
       }
       return number;
     };
   }
 
   /// Returns the type of a duration that is written as an integer number of seconds.
-  public static Type<Duration> seconds(long least, long most) {
-    Type<Long> number = number(least, most);
+  public static Type<Duration> seconds(long min, long max) {
+    Type<Long> number = number(min, max);
     return setting -> Duration.ofSeconds(number.read(setting));
   }
 
@@ -91,16 +91,16 @@ public final class Types {
     return new ListType<>(element, 1);
   }
 
-  private record ListType<T>(Type<T> element, int least) implements Type<List<T>> {
+  private record ListType<T>(Type<T> element, int min) implements Type<List<T>> {
     @Override
     public List<T> read(Setting setting) throws InvalidValueException {
       var list = new ArrayList<T>();
-      for (Setting written : setting.elements()) {
-        list.add(element.read(written));
+      for (Setting item : setting.elements()) {
+        list.add(element.read(item));
       }
-      if (list.size() < least) {
+      if (list.size() < min) {
         throw new InvalidValueException(
-            setting, "a list with at least " + least + (least == 1 ? " element" : " elements"));
+            setting, "a list with at least " + min + (min == 1 ? " element" : " elements"));
       }
       return List.copyOf(list);
     }
@@ -111,15 +111,15 @@ public final class Types {
     }
 
     @Override
-    public boolean isOfPaths() {
-      return element.isOfPaths();
+    public boolean containsPaths() {
+      return element.containsPaths();
     }
   }
 
   private static String text(Setting setting) throws InvalidValueException {
     String text =
         switch (setting.value()) {
-          case String given -> given;
+          case String string -> string;
           case Long _, Double _, Boolean _ -> setting.value().toString();
           default -> throw new InvalidValueException(setting, "a quoted string");
         };
@@ -136,8 +136,10 @@ public final class Types {
           setting, "a path in quotes, such as \"/var/lib/verdigris/state.db\"");
     }
     try {
-      boolean isAtHome = text.startsWith("~/") && !Files.exists(Path.of("~"));
-      return isAtHome ? Path.of(System.getProperty("user.home"), text.substring(2)) : Path.of(text);
+      boolean isHomeRelative = text.startsWith("~/") && !Files.exists(Path.of("~"));
+      return isHomeRelative
+          ? Path.of(System.getProperty("user.home"), text.substring(2))
+          : Path.of(text);
     } catch (InvalidPathException _) {
       throw new InvalidValueException(setting, "a path");
     }
@@ -158,7 +160,7 @@ public final class Types {
     };
   }
 
-  private static long whole(Setting setting) throws InvalidValueException {
+  private static long integer(Setting setting) throws InvalidValueException {
     return switch (setting.value()) {
       case Long value -> value;
       case Boolean value -> value ? 1L : 0L;
@@ -184,10 +186,11 @@ public final class Types {
       } else if (host.contains(":")) {
         throw new IllegalArgumentException("an IPv6 address without brackets");
       }
-      return new InetSocketAddress(HostName.address(host), port);
-    } catch (HostName.Unclear unclear) {
+      return new InetSocketAddress(HostName.resolve(host), port);
+    } catch (HostName.ResolutionException unresolved) {
       throw new InvalidValueException(
-          setting, "a host with exactly one address (" + host + " " + unclear.getMessage() + ")");
+          setting,
+          "a host with exactly one address (" + host + " " + unresolved.getMessage() + ")");
     } catch (IllegalArgumentException _) {
       throw new InvalidValueException(
           setting,

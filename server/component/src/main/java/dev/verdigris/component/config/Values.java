@@ -18,7 +18,7 @@ public interface Values {
   /// Returns the value of a key that is required or has a default.
   default <T> T get(Key<T> key, String name) {
     return find(key, name)
-        .orElseThrow(() -> new IllegalStateException(key.named(name) + " has no value"));
+        .orElseThrow(() -> new IllegalStateException(key.pathFor(name) + " has no value"));
   }
 
   default <T> T get(Key<T> key) {

@@ -18,10 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests a node whose database file was replaced by an older copy, without a proper restore.
 @Timeout(120)
-class OldCopyTest {
-  private static final Duration SOON = Duration.ofSeconds(30);
+class DatabaseRollbackTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static void insert(Agent agent, int id) {
     agent
@@ -39,14 +39,14 @@ class OldCopyTest {
 
   private static void awaitRows(Agent agent, String ids) {
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(
                         agent
                             .store()
                             .<String, RuntimeException>query(
-                                Deadline.after(SOON),
+                                Deadline.after(TIMEOUT),
                                 session -> {
                                   try (Statement row =
                                       session.prepare(
@@ -61,13 +61,13 @@ class OldCopyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 7}) // writes fewer, or more, transactions than were lost
-  void whatIsWrittenOnAnOldCopyBeforeItIsNoticedIsNotLost(int last) throws Exception {
+  void keepsWritesMadeBeforeRollbackIsDetected(int last) throws Exception {
     try (var cluster =
-        new TestCluster(2, folder, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);")) {
-      Path database = folder.resolve("0/db.sqlite");
+        new TestCluster(2, directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);")) {
+      Path database = directory.resolve("0/db.sqlite");
       insert(cluster.agent(0), 1);
       cluster.stop(0);
-      Path copy = Files.copy(database, folder.resolve("copy"));
+      Path copy = Files.copy(database, directory.resolve("copy"));
       cluster.start(0);
       insert(cluster.agent(0), 2);
       insert(cluster.agent(0), 3);
@@ -75,23 +75,23 @@ class OldCopyTest {
       cluster.stop(0);
 
       Files.copy(copy, database, StandardCopyOption.REPLACE_EXISTING);
-      cluster.cut(List.of(0), List.of(1));
+      cluster.partition(List.of(0), List.of(1));
       cluster.start(0);
-      ActorId former = cluster.agent(0).actor();
+      ActorId oldActor = cluster.agent(0).actor();
       for (int id = 4; id <= last; id++) {
         insert(cluster.agent(0), id);
       }
       Agent restored = cluster.agent(0);
-      Thread process = Thread.ofPlatform().daemon().start(() -> awaitFailure(restored));
+      Thread failureWatcher = Thread.ofPlatform().daemon().start(() -> awaitFailure(restored));
       cluster.heal();
-      await().atMost(SOON).until(restored::actor, actor -> !actor.equals(former));
+      await().atMost(TIMEOUT).until(restored::actor, actor -> !actor.equals(oldActor));
       insert(restored, 8);
       String all = last == 4 ? "1,2,3,4,8" : "1,2,3,4,5,6,7,8";
       awaitRows(cluster.agent(1), all);
       awaitRows(restored, all);
       insert(cluster.agent(1), 9);
       awaitRows(restored, all + ",9");
-      assertThat(process.isAlive()).as("the node has not failed").isTrue();
+      assertThat(failureWatcher.isAlive()).as("the node has not failed").isTrue();
     }
   }
 }

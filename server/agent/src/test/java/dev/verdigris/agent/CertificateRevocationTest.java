@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a node with password-protected private keys and a certificate revocation list.
 @Timeout(120)
-class CompanyTlsTest {
+class CertificateRevocationTest {
   private static final String CONFIG =
       """
       db.path = '%1$s/state.db'
@@ -52,10 +52,10 @@ class CompanyTlsTest {
       verify_client = true
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void aClientWhoseCertificateWasRevokedIsNotLetIn() throws Exception {
+  void rejectsClientWithRevokedCertificate() throws Exception {
     Instant now = Instant.now();
     CertificateAuthority authority = CertificateAuthority.create(now);
     authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
@@ -64,17 +64,19 @@ class CompanyTlsTest {
     CertificateFiles.writeCertificates(file("node.pem"), node.chain(), Existing.REFUSE);
     Files.write(file("node.key"), encrypted(node.key(), "s3cret"));
     Files.writeString(file("password"), "s3cret\n");
-    client(authority, "good");
+    issueClientCertificate(authority, "good");
     CertificateFiles.writeRevocations(
-        file("crl.pem"), authority.revoke(null, client(authority, "stolen").chain(), now));
+        file("crl.pem"),
+        authority.revoke(null, issueClientCertificate(authority, "stolen").chain(), now));
 
-    try (Agent agent = Agent.start(Config.parse(CONFIG.formatted(folder), "test", Map.of()))) {
+    try (Agent agent = Agent.start(Config.parse(CONFIG.formatted(directory), "test", Map.of()))) {
       logIn(agent, "good").close();
       assertThatThrownBy(() -> logIn(agent, "stolen")).isInstanceOf(SQLException.class);
     }
   }
 
-  private Credentials client(CertificateAuthority authority, String name) throws Exception {
+  private Credentials issueClientCertificate(CertificateAuthority authority, String name)
+      throws Exception {
     Credentials client = authority.issueClient(name, Instant.now());
     CertificateFiles.writeCertificates(file(name + ".pem"), client.chain(), Existing.REFUSE);
     Files.write(file(name + ".pk8"), client.key().getEncoded());
@@ -94,16 +96,17 @@ class CompanyTlsTest {
   }
 
   private static byte[] encrypted(PrivateKey key, String password) throws Exception {
-    String kind = "PBEWithSHA1AndDESede";
-    Cipher cipher = Cipher.getInstance(kind);
+    String algorithm = "PBEWithSHA1AndDESede";
+    Cipher cipher = Cipher.getInstance(algorithm);
     cipher.init(
         Cipher.ENCRYPT_MODE,
-        SecretKeyFactory.getInstance(kind).generateSecret(new PBEKeySpec(password.toCharArray())));
+        SecretKeyFactory.getInstance(algorithm)
+            .generateSecret(new PBEKeySpec(password.toCharArray())));
     byte[] encrypted = cipher.doFinal(key.getEncoded());
     return new EncryptedPrivateKeyInfo(cipher.getParameters(), encrypted).getEncoded();
   }
 
   private Path file(String name) {
-    return folder.resolve(name);
+    return directory.resolve(name);
   }
 }

@@ -15,34 +15,34 @@ import java.util.stream.Stream;
 
 /// Simulates a failing disk: a file that this process has open discards all further writes, and
 /// every `fsync` on it fails. Works on Linux, without special privileges.
-final class LostWrites {
+final class FailingDisk {
   private static final Path OPEN_FILES = Path.of("/proc/self/fd");
   private static final MethodHandle DUP2 = dup2();
 
-  private LostWrites() {}
+  private FailingDisk() {}
 
-  static void begin(Path file) throws IOException {
-    try (var nowhere = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE)) {
-      if (!nowhere.isOpen()) {
+  static void failWritesTo(Path file) throws IOException {
+    try (var devNull = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE)) {
+      if (!devNull.isOpen()) {
         throw new AssertionError("cannot open /dev/null");
       }
-      int from = opened(Path.of("/dev/null")).getFirst();
-      for (int descriptor : opened(file)) {
+      int from = descriptorsOf(Path.of("/dev/null")).getFirst();
+      for (int descriptor : descriptorsOf(file)) {
         replace(from, descriptor);
       }
     }
   }
 
-  private static List<Integer> opened(Path file) throws IOException {
+  private static List<Integer> descriptorsOf(Path file) throws IOException {
     Path real = file.toRealPath();
     try (Stream<Path> all = Files.list(OPEN_FILES)) {
-      return all.filter(descriptor -> leadsTo(descriptor, real))
+      return all.filter(descriptor -> refersTo(descriptor, real))
           .map(descriptor -> Integer.valueOf(descriptor.getFileName().toString()))
           .toList();
     }
   }
 
-  private static boolean leadsTo(Path descriptor, Path file) {
+  private static boolean refersTo(Path descriptor, Path file) {
     try {
       return Files.readSymbolicLink(descriptor).equals(file);
     } catch (IOException _) { // the descriptor was closed in the meantime

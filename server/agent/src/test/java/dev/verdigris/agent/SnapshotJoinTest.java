@@ -20,15 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests an empty node that joins a cluster with a large database.
 @Timeout(120)
-class NewNodeTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+class SnapshotJoinTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);";
 
   /// Inserts more than [SnapshotSender#BYTES_MIN].
-  private static final String MUCH =
+  private static final String BULK_INSERT =
       "INSERT INTO t SELECT value, hex(randomblob(500)) FROM generate_series(1, 33000)";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static void write(Agent agent, String sql) {
     agent.store().transact(Deadline.NONE, session -> session.execute(sql));
@@ -38,7 +38,7 @@ class NewNodeTest {
     return agent
         .store()
         .<String, RuntimeException>query(
-            Deadline.after(SOON),
+            Deadline.after(TIMEOUT),
             session -> {
               try (Statement row = session.prepare(sql)) {
                 return row.step() ? String.valueOf(row.columnText(0)) : "none";
@@ -64,14 +64,14 @@ class NewNodeTest {
             uds_path = "%1$s/%2$s/admin.sock"
             """
                 .formatted(
-                    folder,
+                    directory,
                     name,
                     peer == null ? "" : "\"127.0.0.1:" + peer.gossipAddress().getPort() + '"'),
             name,
             Map.of()));
   }
 
-  private static Thread process(Agent agent) {
+  private static Thread watchForFailure(Agent agent) {
     return Thread.ofPlatform()
         .daemon()
         .start(
@@ -86,7 +86,7 @@ class NewNodeTest {
 
   private static void awaitEqual(Agent one, Agent other) {
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(digest(one.store())).isEqualTo(digest(other.store())));
   }
 
@@ -95,30 +95,31 @@ class NewNodeTest {
   }
 
   @Test
-  void itBeginsAnewWithASnapshotAndAllThatWasWrittenMeanwhile() throws Exception {
-    Files.writeString(folder.resolve("schema.sql"), SCHEMA);
+  void joiningNodeRestartsFromSnapshotAndKeepsConcurrentWrites() throws Exception {
+    Files.writeString(directory.resolve("schema.sql"), SCHEMA);
     try (Agent before = start("old", null)) {
-      write(before, MUCH);
+      write(before, BULK_INSERT);
       write(before, "CREATE TABLE of_one_node (secret)");
     }
-    try (Agent old = start("old", null)) { // after a restart, it no longer broadcasts these rows
-      try (Agent fresh = start("fresh", old)) {
-        ActorId first = fresh.actor();
-        write(fresh, "INSERT INTO t VALUES (-1, 'of the new node')");
-        Thread process = process(fresh);
-        write(old, "INSERT INTO t VALUES (-2, 'of the old node')");
-        await().atMost(SOON).until(fresh::actor, actor -> !actor.equals(first));
-        awaitEqual(fresh, old);
-        assertThat(read(fresh, "SELECT count(*) FROM t")).isEqualTo("33002");
+    try (Agent existing =
+        start("old", null)) { // after a restart, it no longer broadcasts these rows
+      try (Agent joining = start("fresh", existing)) {
+        ActorId initialActor = joining.actor();
+        write(joining, "INSERT INTO t VALUES (-1, 'of the new node')");
+        Thread failureWatcher = watchForFailure(joining);
+        write(existing, "INSERT INTO t VALUES (-2, 'of the old node')");
+        await().atMost(TIMEOUT).until(joining::actor, actor -> !actor.equals(initialActor));
+        awaitEqual(joining, existing);
+        assertThat(read(joining, "SELECT count(*) FROM t")).isEqualTo("33002");
         assertThat(
-                read(fresh, "SELECT count(*) FROM sqlite_schema" + " WHERE name = 'of_one_node'"))
+                read(joining, "SELECT count(*) FROM sqlite_schema" + " WHERE name = 'of_one_node'"))
             .isEqualTo("0");
-        write(fresh, "UPDATE t SET a = 'later' WHERE id = 7");
-        awaitEqual(fresh, old);
-        assertThat(process.isAlive()).as("the node has not failed").isTrue();
+        write(joining, "UPDATE t SET a = 'later' WHERE id = 7");
+        awaitEqual(joining, existing);
+        assertThat(failureWatcher.isAlive()).as("the node has not failed").isTrue();
       }
-      assertThat(folder.resolve("fresh/state.db.taking")).doesNotExist();
-      assertThat(folder.resolve("old/state.db.giving")).doesNotExist();
+      assertThat(directory.resolve("fresh/state.db.taking")).doesNotExist();
+      assertThat(directory.resolve("old/state.db.giving")).doesNotExist();
     }
   }
 }

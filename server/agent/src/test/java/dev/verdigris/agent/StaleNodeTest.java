@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a node that was offline while its peers garbage-collected tombstones.
 @Timeout(120)
-class AwayTooLongTest {
-  private static final Duration SOON = Duration.ofSeconds(30);
+class StaleNodeTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static void write(Agent agent, String sql) {
     agent.store().transact(Deadline.NONE, session -> session.execute(sql));
@@ -32,14 +32,14 @@ class AwayTooLongTest {
 
   private static void awaitRows(Agent agent, String rows) {
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(
                         agent
                             .store()
                             .<String, RuntimeException>query(
-                                Deadline.after(SOON),
+                                Deadline.after(TIMEOUT),
                                 session -> {
                                   try (Statement row =
                                       session.prepare(
@@ -53,18 +53,18 @@ class AwayTooLongTest {
   }
 
   /// Modifies the database of a stopped node.
-  private void change(int node, Consumer<Replica> change) {
+  private void modifyOffline(int node, Consumer<Replica> change) {
     try (Replica replica =
         Replica.open(
-            ReplicaConfig.file(folder.resolve(node + "/db.sqlite"), null),
+            ReplicaConfig.file(directory.resolve(node + "/db.sqlite"), null),
             new HybridClock(() -> 0))) {
       change.accept(replica);
     }
   }
 
   /// Garbage-collects tombstones, as a node does once every member has received its deletions.
-  private static void forget(Replica replica) {
-    for (int look = 0; look < 2; look++) { // the first pass raises the initial causal length
+  private static void collectTombstones(Replica replica) {
+    for (int pass = 0; pass < 2; pass++) { // the first pass raises the initial causal length
       replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
     }
     long now = System.currentTimeMillis() / 1_000;
@@ -80,14 +80,14 @@ class AwayTooLongTest {
   }
 
   @Test
-  void theNodeBeginsAnewAndWritesItsOwnAgain() throws Exception {
+  void staleNodeRestartsAsNewActorAndReplaysItsWrites() throws Exception {
     try (var cluster =
-        new TestCluster(3, folder, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);")) {
+        new TestCluster(3, directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);")) {
       write(cluster.agent(0), "INSERT INTO t VALUES (1, 'a'), (2, 'a'), (3, 'a')");
       awaitRows(cluster.agent(2), "1a,2a,3a");
-      ActorId former = cluster.agent(2).actor();
+      ActorId oldActor = cluster.agent(2).actor();
       cluster.stop(2);
-      change(
+      modifyOffline(
           2,
           replica ->
               replica.transact(
@@ -98,31 +98,31 @@ class AwayTooLongTest {
       awaitRows(cluster.agent(1), "1a,3a");
       for (int node = 0; node < 2; node++) {
         cluster.stop(node);
-        change(node, AwayTooLongTest::forget);
+        modifyOffline(node, StaleNodeTest::collectTombstones);
         cluster.start(node);
       }
 
       cluster.start(2);
-      Agent back = cluster.agent(2);
-      Thread process =
+      Agent restarted = cluster.agent(2);
+      Thread failureWatcher =
           Thread.ofPlatform()
               .daemon()
               .start(
                   () -> {
                     try {
-                      back.awaitFailure();
+                      restarted.awaitFailure();
                     } catch (InterruptedException _) {
                       Thread.currentThread().interrupt();
                     }
                   });
-      await().atMost(SOON).until(back::actor, actor -> !actor.equals(former));
+      await().atMost(TIMEOUT).until(restarted::actor, actor -> !actor.equals(oldActor));
       for (int node = 0; node < 3; node++) {
         awaitRows(cluster.agent(node), "1a,3b,4b");
       }
-      assertThat(process.isAlive()).as("the node has not failed").isTrue();
+      assertThat(failureWatcher.isAlive()).as("the node has not failed").isTrue();
       await()
-          .atMost(SOON)
-          .until(() -> folder.resolve("2/db.sqlite-behind-1-done").toFile().exists());
+          .atMost(TIMEOUT)
+          .until(() -> directory.resolve("2/db.sqlite-behind-1-done").toFile().exists());
     }
   }
 }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests a failed `fsync`, after which the disk may have lost transactions that peers have already
 /// received.
 @Timeout(60)
-class FailedSyncTest {
-  @TempDir private Path folder;
+class FsyncFailureTest {
+  @TempDir private Path directory;
 
   private Agent start() throws AgentException, InterruptedException {
     return Agent.start(
@@ -30,43 +30,44 @@ class FailedSyncTest {
             gossip.plaintext = true
             admin.uds_path = '%1$s/admin.sock'
             """
-                .formatted(folder),
+                .formatted(directory),
             "test",
             Map.of()));
   }
 
-  private ActorId failSync(boolean atTheEnd)
+  private ActorId failFsync(boolean duringShutdown)
       throws AgentException, InterruptedException, IOException {
     Files.writeString(
-        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+        directory.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
     try (Agent agent = start()) {
       agent.store().transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
-      LostWrites.begin(folder.resolve("state.db-wal"));
-      if (!atTheEnd) {
+      FailingDisk.failWritesTo(directory.resolve("state.db-wal"));
+      if (!duringShutdown) {
         agent.awaitFailure();
       }
       return agent.actor();
     }
   }
 
-  private void assertReplacedOnce(ActorId former) throws AgentException, InterruptedException {
-    ActorId fresh;
+  private void assertActorReplacedOnce(ActorId oldActor)
+      throws AgentException, InterruptedException {
+    ActorId newActor;
     try (Agent agent = start()) {
-      fresh = agent.actor();
-      assertThat(fresh).isNotEqualTo(former);
+      newActor = agent.actor();
+      assertThat(newActor).isNotEqualTo(oldActor);
     }
     try (Agent agent = start()) {
-      assertThat(agent.actor()).isEqualTo(fresh);
+      assertThat(agent.actor()).isEqualTo(newActor);
     }
   }
 
   @Test
-  void endsTheNodeAndItsActor() throws Exception {
-    assertReplacedOnce(failSync(false));
+  void fsyncFailureStopsNodeAndRetiresItsActor() throws Exception {
+    assertActorReplacedOnce(failFsync(false));
   }
 
   @Test
-  void endsTheActorAlsoIfItIsTheLastOfANodeThatIsStopped() throws Exception {
-    assertReplacedOnce(failSync(true));
+  void fsyncFailureDuringShutdownRetiresActor() throws Exception {
+    assertActorReplacedOnce(failFsync(true));
   }
 }
