@@ -21,17 +21,17 @@ import java.util.function.BooleanSupplier;
 /// The copy reads one consistent state and blocks neither readers nor writers. However, the
 /// write-ahead log cannot shrink until the copy is complete.
 public final class Backup {
-  private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MIB = 1 << 20;
 
   /// Suffixes of files that must not exist next to the target, because SQLite would apply them to
   /// the new file.
-  private static final List<String> SIDE_FILES = List.of("-wal", "-journal");
+  private static final List<String> JOURNAL_SUFFIXES = List.of("-wal", "-journal");
 
   static final String INTERRUPTED = "the backup was interrupted and its partial data was removed";
 
   /// Suffixes of the files that SQLite and the node keep next to a database.
-  private static final List<String> OF_DATABASE =
+  private static final List<String> DATABASE_SIBLING_SUFFIXES =
       List.of("-wal", "-shm", "-journal", "-lock", "-vacuum");
 
   private Backup() {}
@@ -61,74 +61,74 @@ public final class Backup {
       BooleanSupplier stop)
       throws IOException {
     Path target = Files.exists(to) ? to.toRealPath() : to; // preserves a symbolic link
-    requireFree(database, target, replace);
-    Path folder = target.toAbsolutePath().getParent();
-    if (folder != null) {
-      Files.createDirectories(folder);
+    requireUsableTarget(database, target, replace);
+    Path directory = target.toAbsolutePath().getParent();
+    if (directory != null) {
+      Files.createDirectories(directory);
     }
-    try (StagingDirectory workplace = StagingDirectory.beside(target, ".partial")) {
-      Path made = workplace.file("snapshot.db");
-      List<Finding> findings = make(database, made, clocks, progress, stop);
-      requireFree(database, target, replace);
-      workplace.publish(made);
+    try (StagingDirectory staging = StagingDirectory.beside(target, ".partial")) {
+      Path snapshot = staging.file("snapshot.db");
+      List<Finding> findings = createVerified(database, snapshot, clocks, progress, stop);
+      requireUsableTarget(database, target, replace);
+      staging.publish(snapshot);
       return findings;
     }
   }
 
   /// Creates and verifies a snapshot at a path that the caller owns. After a failure, the caller
   /// must delete any partial file.
-  static List<Finding> make(
-      Path database, Path made, Clocks clocks, BackupProgress progress, BooleanSupplier stop)
+  static List<Finding> createVerified(
+      Path database, Path snapshot, Clocks clocks, BackupProgress progress, BooleanSupplier stop)
       throws IOException {
-    long all = Files.size(database) + siblingOf(database, "-wal").toFile().length();
-    var told =
+    long maxBytes = Files.size(database) + siblingOf(database, "-wal").toFile().length();
+    var progressReportingStop =
         new BooleanSupplier() {
-          private long nanos = System.nanoTime();
+          private long lastReportNanos = System.nanoTime();
 
           @Override
           public boolean getAsBoolean() {
             long now = System.nanoTime();
-            if (now - nanos >= REPORT_NANOS) {
-              nanos = now;
+            if (now - lastReportNanos >= PROGRESS_INTERVAL_NANOS) {
+              lastReportNanos = now;
               progress.at(
-                  "MiB copied of at most " + "%,d".formatted(all / MIB + 1),
-                  made.toFile().length() / MIB);
+                  "MiB copied of at most " + "%,d".formatted(maxBytes / MIB + 1),
+                  snapshot.toFile().length() / MIB);
             }
             return stop.getAsBoolean();
           }
         };
     try {
-      boolean isNodes = SnapshotFile.actor(database) != null;
-      SnapshotFile.copy(database, made, told);
+      boolean hasActor = SnapshotFile.actor(database) != null;
+      SnapshotFile.copy(database, snapshot, progressReportingStop);
       progress.at("removing the actor ID", 0);
       if (clocks == Clocks.RESET) {
-        SnapshotFile.beginAnew(made, stop);
-      } else if (isNodes) {
-        SnapshotFile.leaveIdentity(made, stop);
+        SnapshotFile.beginAnew(snapshot, stop);
+      } else if (hasActor) {
+        SnapshotFile.leaveIdentity(snapshot, stop);
       }
     } catch (SqliteException e) {
-      throw refused(database, e);
+      throw backupFailure(database, e);
     } catch (IllegalStateException e) {
       throw new BackupRefused("cannot back up " + database + ": " + e.getMessage());
     }
-    DatabaseFiles.copyPermissions(database, made);
-    requireGoingOn(stop);
+    DatabaseFiles.copyPermissions(database, snapshot);
+    throwIfCancelled(stop);
     return Snapshots.verify(
-        made,
+        snapshot,
         "the copy of " + database,
         (stage, done) -> {
-          requireGoingOn(stop);
+          throwIfCancelled(stop);
           progress.at(stage, done);
         });
   }
 
-  private static void requireGoingOn(BooleanSupplier stop) {
+  private static void throwIfCancelled(BooleanSupplier stop) {
     if (stop.getAsBoolean()) {
       throw new BackupRefused(INTERRUPTED);
     }
   }
 
-  private static BackupRefused refused(Path database, SqliteException e) {
+  private static BackupRefused backupFailure(Path database, SqliteException e) {
     return new BackupRefused(
         e.isInterrupted()
             ? INTERRUPTED
@@ -147,7 +147,8 @@ public final class Backup {
     return file.resolveSibling(file.getFileName() + suffix);
   }
 
-  private static void requireFree(Path database, Path target, boolean replace) throws IOException {
+  private static void requireUsableTarget(Path database, Path target, boolean replace)
+      throws IOException {
     if (Files.isDirectory(target)) {
       throw new BackupRefused(
           target + " is a directory; specify a file, such as " + target.resolve("backup.db"));
@@ -156,9 +157,9 @@ public final class Backup {
     if (Files.exists(target) && Files.isSameFile(database, target)) {
       throw new BackupRefused(target + " is the node's database itself; specify a different file");
     }
-    for (String suffix : OF_DATABASE) {
-      Path beside = siblingOf(database, suffix);
-      if (target.toAbsolutePath().normalize().equals(beside.toAbsolutePath().normalize())) {
+    for (String suffix : DATABASE_SIBLING_SUFFIXES) {
+      Path sibling = siblingOf(database, suffix);
+      if (target.toAbsolutePath().normalize().equals(sibling.toAbsolutePath().normalize())) {
         throw new BackupRefused(
             target + " belongs to the node's database; specify a different file");
       }
@@ -167,13 +168,13 @@ public final class Backup {
       throw new BackupRefused(
           target + " already exists; specify a different file, or use --force to overwrite it");
     }
-    for (String suffix : SIDE_FILES) {
-      Path beside = siblingOf(target, suffix);
-      if (Files.exists(beside)) {
+    for (String suffix : JOURNAL_SUFFIXES) {
+      Path sibling = siblingOf(target, suffix);
+      if (Files.exists(sibling)) {
         throw new BackupRefused(
             target
                 + " appears to be a database in use, because "
-                + beside.getFileName()
+                + sibling.getFileName()
                 + " exists; specify a different file");
       }
     }

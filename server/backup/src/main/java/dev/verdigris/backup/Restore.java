@@ -69,30 +69,30 @@ public final class Restore {
   /// @throws IOException if a file could not be read or written; the previous database is intact
   public static Report run(Path snapshot, Path database, Identity identity, BackupProgress progress)
       throws IOException {
-    Path place =
+    Path target =
         Files.exists(database) // preserves a symbolic link
             ? database.toRealPath()
             : database.toAbsolutePath();
-    return new Restore(snapshot, place, progress).run(identity);
+    return new Restore(snapshot, target, progress).run(identity);
   }
 
   private Report run(Identity identity) throws IOException {
     Snapshots.requireReplaceable(database);
-    requireOurs();
+    rejectCorrosionDatabase();
     ActorId actor =
         switch (identity) {
           case Identity.Fresh(), Identity.NewCluster() -> null;
-          case Identity.Own() -> actorInPlace();
+          case Identity.Own() -> currentActor();
           case Identity.Of(var given) -> given;
         };
     Files.createDirectories(Objects.requireNonNull(database.getParent()));
-    try (StagingDirectory workplace = StagingDirectory.beside(database, ".restoring")) {
-      Path made = workplace.file("restored.db");
+    try (StagingDirectory staging = StagingDirectory.beside(database, ".restoring")) {
+      Path staged = staging.file("restored.db");
       boolean isReseed = identity instanceof Identity.NewCluster;
-      if (!prepare(made) && (isReseed || actor != null)) {
-        DatabaseFiles.copy(snapshot, made);
+      if (!prepare(staged) && (isReseed || actor != null)) {
+        DatabaseFiles.copy(snapshot, staged);
       }
-      Path from = Files.exists(made) ? made : snapshot;
+      Path from = Files.exists(staged) ? staged : snapshot;
       List<Finding> findings = Snapshots.verify(from, "the backup " + snapshot, progress);
       if (!findings.isEmpty()) {
         notes.add(
@@ -101,13 +101,13 @@ public final class Restore {
                 + findings.getFirst());
       }
       if (actor != null) {
-        resume(made, actor);
+        resume(staged, actor);
       }
       if (isReseed) {
         progress.at("resetting the CRDT metadata", 0);
-        noteCluster(SnapshotFile.beginAnew(made, () -> false));
+        addClusterNotes(SnapshotFile.beginAnew(staged, () -> false));
       }
-      new Replacement(workplace, database, progress).by(from, notes);
+      new Replacement(staging, database, progress).by(from, notes);
       return new Report(notes);
     } catch (SqliteException e) {
       throw new BackupRefused("cannot restore " + snapshot + ": " + e.message());
@@ -117,12 +117,12 @@ public final class Restore {
   /// The cluster ID is derived from the backup, so that the nodes restored from it find each other.
   /// As a result, nodes that restored the same backup earlier can also connect, and replicate
   /// everything they have written since.
-  private void noteCluster(int cluster) {
+  private void addClusterNotes(int cluster) {
     notes.add(
         "the node is in cluster "
             + cluster
             + " now, together with all nodes that restore the same backup in the same way");
-    if (isInPlace(() -> SnapshotFile.cluster(database) == cluster)) {
+    if (currentDatabaseMatches(() -> SnapshotFile.cluster(database) == cluster)) {
       notes.add(
           "the node was in cluster "
               + cluster
@@ -134,14 +134,14 @@ public final class Restore {
 
   /// Rejects a Corrosion database as the target, because there is no way to detect whether
   /// Corrosion is using it.
-  private void requireOurs() {
-    boolean isTheirs;
+  private void rejectCorrosionDatabase() {
+    boolean isCorrosion;
     try {
-      isTheirs = Files.isRegularFile(database) && SnapshotFile.isOfCorrosion(database);
+      isCorrosion = Files.isRegularFile(database) && SnapshotFile.isOfCorrosion(database);
     } catch (SqliteException _) {
       return; // the database is corrupt, which may be the reason for the restore
     }
-    if (isTheirs) {
+    if (isCorrosion) {
       throw new BackupRefused(
           "the database "
               + database
@@ -153,40 +153,40 @@ public final class Restore {
   /// Converts the input to a snapshot without an actor ID, unless it already is one.
   ///
   /// @return whether a converted copy was written to `staged`
-  private boolean prepare(Path made) throws IOException {
+  private boolean prepare(Path staged) throws IOException {
     progress.at("inspecting the backup", 0);
-    ActorId of;
+    ActorId snapshotActor;
     try {
-      of = SnapshotFile.actor(snapshot);
+      snapshotActor = SnapshotFile.actor(snapshot);
     } catch (ForeignDatabase e) {
       if (!SnapshotFile.isOfCorrosion(snapshot)) {
         throw new BackupRefused(snapshot + " is not a backup: " + e.getMessage());
       }
-      takeFromCorrosion(made);
-      of = SnapshotFile.actor(made);
+      importFromCorrosion(staged);
+      snapshotActor = SnapshotFile.actor(staged);
     }
-    if (!Files.exists(made)) {
-      boolean isInPlace = Files.exists(database) && Files.isSameFile(snapshot, database);
+    if (!Files.exists(staged)) {
+      boolean isSameFile = Files.exists(database) && Files.isSameFile(snapshot, database);
       if (Files.exists(snapshot.resolveSibling(snapshot.getFileName() + "-wal"))) {
-        SnapshotFile.copy(snapshot, made, () -> false);
-      } else if (of != null || isInPlace) {
-        DatabaseFiles.copy(snapshot, made);
+        SnapshotFile.copy(snapshot, staged, () -> false);
+      } else if (snapshotActor != null || isSameFile) {
+        DatabaseFiles.copy(snapshot, staged);
       } else {
         return false;
       }
     }
-    if (of != null) {
-      SnapshotFile.leaveIdentity(made, () -> false);
+    if (snapshotActor != null) {
+      SnapshotFile.leaveIdentity(staged, () -> false);
     }
     return true;
   }
 
-  private void takeFromCorrosion(Path made) throws IOException {
+  private void importFromCorrosion(Path staged) throws IOException {
     try {
       ImportReport report =
           CorrosionImport.run(
               new CorrosionImport.Request(
-                  snapshot, made, null, Snapshots.newActor(), Snapshots.clock().now()),
+                  snapshot, staged, null, Snapshots.newActor(), Snapshots.clock().now()),
               progress::at);
       notes.add(
           "imported %,d rows in %,d tables from a Corrosion backup"
@@ -197,7 +197,7 @@ public final class Restore {
     }
   }
 
-  private ActorId actorInPlace() {
+  private ActorId currentActor() {
     if (!Files.exists(database)) {
       throw new BackupRefused(
           "there is no database at "
@@ -223,16 +223,18 @@ public final class Restore {
 
   /// Assigns the actor ID and carries over the actor's transactions since the backup, which peers
   /// may not have received yet.
-  private void resume(Path made, ActorId actor) {
+  private void resume(Path staged, ActorId actor) {
     progress.at("copying the node's writes since the backup", 0);
-    boolean whole;
+    boolean isComplete;
     try {
-      whole =
+      isComplete =
           SnapshotFile.resume(
-              made,
+              staged,
               actor,
               Snapshots.newActor(),
-              isInPlace(() -> actor.equals(SnapshotFile.actor(database))) ? database : null,
+              currentDatabaseMatches(() -> actor.equals(SnapshotFile.actor(database)))
+                  ? database
+                  : null,
               Snapshots.clock());
     } catch (SqliteException | IllegalStateException e) {
       throw new BackupRefused(
@@ -242,7 +244,7 @@ public final class Restore {
               + e.getMessage()
               + "); restore without specifying an actor ID, so that the node gets a new one");
     }
-    if (!whole) {
+    if (!isComplete) {
       throw new BackupRefused(
           "the backup is missing transactions of this actor, and peers do not send a node its own"
               + " transactions; restore without specifying an actor ID, so that the node gets a new"
@@ -252,9 +254,9 @@ public final class Restore {
 
   /// Evaluates a condition on the current database. Returns false if that database is missing or
   /// unreadable.
-  private boolean isInPlace(BooleanSupplier fact) {
+  private boolean currentDatabaseMatches(BooleanSupplier condition) {
     try {
-      return Files.exists(database) && fact.getAsBoolean();
+      return Files.exists(database) && condition.getAsBoolean();
     } catch (SqliteException | IllegalStateException _) {
       return false; // the database is unreadable, which may be the reason for the restore
     }

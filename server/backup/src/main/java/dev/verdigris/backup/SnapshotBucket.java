@@ -49,26 +49,26 @@ public final class SnapshotBucket implements BackupTarget {
 
   /// The maximum number of failed uploads whose abort is retried with the next upload. Beyond this
   /// limit, the oldest are left for the object store to clean up.
-  private static final int BROKEN_OFF_MAX = 16;
+  private static final int PENDING_ABORTS_MAX = 16;
 
   private final Bucket bucket;
-  private final @Nullable Authorities authorities;
-  private final List<Upload> brokenOff = new ArrayList<>();
+  private final @Nullable TrustLoader trustLoader;
+  private final List<Upload> pendingAborts = new ArrayList<>();
   private @Nullable S3Client client;
 
   private record Upload(String key, String id) {}
 
   /// @param bucket the location and credentials; no request is sent until the first operation
-  /// @param authorities the CAs trusted for the object store's certificate; null for the JVM's
+  /// @param trustLoader the CAs trusted for the object store's certificate; null for the JVM's
   ///     default trust store
-  public SnapshotBucket(Bucket bucket, @Nullable Authorities authorities) {
+  public SnapshotBucket(Bucket bucket, @Nullable TrustLoader trustLoader) {
     this.bucket = bucket;
-    this.authorities = authorities;
+    this.trustLoader = trustLoader;
   }
 
   /// Loads the trusted CAs. Called before the first request and again after a failed one.
   @FunctionalInterface
-  public interface Authorities {
+  public interface TrustLoader {
     TrustManager[] read() throws IOException;
   }
 
@@ -91,19 +91,19 @@ public final class SnapshotBucket implements BackupTarget {
   /// Returns the client, which uses only the configured settings and ignores the host's AWS
   /// profiles, environment variables and metadata service.
   private S3Client client() throws IOException {
-    S3Client known = client;
-    if (known != null) {
-      return known;
+    S3Client cached = client;
+    if (cached != null) {
+      return cached;
     }
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
             .socketTimeout(SOCKET_TIMEOUT);
-    if (authorities != null) {
-      TrustManager[] trusted = authorities.read();
+    if (trustLoader != null) {
+      TrustManager[] trusted = trustLoader.read();
       http.tlsTrustManagersProvider(() -> trusted);
     }
-    var made =
+    var builder =
         S3Client.builder()
             .region(Region.of(bucket.region()))
             .credentialsProvider(
@@ -117,14 +117,14 @@ public final class SnapshotBucket implements BackupTarget {
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
     if (bucket.endpoint() != null) {
-      made.endpointOverride(bucket.endpoint()).forcePathStyle(true);
+      builder.endpointOverride(bucket.endpoint()).forcePathStyle(true);
     }
-    S3Client built = made.build();
+    S3Client built = builder.build();
     client = built;
     return built;
   }
 
-  private <T> T ask(Function<S3Client, T> request) throws IOException {
+  private <T> T execute(Function<S3Client, T> request) throws IOException {
     try {
       return request.apply(client());
     } catch (SdkException | UncheckedIOException failure) {
@@ -136,7 +136,7 @@ public final class SnapshotBucket implements BackupTarget {
 
   @Override
   public List<String> names() throws IOException {
-    return ask(
+    return execute(
         store ->
             store
                 .listObjectsV2Paginator(
@@ -152,25 +152,25 @@ public final class SnapshotBucket implements BackupTarget {
   /// would be wasted if the object store is unreachable or rejects the request.
   @Override
   public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
-    Path folder = Objects.requireNonNull(database.toAbsolutePath().getParent());
-    Snapshots.requireRoom(database, folder);
+    Path directory = Objects.requireNonNull(database.toAbsolutePath().getParent());
+    Snapshots.requireFreeSpace(database, directory);
     String key = bucket.prefix() + name;
     var upload =
         new Upload(
             key,
-            ask(
+            execute(
                 store ->
                     store
                         .createMultipartUpload(request -> request.bucket(bucket.name()).key(key))
                         .uploadId()));
-    brokenOff.removeIf(this::isGivenUp);
+    pendingAborts.removeIf(this::tryAbort);
     boolean sent = false;
-    try (StagingDirectory workplace = StagingDirectory.beside(database, ".uploading")) {
-      Path made = workplace.file("snapshot.db");
+    try (StagingDirectory staging = StagingDirectory.beside(database, ".uploading")) {
+      Path snapshot = staging.file("snapshot.db");
       List<Finding> findings =
-          Backup.make(database, made, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
-      List<CompletedPart> parts = sendParts(made, upload, stop);
-      ask(
+          Backup.createVerified(database, snapshot, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
+      List<CompletedPart> parts = sendParts(snapshot, upload, stop);
+      execute(
           store ->
               store.completeMultipartUpload(
                   request ->
@@ -183,10 +183,10 @@ public final class SnapshotBucket implements BackupTarget {
       return findings;
     } finally {
       if (!sent) {
-        brokenOff.add(upload);
-        brokenOff.removeIf(this::isGivenUp);
-        if (brokenOff.size() > BROKEN_OFF_MAX) {
-          brokenOff.removeFirst();
+        pendingAborts.add(upload);
+        pendingAborts.removeIf(this::tryAbort);
+        if (pendingAborts.size() > PENDING_ABORTS_MAX) {
+          pendingAborts.removeFirst();
         }
       }
     }
@@ -194,18 +194,18 @@ public final class SnapshotBucket implements BackupTarget {
 
   private List<CompletedPart> sendParts(Path file, Upload upload, BooleanSupplier stop)
       throws IOException {
-    long all = Files.size(file);
-    long partBytes = Math.max(PART_BYTES_MIN, all / (PARTS_MAX - 1));
+    long fileBytes = Files.size(file);
+    long partBytes = Math.max(PART_BYTES_MIN, fileBytes / (PARTS_MAX - 1));
     var parts = new ArrayList<CompletedPart>();
-    for (long from = 0; from < all; from += partBytes) {
+    for (long from = 0; from < fileBytes; from += partBytes) {
       if (stop.getAsBoolean()) {
         throw new BackupRefused(Backup.INTERRUPTED);
       }
       long begin = from;
-      long length = Math.min(partBytes, all - from);
+      long length = Math.min(partBytes, fileBytes - from);
       int number = parts.size() + 1;
       String tag =
-          ask(
+          execute(
               store ->
                   store
                       .uploadPart(
@@ -217,7 +217,9 @@ public final class SnapshotBucket implements BackupTarget {
                                   .partNumber(number)
                                   .contentLength(length),
                           RequestBody.fromContentProvider(
-                              () -> part(file, begin, length), length, "application/octet-stream"))
+                              () -> openPart(file, begin, length),
+                              length,
+                              "application/octet-stream"))
                       .eTag());
       parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     }
@@ -225,7 +227,7 @@ public final class SnapshotBucket implements BackupTarget {
   }
 
   /// Opens one part of the file. Called again if the part has to be resent.
-  private static InputStream part(Path file, long from, long length) {
+  private static InputStream openPart(Path file, long from, long length) {
     try {
       FileChannel channel = FileChannel.open(file);
       return new BoundedInput(Channels.newInputStream(channel.position(from)), length);
@@ -236,7 +238,7 @@ public final class SnapshotBucket implements BackupTarget {
 
   /// Aborts an upload, because the object store would otherwise keep and bill its hidden parts.
   /// Returns false if the abort failed and must be retried.
-  private boolean isGivenUp(Upload upload) {
+  private boolean tryAbort(Upload upload) {
     try {
       client()
           .abortMultipartUpload(
@@ -251,7 +253,7 @@ public final class SnapshotBucket implements BackupTarget {
 
   @Override
   public void remove(String name) throws IOException {
-    ask(
+    execute(
         store ->
             store.deleteObject(
                 request -> request.bucket(bucket.name()).key(bucket.prefix() + name)));

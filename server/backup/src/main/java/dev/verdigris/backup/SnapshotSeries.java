@@ -18,22 +18,22 @@ public final class SnapshotSeries {
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   private final Path database;
-  private final BackupTarget place;
+  private final BackupTarget target;
   private final int keep;
   private final String prefix;
-  private final Pattern ours;
+  private final Pattern namePattern;
 
   /// @param keep the number of snapshots to retain, at least 1
-  public SnapshotSeries(Path database, BackupTarget place, int keep) {
+  public SnapshotSeries(Path database, BackupTarget target, int keep) {
     this.database = database;
-    this.place = place;
+    this.target = target;
     this.keep = keep;
     this.prefix = String.valueOf(database.getFileName()).replaceFirst("\\.[^.]+$", "") + "-";
-    this.ours = Pattern.compile(Pattern.quote(prefix) + "\\d{8}T\\d{6}Z\\.db");
+    this.namePattern = Pattern.compile(Pattern.quote(prefix) + "\\d{8}T\\d{6}Z\\.db");
   }
 
   /// @param findings see [Backup#run]
-  public record Made(String name, List<Finding> findings) {}
+  public record CreatedSnapshot(String name, List<Finding> findings) {}
 
   /// Returns the creation time of the latest snapshot, or null if there is none.
   public @Nullable Instant latest() throws IOException {
@@ -46,9 +46,9 @@ public final class SnapshotSeries {
   }
 
   /// @throws BackupRefused if the backup is not possible
-  public Made add(Instant now, BooleanSupplier stop) throws IOException {
+  public CreatedSnapshot add(Instant now, BooleanSupplier stop) throws IOException {
     String name = prefix + TIME.format(now) + ".db";
-    return new Made(name, place.add(database, name, stop));
+    return new CreatedSnapshot(name, target.add(database, name, stop));
   }
 
   /// Deletes the oldest snapshots that exceed the retention count.
@@ -56,7 +56,7 @@ public final class SnapshotSeries {
   /// @param newest the snapshot that was just created. A snapshot with a later timestamp still
   ///     counts as older, because the clock must have been set back
   /// @return the number of deleted snapshots
-  public int thin(String newest) throws IOException {
+  public int prune(String newest) throws IOException {
     List<String> old =
         names().stream()
             .filter(name -> !name.equals(newest))
@@ -64,15 +64,15 @@ public final class SnapshotSeries {
             .skip(keep - 1)
             .toList();
     for (String name : old) {
-      place.remove(name);
+      target.remove(name);
     }
     return old.size();
   }
 
   /// Returns the snapshot names, newest first.
   private List<String> names() throws IOException {
-    return place.names().stream()
-        .filter(name -> ours.matcher(name).matches())
+    return target.names().stream()
+        .filter(name -> namePattern.matcher(name).matches())
         .sorted(Comparator.reverseOrder())
         .toList();
   }

@@ -37,14 +37,14 @@ final class Snapshots {
     }
     for (Finding finding : report.findings()) {
       if (finding.part() == Finding.Part.FILE) {
-        throw new BackupRefused(name + " is damaged: " + firstOf(finding.message()));
+        throw new BackupRefused(name + " is damaged: " + firstProblem(finding.message()));
       }
     }
     return report.findings();
   }
 
   /// Returns the first problem in SQLite's report, which lists every corrupt page under a heading.
-  private static String firstOf(String message) {
+  private static String firstProblem(String message) {
     return message.lines().filter(line -> !line.startsWith("***")).findFirst().orElse(message);
   }
 
@@ -52,13 +52,13 @@ final class Snapshots {
   /// writing.
   ///
   /// @throws BackupRefused if the directory has less free space than the backup may need
-  static void requireRoom(Path database, Path folder) throws IOException {
+  static void requireFreeSpace(Path database, Path directory) throws IOException {
     long needed = (Files.size(database) >> 20) + RESERVE_MIB;
-    long free = folder.toFile().getUsableSpace() >> 20;
+    long free = directory.toFile().getUsableSpace() >> 20;
     if (free < needed) {
       throw new BackupRefused(
           "only %,d MiB are free in %s, but a backup may need up to %,d MiB"
-              .formatted(free, folder, needed));
+              .formatted(free, directory, needed));
     }
   }
 

@@ -26,10 +26,10 @@ class BackupTest {
   private static final ActorId ONE = new ActorId(0, 2);
   private static final ActorId TWO = new ActorId(0, 3);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file(String name) {
-    return folder.resolve(name);
+    return directory.resolve(name);
   }
 
   private static void backUp(Path database, Path to, boolean replace) throws IOException {
@@ -38,7 +38,7 @@ class BackupTest {
   }
 
   private List<String> files() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(path -> path.getFileName().toString())
           .filter(name -> !name.startsWith("state.db-")) // SQLite's auxiliary files
@@ -48,30 +48,30 @@ class BackupTest {
   }
 
   @Test
-  void aBackupOfANodeThatWritesHasOneStateAndIsNobodys() throws Exception {
-    Path made = file("new/folder/backup.db");
-    var ended = new AtomicBoolean();
+  void backupDuringWritesIsConsistentAndHasNoActorId() throws Exception {
+    Path backup = file("new/folder/backup.db");
+    var stopped = new AtomicBoolean();
     var written = new AtomicInteger();
-    try (Node node = Node.start(file("state.db"), NODE)) {
+    try (TestNode node = TestNode.start(file("state.db"), NODE)) {
       node.write("INSERT INTO t VALUES (0, 'x')");
       Thread writer =
           Thread.ofPlatform()
               .start(
                   () -> {
-                    while (!ended.get()) {
+                    while (!stopped.get()) {
                       int id = written.incrementAndGet();
                       node.write("INSERT INTO t VALUES (" + id + ", 'a'), (-" + id + ", 'b')");
                     }
                   });
-      backUp(file("state.db"), made, false);
+      backUp(file("state.db"), backup, false);
       int during = written.get();
-      ended.set(true);
+      stopped.set(true);
       writer.join();
       assertThat(during).as("writes during the backup").isPositive();
     }
-    Path copy = Files.copy(made, file("copy.db"));
-    try (Node one = Node.start(made, ONE);
-        Node two = Node.start(copy, TWO)) {
+    Path copy = Files.copy(backup, file("copy.db"));
+    try (TestNode one = TestNode.start(backup, ONE);
+        TestNode two = TestNode.start(copy, TWO)) {
       assertThat(List.of(one.actor(), two.actor())).containsExactly(ONE, TWO);
       String rows = one.rows();
       assertThat(rows.chars().filter(c -> c == 'a').count())
@@ -81,8 +81,8 @@ class BackupTest {
   }
 
   @Test
-  void nothingIsReplacedUnlessAskedForAndNothingIsLeftOfWhatFails() throws IOException {
-    Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
+  void overwritesOnlyWhenForcedAndLeavesNoPartialFiles() throws IOException {
+    TestNode.populate(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
     Files.setPosixFilePermissions(
         file("state.db"), PosixFilePermissions.fromString("rw-r---" + "--"));
     Files.createFile(file("backup.db")); // as `mktemp` does
@@ -97,7 +97,7 @@ class BackupTest {
         .hasMessageContaining("the node's database itself");
     assertThatThrownBy(() -> backUp(file("state.db"), file("state.db-wal"), true))
         .hasMessageContaining("belongs to the node's database");
-    assertThatThrownBy(() -> backUp(file("state.db"), folder, true))
+    assertThatThrownBy(() -> backUp(file("state.db"), directory, true))
         .hasMessageContaining("is a directory");
     assertThatThrownBy(
             () ->
@@ -110,15 +110,15 @@ class BackupTest {
                     () -> true))
         .hasMessageContaining("interrupted");
     assertThat(Files.readAllBytes(file("backup.db"))).isEqualTo(first);
-    Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (2, 'new')");
+    TestNode.populate(file("state.db"), NODE, "INSERT INTO t VALUES (2, 'new')");
     backUp(file("state.db"), file("backup.db"), true);
     assertThat(Files.readAllBytes(file("backup.db"))).isNotEqualTo(first);
     assertThat(files()).containsExactly("backup.db", "state.db");
   }
 
   @Test
-  void onlyFilesAreReplacedAndLinksStayLinks() throws IOException {
-    Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
+  void rejectsSpecialFilesAndPreservesSymlinks() throws IOException {
+    TestNode.populate(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
     Path device = file("device"); // a socket serves as the special file
     try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       socket.bind(UnixDomainSocketAddress.of(device));
@@ -146,7 +146,7 @@ class BackupTest {
   }
 
   @Test
-  void whatIsNotReadableIsNotBackedUp() throws IOException {
+  void rejectsUnreadableDatabase() throws IOException {
     Files.writeString(
         file("text.db"), "no database at all, but long enough to look like one. ".repeat(20));
     assertThatThrownBy(() -> backUp(file("text.db"), file("backup.db"), false))

@@ -26,33 +26,33 @@ class RestoreTest {
   private static final ActorId FRESH = new ActorId(0, 2);
   private static final ActorId OTHER = new ActorId(0, 3);
 
-  @TempDir private Path folder;
-  private Path home = Path.of("");
+  @TempDir private Path directory;
+  private Path nodeDirectory = Path.of("");
   private Path database = Path.of("");
   private Path backup = Path.of("");
 
   @BeforeEach
   void backUp() throws IOException {
-    home = folder.resolve("node");
-    database = home.resolve("state.db");
-    backup = folder.resolve("backup.db");
-    Files.createDirectory(home);
-    Node.make(database, NODE, "INSERT INTO t VALUES (1, 'first')");
+    nodeDirectory = directory.resolve("node");
+    database = nodeDirectory.resolve("state.db");
+    backup = directory.resolve("backup.db");
+    Files.createDirectory(nodeDirectory);
+    TestNode.populate(database, NODE, "INSERT INTO t VALUES (1, 'first')");
     Backup.run(database, backup, false, Backup.Clocks.KEEP, BackupProgress.NONE, () -> false);
-    Node.make(database, NODE, "INSERT INTO t VALUES (2, 'later')");
+    TestNode.populate(database, NODE, "INSERT INTO t VALUES (2, 'later')");
   }
 
   private void restore(Identity identity) throws IOException {
     byte[] before = Files.readAllBytes(backup);
     Restore.run(backup, database, identity, BackupProgress.NONE);
     assertThat(Files.readAllBytes(backup)).isEqualTo(before);
-    try (Stream<Path> left = Files.list(folder)) {
+    try (Stream<Path> left = Files.list(directory)) {
       assertThat(left).as("files next to the backup").hasSize(2);
     }
   }
 
-  private String started(Path file) {
-    try (Node node = Node.start(file, FRESH)) {
+  private String startAndDescribe(Path file) {
+    try (TestNode node = TestNode.start(file, FRESH)) {
       return node.actor().equals(NODE)
           ? "the node: " + node.rows()
           : node.actor().equals(FRESH) ? "a new one: " + node.rows() : "another: " + node.rows();
@@ -60,26 +60,26 @@ class RestoreTest {
   }
 
   @Test
-  void theNodeBeginsAnewOrGoesOnWithWhatItWroteSince() throws IOException {
+  void restoresWithNewActorOrKeepsActorAndLaterWrites() throws IOException {
     restore(new Identity.Own());
-    assertThat(started(database)).isEqualTo("the node: 1first 2later");
+    assertThat(startAndDescribe(database)).isEqualTo("the node: 1first 2later");
     restore(new Identity.Of(OTHER));
-    assertThat(started(database)).isEqualTo("another: 1first");
+    assertThat(startAndDescribe(database)).isEqualTo("another: 1first");
     restore(new Identity.Fresh());
-    assertThat(started(database)).isEqualTo("a new one: 1first");
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first");
     Files.delete(database);
     assertThatThrownBy(() -> restore(new Identity.Own()))
         .isInstanceOf(BackupRefused.class)
         .hasMessageContaining("omit --self-actor-id");
     restore(new Identity.Of(NODE));
-    assertThat(started(database)).isEqualTo("the node: 1first");
+    assertThat(startAndDescribe(database)).isEqualTo("the node: 1first");
   }
 
   /// A copy of the files at any moment equals what killing the process at that moment would leave.
   @Test
-  void whateverMomentItIsKilledAtTheNodeHasTheFormerDatabaseOrTheNew() throws IOException {
-    Path source = folder.resolve("large.db");
-    Node.make(
+  void crashAtAnyPointLeavesOldOrNewDatabase() throws IOException {
+    Path source = directory.resolve("large.db");
+    TestNode.populate(
         source,
         OTHER,
         "INSERT INTO t SELECT value, printf('%.*c', 20000, 'n')"
@@ -95,17 +95,17 @@ class RestoreTest {
         (stage, done) -> {
           if (!stage.startsWith("check")) {
             stages.add(stage);
-            images.add(copyOf(home, "killed-" + images.size()));
+            images.add(copyOf(nodeDirectory, "killed-" + images.size()));
           }
         });
-    images.add(home);
+    images.add(nodeDirectory);
     assertThat(stages)
         .filteredOn("pages to write"::equals)
         .as("crash points during the replacement")
         .hasSizeGreaterThan(1);
     String last = "";
     for (Path image : images) {
-      String now = started(image.resolve("state.db"));
+      String now = startAndDescribe(image.resolve("state.db"));
       if (last.startsWith("a new one")) {
         assertThat(now).isEqualTo(last);
       } else {
@@ -117,7 +117,7 @@ class RestoreTest {
   }
 
   private Path copyOf(Path from, String name) {
-    Path to = folder.resolve(name);
+    Path to = directory.resolve(name);
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Files.copy(file, to.resolve(from.relativize(file)));
@@ -129,13 +129,13 @@ class RestoreTest {
   }
 
   @Test
-  void aProgramThatHasTheDatabaseOpenSeesTheNewOneAndOneThatWritesHindersIt() throws IOException {
+  void openConnectionSeesRestoredDatabase() throws IOException {
     try (Connection reader = Connection.open(database, OpenMode.READ_WRITE)) {
       assertThat(count(reader)).isEqualTo(2);
       restore(new Identity.Fresh());
       assertThat(count(reader)).isEqualTo(1);
     }
-    assertThat(started(database)).isEqualTo("a new one: 1first");
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first");
   }
 
   private static long count(Connection connection) {
@@ -146,17 +146,17 @@ class RestoreTest {
   }
 
   @Test
-  void aDatabaseThatCannotBeReadIsSetAside() throws IOException {
+  void movesUnreadableDatabaseAside() throws IOException {
     Files.writeString(database, "what a broken disk has left ".repeat(1000));
     List<String> notes =
         Restore.run(backup, database, new Identity.Fresh(), BackupProgress.NONE).notes();
     assertThat(notes).singleElement().asString().endsWith("state.db-damaged");
-    assertThat(started(database)).isEqualTo("a new one: 1first");
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first");
     assertThat(database.resolveSibling("state.db-damaged")).content().startsWith("what a");
   }
 
   @Test
-  void aBackupThatIsDamagedOrNoneChangesNothing() throws IOException {
+  void corruptOrInvalidBackupChangesNothing() throws IOException {
     byte[] bytes = Files.readAllBytes(backup);
     for (int at = 4096; at < bytes.length; at += 512) {
       bytes[at] ^= 0x55;
@@ -165,18 +165,18 @@ class RestoreTest {
     assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
     Files.writeString(backup, "something else");
     assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
-    assertThat(started(database)).isEqualTo("the node: 1first 2later");
+    assertThat(startAndDescribe(database)).isEqualTo("the node: 1first 2later");
   }
 
   @Test
-  void aCopyOfAStoppedNodesDatabaseIsABackupToo() throws IOException {
+  void restoresCopyOfStoppedNodesDatabase() throws IOException {
     Files.copy(database, backup, StandardCopyOption.REPLACE_EXISTING);
     restore(new Identity.Fresh());
-    assertThat(started(database)).isEqualTo("a new one: 1first 2later");
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first 2later");
   }
 
   @Test
-  void aClusterThatBeginsFromOneBackupTwiceIsToldThatItsIdStays() throws IOException {
+  void warnsWhenReseedingYieldsSameClusterId() throws IOException {
     assertThat(
             Restore.run(backup, database, new Identity.NewCluster(), BackupProgress.NONE).notes())
         .hasSize(1);
@@ -189,15 +189,15 @@ class RestoreTest {
   }
 
   @Test
-  void aBackupOfCorrosionIsTakenOver() throws IOException {
+  void importsCorrosionBackup() throws IOException {
     Files.delete(backup);
-    try (Connection made = Connection.open(backup, OpenMode.READ_WRITE_CREATE)) {
-      made.exec(
+    try (Connection connection = Connection.open(backup, OpenMode.READ_WRITE_CREATE)) {
+      connection.exec(
           "CREATE TABLE crsql_site_id(site_id BLOB, ordinal INTEGER PRIMARY KEY); "
               + "CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT); "
               + "INSERT INTO t VALUES (5, 'theirs')");
     }
     restore(new Identity.Fresh());
-    assertThat(started(database)).isEqualTo("a new one: 5theirs");
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 5theirs");
   }
 }

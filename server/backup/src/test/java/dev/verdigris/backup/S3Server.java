@@ -14,14 +14,14 @@ import java.time.Duration;
 /// Runs S3Proxy on the loopback interface in a separate process, with one bucket backed by a
 /// directory.
 final class S3Server implements AutoCloseable {
-  private static final Duration START = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   private final Process process;
   private final int port;
-  private final Path folder;
+  private final Path bucketDirectory;
 
   S3Server(Path home) throws IOException {
-    folder = Files.createDirectories(home.resolve("buckets/backups"));
+    bucketDirectory = Files.createDirectories(home.resolve("buckets/backups"));
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (var free = new ServerSocket(0, 1, loopback)) {
       port = free.getLocalPort();
@@ -37,7 +37,7 @@ final class S3Server implements AutoCloseable {
             jclouds.provider=filesystem
             jclouds.filesystem.basedir=%s
             """
-                .formatted(endpoint(), folder.getParent()));
+                .formatted(endpoint(), bucketDirectory.getParent()));
     process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
@@ -51,7 +51,7 @@ final class S3Server implements AutoCloseable {
             .redirectOutput(home.resolve("s3proxy.log").toFile())
             .start();
     await()
-        .atMost(START)
+        .atMost(START_TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -66,8 +66,8 @@ final class S3Server implements AutoCloseable {
   }
 
   /// Returns the directory that contains the bucket's objects.
-  Path folder() {
-    return folder;
+  Path bucketDirectory() {
+    return bucketDirectory;
   }
 
   @Override

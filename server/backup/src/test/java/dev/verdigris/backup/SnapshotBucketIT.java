@@ -25,35 +25,39 @@ class SnapshotBucketIT {
   }
 
   @Test
-  void theLatestSnapshotsAreInTheBucketAsAWhole() throws IOException {
+  void bucketRetainsLatestCompleteSnapshots() throws IOException {
     Path database = home.resolve("node/state.db");
     Files.createDirectory(home.resolve("node"));
-    Node.make(
+    TestNode.populate(
         database,
         NODE,
         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
             + " WHERE i < 20) INSERT INTO t SELECT i, hex(randomblob(1000000)) FROM n");
     try (var server = new S3Server(home)) {
-      var place = new SnapshotBucket(bucket(server, "backups", "secret"), null);
-      var series = new SnapshotSeries(database, place, 2);
+      var target = new SnapshotBucket(bucket(server, "backups", "secret"), null);
+      var series = new SnapshotSeries(database, target, 2);
       assertThat(series.latest()).isNull();
       Instant begin = Instant.parse("2026-05-01T12:00:00Z");
-      var asked = new AtomicInteger();
+      var cancelChecks = new AtomicInteger();
       for (int day = 0; day < 3; day++) {
-        asked.set(0);
+        cancelChecks.set(0);
         String name =
-            series.add(begin.plusSeconds(86_400L * day), () -> asked.incrementAndGet() < 0).name();
-        series.thin(name);
+            series
+                .add(begin.plusSeconds(86_400L * day), () -> cancelChecks.incrementAndGet() < 0)
+                .name();
+        series.prune(name);
       }
-      assertThat(place.names())
+      assertThat(target.names())
           .containsExactlyInAnyOrder("state-20260502T120000Z.db", "state-20260503T120000Z.db");
       assertThat(series.latest()).isEqualTo(begin.plusSeconds(2 * 86_400));
-      Path kept = server.folder().resolve("node-1/state-20260503T120000Z.db");
+      Path kept = server.bucketDirectory().resolve("node-1/state-20260503T120000Z.db");
       assertThat(Files.size(kept)).as("more than two parts").isGreaterThan(32 << 20);
       assertThat(DatabaseCheck.run(kept, (stage, done) -> {}).findings()).isEmpty();
 
-      var left = new AtomicInteger(asked.get() - 1);
-      assertThatThrownBy(() -> place.add(database, "stopped.db", () -> left.getAndDecrement() <= 0))
+      var remainingChecks = new AtomicInteger(cancelChecks.get() - 1);
+      assertThatThrownBy(
+              () ->
+                  target.add(database, "stopped.db", () -> remainingChecks.getAndDecrement() <= 0))
           .as("stopped before the last part")
           .hasMessageContaining("interrupted");
       assertThatThrownBy(() -> new SnapshotBucket(bucket(server, "backups", "wrong"), null).names())
@@ -64,7 +68,7 @@ class SnapshotBucketIT {
                   new SnapshotBucket(bucket(server, "nowhere", "secret"), null)
                       .add(database, "x.db", () -> false))
           .hasMessageContaining("nowhere");
-      assertThat(place.names()).hasSize(2);
+      assertThat(target.names()).hasSize(2);
       try (var files = Files.list(home.resolve("node"))) {
         assertThat(files.filter(Files::isDirectory)).isEmpty();
       }

@@ -24,21 +24,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the requests sent to an object store that rejects some of them.
 class SnapshotBucketTest {
-  private static final int REFUSED = 403;
+  private static final int FORBIDDEN = 403;
 
   @TempDir private Path home;
   private Path database = Path.of("");
   private HttpServer store;
   private SnapshotBucket bucket;
-  private final List<String> asked = new CopyOnWriteArrayList<>();
-  private volatile Set<String> taken = Set.of();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+  private volatile Set<String> acceptedMethods = Set.of();
 
   @BeforeEach
   void start() throws IOException {
     database = home.resolve("state.db");
-    Node.make(database, new ActorId(0, 1), "INSERT INTO t VALUES (1, 'one')");
+    TestNode.populate(database, new ActorId(0, 1), "INSERT INTO t VALUES (1, 'one')");
     store = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    store.createContext("/", this::answer);
+    store.createContext("/", this::respond);
     store.start();
     bucket =
         new SnapshotBucket(
@@ -58,24 +58,24 @@ class SnapshotBucketTest {
   }
 
   /// Responds to a request. Upload IDs are sequential numbers.
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     try (exchange) {
       exchange.getRequestBody().readAllBytes();
       String method = exchange.getRequestMethod();
-      asked.add(method + " " + exchange.getRequestURI().getQuery());
-      byte[] begun =
+      requests.add(method + " " + exchange.getRequestURI().getQuery());
+      byte[] body =
           ("<InitiateMultipartUploadResult><UploadId>"
-                  + asked.stream().filter("POST uploads"::equals).count()
+                  + requests.stream().filter("POST uploads"::equals).count()
                   + "</UploadId></InitiateMultipartUploadResult>")
               .getBytes(UTF_8);
-      boolean isTaken = taken.contains(method);
-      exchange.sendResponseHeaders(isTaken ? 200 : REFUSED, begun.length);
-      exchange.getResponseBody().write(begun);
+      boolean isAccepted = acceptedMethods.contains(method);
+      exchange.sendResponseHeaders(isAccepted ? 200 : FORBIDDEN, body.length);
+      exchange.getResponseBody().write(body);
     }
   }
 
   @Test
-  void aStoreThatRefusesDoesSoBeforeTheDatabaseIsCopied() {
+  void rejectedUploadFailsBeforeDatabaseIsCopied() {
     var copied = new AtomicInteger(); // the stop condition is polled frequently during a copy
     assertThatThrownBy(() -> bucket.add(database, "state.db", () -> copied.incrementAndGet() < 0))
         .isInstanceOf(IOException.class)
@@ -84,15 +84,16 @@ class SnapshotBucketTest {
   }
 
   @Test
-  void partsThatAStoreKeepsAsItWasAwayAreRemovedTheNextTime() {
-    taken = Set.of("POST"); // the object store rejects both the part and the abort request
+  void failedAbortIsRetriedWithNextUpload() {
+    acceptedMethods =
+        Set.of("POST"); // the object store rejects both the part and the abort request
     assertThatThrownBy(() -> bucket.add(database, "state.db", () -> false))
         .isInstanceOf(IOException.class);
-    taken = Set.of("POST", "DELETE");
-    asked.removeIf(request -> !request.startsWith("POST"));
+    acceptedMethods = Set.of("POST", "DELETE");
+    requests.removeIf(request -> !request.startsWith("POST"));
     assertThatThrownBy(() -> bucket.add(database, "state.db", () -> true))
         .isInstanceOf(BackupRefused.class);
-    assertThat(asked)
+    assertThat(requests)
         .containsExactly("POST uploads", "POST uploads", "DELETE uploadId=1", "DELETE uploadId=2");
   }
 }

@@ -20,7 +20,7 @@ record Check(
     String output,
     String serviceId,
     String serviceName,
-    List<String> included)
+    List<String> hashedFields)
     implements Entry {
   private static final Set<String> STATUSES = Set.of("passing", "warning", "critical");
   private static final String STATUS = "status";
@@ -30,7 +30,7 @@ record Check(
   static Check of(String id, Map<?, ?> json) {
     String status = Json.text(json, "Status");
     if (!STATUSES.contains(status)) {
-      throw new Malformed("Status", status);
+      throw new MalformedEntryException("Status", status);
     }
     return new Check(
         Json.text(json, "Node"),
@@ -40,12 +40,12 @@ record Check(
         Json.text(json, "Output"),
         Json.text(json, "ServiceID"),
         Json.text(json, "ServiceName"),
-        included(Json.text(json, "Notes")));
+        hashedFields(Json.text(json, "Notes")));
   }
 
   /// Reads the hashed fields from the check's notes, where an operator can set `{"hash_include":
   /// ["status", "output"]}`. Notes in any other format are free text and select the default.
-  private static List<String> included(String notes) {
+  private static List<String> hashedFields(String notes) {
     try {
       if (notes.startsWith("{")
           && Json.parse(notes.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> map
@@ -62,7 +62,7 @@ record Check(
   /// Returns whether the row must track the check's output, whose changes Consul does not report
   /// promptly.
   boolean includesOutput() {
-    return included.contains(OUTPUT);
+    return hashedFields.contains(OUTPUT);
   }
 
   @Override
@@ -72,8 +72,8 @@ record Check(
 
   @Override
   public long fingerprint() {
-    var print = new Fingerprint().raw(serviceName).raw(serviceId);
-    included.forEach(each -> print.raw(each.equals(STATUS) ? status : output));
-    return print.hash();
+    var fingerprint = new Fingerprint().raw(serviceName).raw(serviceId);
+    hashedFields.forEach(each -> fingerprint.raw(each.equals(STATUS) ? status : output));
+    return fingerprint.hash();
   }
 }

@@ -82,16 +82,17 @@ public final class ConsulClient implements AutoCloseable {
 
   /// @param path the URL-encoded path relative to `/v1/`
   /// @param timeout the time after which the request is cancelled
-  CompletableFuture<Answer> ask(String path, Map<String, String> parameters, Duration limit) {
-    var all = scope.parameters();
-    all.putAll(parameters);
+  CompletableFuture<ConsulResponse> get(
+      String path, Map<String, String> parameters, Duration timeout) {
+    var allParameters = scope.parameters();
+    allParameters.putAll(parameters);
     String query =
-        all.entrySet().stream()
+        allParameters.entrySet().stream()
             .map(each -> each.getKey() + "=" + encoded(each.getValue()))
             .collect(Collectors.joining("&"));
     return transport
         .get("/v1/" + path + (query.isEmpty() ? "" : "?" + query), scope.headers())
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   static String encoded(String text) {
@@ -101,14 +102,14 @@ public final class ConsulClient implements AutoCloseable {
   /// Waits for a successful response and returns its body.
   ///
   /// @throws IOException if Consul returns an error or is unreachable
-  byte[] await(CompletableFuture<Answer> asked) throws IOException, InterruptedException {
+  byte[] await(CompletableFuture<ConsulResponse> pending) throws IOException, InterruptedException {
     try {
-      Answer answer = asked.get();
-      if (answer.status() != Answer.OK) {
+      ConsulResponse response = pending.get();
+      if (response.status() != ConsulResponse.OK) {
         throw new IOException(
-            "Consul at " + address + " rejected the request: " + answer.refusal());
+            "Consul at " + address + " rejected the request: " + response.describeError());
       }
-      return answer.body();
+      return response.body();
     } catch (ExecutionException failure) {
       throw new IOException(
           "cannot reach Consul at " + address + ": " + reason(failure.getCause()), failure);

@@ -30,20 +30,20 @@ public final class ConsulSync implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ConsulSync.class.getName());
 
   /// The poll interval when changes are not reported.
-  static final Duration UNWATCHED = Duration.ofSeconds(1);
+  static final Duration UNWATCHED_INTERVAL = Duration.ofSeconds(1);
 
   /// The poll interval when changes are reported. Polling is still needed, because the catalog
   /// misses registrations made while Consul's servers had no leader.
-  static final Duration WATCHED = Duration.ofSeconds(10);
+  static final Duration WATCHED_INTERVAL = Duration.ofSeconds(10);
 
   /// The average interval between full comparisons with the stored rows.
-  static final Duration BETWEEN_FULL = Duration.ofMinutes(15);
+  static final Duration FULL_COMPARISON_INTERVAL = Duration.ofMinutes(15);
 
   static final Duration RETRY_MAX = Duration.ofSeconds(15);
 
   /// The pause between back-to-back polls, which limits the load on an agent whose services change
   /// continuously.
-  private static final Duration BREATH = Duration.ofMillis(20);
+  private static final Duration MIN_POLL_GAP = Duration.ofMillis(20);
 
   private final ConsulClient consul;
   private final Rows rows;
@@ -52,17 +52,17 @@ public final class ConsulSync implements AutoCloseable {
   private final RandomGenerator random;
   private final TableReconciler services;
   private final TableReconciler checks;
-  private final Semaphore news = new Semaphore(0);
-  private final AgentList<Service> agentServices;
-  private final AgentList<Check> agentChecks;
-  private final FailingChecksPoller alarms;
-  private Set<String> wantedServices = Set.of();
-  private Duration pause = Duration.ZERO;
+  private final Semaphore changeSignal = new Semaphore(0);
+  private final CachedAgentList<Service> agentServices;
+  private final CachedAgentList<Check> agentChecks;
+  private final FailingChecksPoller failingChecks;
+  private Set<String> selectedServiceIds = Set.of();
+  private Duration pollInterval = Duration.ZERO;
   private Map<String, String> malformed = Map.of();
   private Instant comparedAt = Instant.MIN;
-  private Duration untilFull = Duration.ZERO;
+  private Duration fullComparisonDelay = Duration.ZERO;
   private boolean areRowsKnown;
-  private Duration retry = UNWATCHED;
+  private Duration retryDelay = UNWATCHED_INTERVAL;
   private @Nullable String problem;
 
   /// @param consul the client, which is closed when this sync is closed
@@ -84,18 +84,18 @@ public final class ConsulSync implements AutoCloseable {
     services = new TableReconciler(Table.SERVICES, options.node());
     checks = new TableReconciler(Table.CHECKS, options.node());
     agentServices =
-        new AgentList<>(
+        new CachedAgentList<>(
             consul,
             "agent/services",
             Service::of,
-            new Watch(consul, "catalog/node/", "ID", news::release));
+            new CatalogWatch(consul, "catalog/node/", "ID", changeSignal::release));
     agentChecks =
-        new AgentList<>(
+        new CachedAgentList<>(
             consul,
             "agent/checks",
             Check::of,
-            new Watch(consul, "health/node/", "CheckID", news::release));
-    alarms = new FailingChecksPoller(consul, AgentList.ANSWER_TIMEOUT);
+            new CatalogWatch(consul, "health/node/", "CheckID", changeSignal::release));
+    failingChecks = new FailingChecksPoller(consul, CachedAgentList.RESPONSE_TIMEOUT);
   }
 
   /// Syncs until the thread is interrupted.
@@ -107,7 +107,7 @@ public final class ConsulSync implements AutoCloseable {
         options.node());
     try {
       while (true) {
-        awaitNews(look());
+        awaitChange(poll());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -115,37 +115,38 @@ public final class ConsulSync implements AutoCloseable {
   }
 
   /// Waits until something may have changed or `limit` has elapsed.
-  void awaitNews(Duration limit) throws InterruptedException {
-    if (news.tryAcquire()) {
-      Thread.sleep(BREATH);
-    } else if (!news.tryAcquire(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+  void awaitChange(Duration limit) throws InterruptedException {
+    if (changeSignal.tryAcquire()) {
+      Thread.sleep(MIN_POLL_GAP);
+    } else if (!changeSignal.tryAcquire(limit.toMillis(), TimeUnit.MILLISECONDS)) {
       return;
     }
-    news.drainPermits(); // one poll covers all pending notifications
+    changeSignal.drainPermits(); // one poll covers all pending notifications
   }
 
   /// Like [#once], but logs a failure instead of throwing it.
   ///
   /// @return the maximum time to wait for a change before the next poll
-  Duration look() throws InterruptedException {
+  Duration poll() throws InterruptedException {
     try {
       sync();
       if (problem != null) {
         LOG.log(Level.INFO, "Consul sync recovered");
       }
       problem = null;
-      retry = UNWATCHED;
-      return agentChecks.isAmended() ? AgentList.AMENDED_AGE_MAX : pause;
+      retryDelay = UNWATCHED_INTERVAL;
+      return agentChecks.isPatched() ? CachedAgentList.PATCHED_AGE_MAX : pollInterval;
     } catch (IOException failure) {
       String reason = String.valueOf(failure.getMessage());
       if (!reason.equals(problem)) {
         LOG.log(Level.WARNING, "Consul sync failed, will retry reason={0}", reason);
       }
       problem = reason;
-      Duration rest = retry.dividedBy(2).plusMillis(random.nextLong(retry.toMillis() / 2));
-      Duration longer = retry.multipliedBy(2);
-      retry = longer.compareTo(RETRY_MAX) < 0 ? longer : RETRY_MAX;
-      return rest;
+      Duration delay =
+          retryDelay.dividedBy(2).plusMillis(random.nextLong(retryDelay.toMillis() / 2));
+      Duration longer = retryDelay.multipliedBy(2);
+      retryDelay = longer.compareTo(RETRY_MAX) < 0 ? longer : RETRY_MAX;
+      return delay;
     }
   }
 
@@ -154,114 +155,122 @@ public final class ConsulSync implements AutoCloseable {
   /// @throws IOException if Consul or the node is unreachable or rejects a request. Nothing was
   ///     changed in that case, unless the connection to the node was lost during the transaction
   public void once() throws IOException, InterruptedException {
-    pause = Duration.ZERO;
+    pollInterval = Duration.ZERO;
     sync();
   }
 
   private void sync() throws IOException, InterruptedException {
     Instant now = clock.instant();
-    if (areRowsKnown && !pause.isZero() && agentChecks.hasNews(now)) {
+    if (areRowsKnown && !pollInterval.isZero() && agentChecks.hasChanged(now)) {
       writeStatuses(now);
     }
-    agentServices.ask(now, pause);
-    agentChecks.ask(now, pause);
+    agentServices.refresh(now, pollInterval);
+    agentChecks.refresh(now, pollInterval);
     Listing<Service> allServices = agentServices.get();
     Listing<Check> allChecks = agentChecks.get();
-    complain(allServices, allChecks);
-    Listing<Service> wanted = allServices.only(options::wants);
-    wantedServices = wanted.ids();
-    alarms.learn(allChecks);
-    Listing<Check> theirs = allChecks.only(check -> options.wants(check, wantedServices));
-    write(wanted, theirs, now);
-    pause =
-        follow(allChecks, now)
-                && theirs.entries().values().stream().noneMatch(Check::includesOutput)
-            ? WATCHED
-            : UNWATCHED;
+    logMalformed(allServices, allChecks);
+    Listing<Service> selectedServices = allServices.filter(options::selects);
+    selectedServiceIds = selectedServices.ids();
+    failingChecks.updateFailing(allChecks);
+    Listing<Check> selectedChecks =
+        allChecks.filter(check -> options.selects(check, selectedServiceIds));
+    write(selectedServices, selectedChecks, now);
+    pollInterval =
+        startWatching(allChecks, now)
+                && selectedChecks.entries().values().stream().noneMatch(Check::includesOutput)
+            ? WATCHED_INTERVAL
+            : UNWATCHED_INTERVAL;
   }
 
   /// Writes the checks whose status has changed, ahead of the slower poll of the full lists.
   private void writeStatuses(Instant now) throws IOException, InterruptedException {
     List<Check> changed;
     try {
-      changed = alarms.ask();
+      changed = failingChecks.fetch();
     } catch (IOException _) {
       return; // The request for all checks will return these changes or report the error.
     }
-    agentChecks.amend(changed);
-    List<Check> theirs =
-        changed.stream().filter(check -> options.wants(check, wantedServices)).toList();
+    agentChecks.patch(changed);
+    List<Check> selectedChecks =
+        changed.stream().filter(check -> options.selects(check, selectedServiceIds)).toList();
     transact(
-        services.someSince(List.of(), now.toEpochMilli()),
-        checks.someSince(theirs, now.toEpochMilli()));
+        services.diffSubset(List.of(), now.toEpochMilli()),
+        checks.diffSubset(selectedChecks, now.toEpochMilli()));
   }
 
   /// Logs each malformed entry once, and again only if its problem changes.
-  private void complain(Listing<Service> services, Listing<Check> checks) {
+  private void logMalformed(Listing<Service> services, Listing<Check> checks) {
     var problems = new HashMap<String, String>();
-    services.malformed().forEach((id, why) -> problems.put("service " + id, why));
-    checks.malformed().forEach((id, why) -> problems.put("check " + id, why));
+    services.malformed().forEach((id, reason) -> problems.put("service " + id, reason));
+    checks.malformed().forEach((id, reason) -> problems.put("check " + id, reason));
     problems.forEach(
-        (entry, why) -> {
-          if (!why.equals(malformed.get(entry))) {
+        (entry, reason) -> {
+          if (!reason.equals(malformed.get(entry))) {
             LOG.log(
-                Level.WARNING, "skipped a malformed Consul entry entry={0} reason={1}", entry, why);
+                Level.WARNING,
+                "skipped a malformed Consul entry entry={0} reason={1}",
+                entry,
+                reason);
           }
         });
     malformed = problems;
   }
 
-  private void write(Listing<Service> nowServices, Listing<Check> nowChecks, Instant now)
+  private void write(Listing<Service> currentServices, Listing<Check> currentChecks, Instant now)
       throws IOException {
     boolean isFull = !areRowsKnown || isFullDue(now);
-    Changes ofServices;
-    Changes ofChecks;
+    Changes serviceChanges;
+    Changes checkChanges;
     if (isFull) {
-      Table.SERVICES.check(rows);
-      Table.CHECKS.check(rows);
-      ofServices =
-          services.against(
-              Table.SERVICES.read(rows, options.node()), nowServices, now.toEpochMilli());
-      ofChecks =
-          checks.against(Table.CHECKS.read(rows, options.node()), nowChecks, now.toEpochMilli());
+      Table.SERVICES.validate(rows);
+      Table.CHECKS.validate(rows);
+      serviceChanges =
+          services.diffAgainstRows(
+              Table.SERVICES.read(rows, options.node()), currentServices, now.toEpochMilli());
+      checkChanges =
+          checks.diffAgainstRows(
+              Table.CHECKS.read(rows, options.node()), currentChecks, now.toEpochMilli());
     } else {
-      ofServices = services.since(nowServices, now.toEpochMilli());
-      ofChecks = checks.since(nowChecks, now.toEpochMilli());
+      serviceChanges = services.diff(currentServices, now.toEpochMilli());
+      checkChanges = checks.diff(currentChecks, now.toEpochMilli());
     }
-    transact(ofServices, ofChecks);
+    transact(serviceChanges, checkChanges);
     if (isFull) {
       comparedAt = now;
-      untilFull =
-          BETWEEN_FULL
+      fullComparisonDelay =
+          FULL_COMPARISON_INTERVAL
               .multipliedBy(3)
               .dividedBy(4)
-              .plusMillis(random.nextLong(BETWEEN_FULL.toMillis() / 2));
+              .plusMillis(random.nextLong(FULL_COMPARISON_INTERVAL.toMillis() / 2));
     }
   }
 
-  private void transact(Changes ofServices, Changes ofChecks) throws IOException {
-    var statements = new ArrayList<Statement>(ofServices.statements());
-    statements.addAll(ofChecks.statements());
+  private void transact(Changes serviceChanges, Changes checkChanges) throws IOException {
+    var statements = new ArrayList<Statement>(serviceChanges.statements());
+    statements.addAll(checkChanges.statements());
     if (!statements.isEmpty()) {
       areRowsKnown = false; // stays false if the transaction throws
       rows.transact(statements);
       LOG.log(
-          Level.INFO, "applied changes from Consul services={0} checks={1}", ofServices, ofChecks);
+          Level.INFO,
+          "applied changes from Consul services={0} checks={1}",
+          serviceChanges,
+          checkChanges);
     }
-    services.written(ofServices);
-    checks.written(ofChecks);
+    services.markCommitted(serviceChanges);
+    checks.markCommitted(checkChanges);
     areRowsKnown = true;
   }
 
   /// Returns whether a full comparison is due, which is also the case if the clock was set back.
   private boolean isFullDue(Instant now) {
     Duration since = Duration.between(comparedAt, now);
-    return since.isNegative() || since.compareTo(untilFull) >= 0;
+    return since.isNegative() || since.compareTo(fullComparisonDelay) >= 0;
   }
 
   /// Starts the watches and returns whether both are active. The host's name in Consul comes from
   /// its checks, so an agent without checks cannot be watched.
-  private boolean follow(Listing<Check> all, Instant now) {
+  private boolean startWatching(Listing<Check> all, Instant now) {
     String host =
         all.entries().values().stream()
             .map(Check::agent)
@@ -271,8 +280,8 @@ public final class ConsulSync implements AutoCloseable {
     if (host == null) {
       return false;
     }
-    boolean areServicesFollowed = agentServices.follow(host, now);
-    return agentChecks.follow(host, now) && areServicesFollowed;
+    boolean areServicesWatched = agentServices.startWatching(host, now);
+    return agentChecks.startWatching(host, now) && areServicesWatched;
   }
 
   @Override

@@ -33,34 +33,35 @@ final class FailingChecksPoller {
   }
 
   /// Updates the set of failing checks from the full list.
-  void learn(Listing<Check> all) {
-    failing = all.only(check -> !check.status().equals(PASSING)).ids();
+  void updateFailing(Listing<Check> all) {
+    failing = all.filter(check -> !check.status().equals(PASSING)).ids();
   }
 
   /// Returns the failing checks, plus the recovered ones unless there are too many.
   ///
   /// @throws IOException if a request fails
-  List<Check> ask() throws IOException, InterruptedException {
-    Listing<Check> now = ask("Status != `" + PASSING + "`");
-    var changed = new ArrayList<Check>(now.entries().values());
+  List<Check> fetch() throws IOException, InterruptedException {
+    Listing<Check> current = fetch("Status != `" + PASSING + "`");
+    var changed = new ArrayList<Check>(current.entries().values());
     var recovered = new LinkedHashSet<>(failing);
-    recovered.removeAll(now.ids());
+    recovered.removeAll(current.ids());
     // cannot be quoted in a filter
     recovered.removeIf(id -> id.indexOf('`') >= 0 || id.indexOf('\r') >= 0);
     if (!recovered.isEmpty() && recovered.size() <= RECOVERED_MAX) {
       changed.addAll(
-          ask(recovered.stream()
-                  .map(id -> "CheckID == `" + id + "`")
-                  .collect(Collectors.joining(" or ")))
+          fetch(
+                  recovered.stream()
+                      .map(id -> "CheckID == `" + id + "`")
+                      .collect(Collectors.joining(" or ")))
               .entries()
               .values());
     }
-    failing = now.ids();
+    failing = current.ids();
     return changed;
   }
 
-  private Listing<Check> ask(String filter) throws IOException, InterruptedException {
+  private Listing<Check> fetch(String filter) throws IOException, InterruptedException {
     return Listing.parse(
-        consul.await(consul.ask(PATH, Map.of("filter", filter), timeout)), Check::of);
+        consul.await(consul.get(PATH, Map.of("filter", filter), timeout)), Check::of);
   }
 }

@@ -28,8 +28,8 @@ final class Json {
     }
   }
 
-  static String written(Collection<String> texts) {
-    return written(
+  static String serialize(Collection<String> texts) {
+    return serialize(
         json -> {
           json.writeStartArray();
           texts.forEach(json::writeString);
@@ -37,8 +37,8 @@ final class Json {
         });
   }
 
-  static String written(Map<String, String> texts) {
-    return written(
+  static String serialize(Map<String, String> texts) {
+    return serialize(
         json -> {
           json.writeStartObject();
           texts.forEach(json::writeStringProperty);
@@ -50,7 +50,7 @@ final class Json {
     void writeTo(JsonGenerator json);
   }
 
-  private static String written(Content content) {
+  private static String serialize(Content content) {
     var text = new StringWriter();
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
       content.writeTo(json);
@@ -64,7 +64,7 @@ final class Json {
     return switch (json.get(name)) {
       case null -> List.of();
       case List<?> list -> list;
-      case Object other -> throw new Malformed(name, other);
+      case Object other -> throw new MalformedEntryException(name, other);
     };
   }
 
@@ -72,7 +72,7 @@ final class Json {
     return switch (json.get(name)) {
       case null -> Map.of();
       case Map<?, ?> map -> map;
-      case Object other -> throw new Malformed(name, other);
+      case Object other -> throw new MalformedEntryException(name, other);
     };
   }
 
@@ -85,6 +85,6 @@ final class Json {
     if (value instanceof String text) {
       return text;
     }
-    throw new Malformed(name, value);
+    throw new MalformedEntryException(name, value);
   }
 }

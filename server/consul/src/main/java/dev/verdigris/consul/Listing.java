@@ -18,8 +18,8 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
   /// @param entryParser creates an entry from its ID and JSON object, or throws
   ///     [MalformedEntryException]
   /// @throws IOException if the response is not a JSON object
-  static <E extends Entry> Listing<E> parse(byte[] json, BiFunction<String, Map<?, ?>, E> entry)
-      throws IOException {
+  static <E extends Entry> Listing<E> parse(
+      byte[] json, BiFunction<String, Map<?, ?>, E> entryParser) throws IOException {
     if (!(Json.parse(json) instanceof Map<?, ?> all)) {
       throw new IOException("the response from Consul is not a map of IDs to entries");
     }
@@ -29,32 +29,32 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
         (key, value) -> {
           String id = String.valueOf(key);
           try {
-            if (!(value instanceof Map<?, ?> one)) {
-              throw new Malformed("the entry", value);
+            if (!(value instanceof Map<?, ?> object)) {
+              throw new MalformedEntryException("the entry", value);
             }
-            entries.put(id, entry.apply(id, one));
-          } catch (Malformed problem) {
+            entries.put(id, entryParser.apply(id, object));
+          } catch (MalformedEntryException problem) {
             malformed.put(id, String.valueOf(problem.getMessage()));
           }
         });
     return new Listing<>(entries, malformed);
   }
 
-  Listing<E> only(Predicate<? super E> wanted) {
-    var some = new LinkedHashMap<>(entries);
-    some.values().removeIf(wanted.negate());
-    return new Listing<>(some, malformed);
+  Listing<E> filter(Predicate<? super E> predicate) {
+    var matching = new LinkedHashMap<>(entries);
+    matching.values().removeIf(predicate.negate());
+    return new Listing<>(matching, malformed);
   }
 
   /// Returns a copy with the given entries added or replaced.
   Listing<E> with(List<E> changed) {
     var all = new LinkedHashMap<>(entries);
-    var unread = new TreeMap<>(malformed);
+    var stillMalformed = new TreeMap<>(malformed);
     for (E entry : changed) {
       all.put(entry.id(), entry);
-      unread.remove(entry.id());
+      stillMalformed.remove(entry.id());
     }
-    return new Listing<>(all, unread);
+    return new Listing<>(all, stillMalformed);
   }
 
   /// Returns the IDs of all entries, including the malformed ones.

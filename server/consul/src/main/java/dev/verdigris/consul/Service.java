@@ -51,21 +51,21 @@ record Service(
     return switch (json.get("Port")) {
       case null -> 0;
       case Long port when port >= 0 && port <= PORT_MAX -> port.intValue();
-      case Object other -> throw new Malformed("Port", other);
+      case Object other -> throw new MalformedEntryException("Port", other);
     };
   }
 
   @Override
   public List<Object> values() {
-    return List.of(name, Json.written(tags), Json.written(meta), (long) port, address);
+    return List.of(name, Json.serialize(tags), Json.serialize(meta), (long) port, address);
   }
 
   @Override
   public long fingerprint() {
-    var print = new Fingerprint().text(id).text(name).number(tags.size(), Long.BYTES);
-    tags.forEach(print::text);
-    print.number(meta.size(), Long.BYTES);
-    meta.forEach((key, value) -> print.text(key).text(value));
-    return print.number(port, Short.BYTES).text(address).hash();
+    var fingerprint = new Fingerprint().text(id).text(name).number(tags.size(), Long.BYTES);
+    tags.forEach(fingerprint::text);
+    fingerprint.number(meta.size(), Long.BYTES);
+    meta.forEach((key, value) -> fingerprint.text(key).text(value));
+    return fingerprint.number(port, Short.BYTES).text(address).hash();
   }
 }

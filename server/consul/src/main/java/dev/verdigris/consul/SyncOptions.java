@@ -14,7 +14,7 @@ public record SyncOptions(String node, Set<String> services, Set<String> tags) {
     tags = Set.copyOf(tags);
   }
 
-  boolean wants(Service service) {
+  boolean selects(Service service) {
     return (services.isEmpty() || services.contains(service.name()))
         && (tags.isEmpty() || !Collections.disjoint(tags, service.tags()));
   }
@@ -23,9 +23,9 @@ public record SyncOptions(String node, Set<String> services, Set<String> tags) {
   /// are copied with the service.
   ///
   /// @param serviceIds the IDs of the selected services
-  boolean wants(Check check, Set<String> wanted) {
+  boolean selects(Check check, Set<String> serviceIds) {
     return services.isEmpty() && tags.isEmpty()
         || check.serviceId().isEmpty()
-        || wanted.contains(check.serviceId());
+        || serviceIds.contains(check.serviceId());
   }
 }

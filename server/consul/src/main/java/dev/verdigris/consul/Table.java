@@ -50,7 +50,7 @@ enum Table {
   ///
   /// @param isManaged false if another writer owns the row, that is, its `source` is not NULL
   /// @param values in the order of [Entry#values]; null for SQL NULL
-  record Row(boolean isOurs, List<@Nullable Object> values) {}
+  record Row(boolean isManaged, List<@Nullable Object> values) {}
 
   private final String table;
   private final List<Column> columns;
@@ -60,7 +60,7 @@ enum Table {
     this.table = table;
     this.columns = columns;
     String names = columns.stream().map(Column::name).collect(Collectors.joining(", "));
-    String sent =
+    String excludedColumns =
         columns.stream()
             .map(column -> "excluded." + column.name())
             .collect(Collectors.joining(", "));
@@ -74,13 +74,13 @@ enum Table {
             + ", ?) ON CONFLICT (node, id) DO UPDATE SET ("
             + names
             + ", updated_at) = ("
-            + sent
+            + excludedColumns
             + ", excluded.updated_at) WHERE "
             + table
             + ".source IS NULL AND ("
             + names
             + ") IS NOT ("
-            + sent
+            + excludedColumns
             + ")";
   }
 
@@ -116,7 +116,7 @@ enum Table {
   /// Verifies that the table has the required columns and primary key.
   ///
   /// @throws IOException if it does not; the message explains the fix
-  void check(Rows rows) throws IOException {
+  void validate(Rows rows) throws IOException {
     var types = new TreeMap<String, String>();
     var key = new ArrayList<String>();
     for (List<@Nullable Object> column :

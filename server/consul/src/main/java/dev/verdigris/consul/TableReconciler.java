@@ -13,16 +13,16 @@ import java.util.Set;
 /// retains only what is needed to detect a change.
 final class TableReconciler {
   /// The state of an entry when its row was last known to be correct.
-  private record Known(long fingerprint, String name) {
-    static Known of(Entry entry) {
-      return new Known(entry.fingerprint(), entry.name());
+  private record EntryState(long fingerprint, String name) {
+    static EntryState of(Entry entry) {
+      return new EntryState(entry.fingerprint(), entry.name());
     }
   }
 
   /// The statements to execute, and the known state after they commit.
   ///
   /// @param upserts the number of statements that write a row; the rest are deletes
-  record Changes(List<Statement> statements, int upserts, Map<String, Known> then) {
+  record Changes(List<Statement> statements, int upserts, Map<String, EntryState> nextState) {
     /// Formats the counts for the log.
     @Override
     public String toString() {
@@ -32,7 +32,7 @@ final class TableReconciler {
 
   private final Table table;
   private final String node;
-  private Map<String, Known> known = Map.of();
+  private Map<String, EntryState> known = Map.of();
 
   TableReconciler(Table table, String node) {
     this.table = table;
@@ -40,63 +40,63 @@ final class TableReconciler {
   }
 
   /// Computes the changes relative to the last committed state.
-  Changes since(Listing<?> listing, long nowMillis) {
+  Changes diff(Listing<?> listing, long nowMillis) {
     var changed = new ArrayList<Entry>();
-    var then = new HashMap<String, Known>();
+    var nextState = new HashMap<String, EntryState>();
     for (Entry entry : listing.entries().values()) {
-      Known now = Known.of(entry);
-      then.put(entry.id(), now);
-      if (!now.equals(known.get(entry.id()))) {
+      EntryState current = EntryState.of(entry);
+      nextState.put(entry.id(), current);
+      if (!current.equals(known.get(entry.id()))) {
         changed.add(entry);
       }
     }
-    return changes(changed, known.keySet(), listing, then, nowMillis);
+    return changes(changed, known.keySet(), listing, nextState, nowMillis);
   }
 
   /// Like [#diff], but for a subset of the entries. Other entries are not affected.
-  Changes someSince(Collection<? extends Entry> some, long nowMillis) {
+  Changes diffSubset(Collection<? extends Entry> subset, long nowMillis) {
     var statements = new ArrayList<Statement>();
-    var then = new HashMap<>(known);
-    for (Entry entry : some) {
-      Known now = Known.of(entry);
-      if (!now.equals(then.put(entry.id(), now))) {
+    var nextState = new HashMap<>(known);
+    for (Entry entry : subset) {
+      EntryState current = EntryState.of(entry);
+      if (!current.equals(nextState.put(entry.id(), current))) {
         statements.add(table.upsert(node, entry, nowMillis));
       }
     }
-    return new Changes(statements, statements.size(), then);
+    return new Changes(statements, statements.size(), nextState);
   }
 
   /// Computes the changes relative to the stored rows, regardless of who wrote them.
-  Changes against(Map<String, Row> rows, Listing<?> listing, long nowMillis) {
+  Changes diffAgainstRows(Map<String, Row> rows, Listing<?> listing, long nowMillis) {
     var changed = new ArrayList<Entry>();
-    var then = new HashMap<String, Known>();
+    var nextState = new HashMap<String, EntryState>();
     for (Entry entry : listing.entries().values()) {
-      then.put(entry.id(), Known.of(entry));
+      nextState.put(entry.id(), EntryState.of(entry));
       Row row = rows.get(entry.id());
-      if (row == null || row.isOurs() && !row.values().equals(entry.values())) {
+      if (row == null || row.isManaged() && !row.values().equals(entry.values())) {
         changed.add(entry);
       }
     }
-    List<String> ours =
+    List<String> managedIds =
         rows.entrySet().stream()
-            .filter(row -> row.getValue().isOurs())
+            .filter(row -> row.getValue().isManaged())
             .map(Map.Entry::getKey)
             .toList();
-    return changes(changed, Set.copyOf(ours), listing, then, nowMillis);
+    return changes(changed, Set.copyOf(managedIds), listing, nextState, nowMillis);
   }
 
   /// Builds the statements. The row of an entry that still exists in Consul but is malformed is
   /// left unchanged.
   private Changes changes(
       List<Entry> changed,
-      Set<String> held,
+      Set<String> existingIds,
       Listing<?> listing,
-      Map<String, Known> then,
+      Map<String, EntryState> nextState,
       long nowMillis) {
     var statements = new ArrayList<Statement>();
     changed.forEach(entry -> statements.add(table.upsert(node, entry, nowMillis)));
     Set<String> ids = listing.ids();
-    held.stream()
+    existingIds.stream()
         .filter(id -> !ids.contains(id))
         .sorted()
         .forEach(id -> statements.add(table.delete(node, id)));
@@ -105,16 +105,16 @@ final class TableReconciler {
         .keySet()
         .forEach(
             id -> {
-              Known before = known.get(id);
+              EntryState before = known.get(id);
               if (before != null) {
-                then.put(id, before);
+                nextState.put(id, before);
               }
             });
-    return new Changes(statements, changed.size(), then);
+    return new Changes(statements, changed.size(), nextState);
   }
 
   /// Must be called once the changes are durable.
-  void written(Changes changes) {
-    known = changes.then();
+  void markCommitted(Changes changes) {
+    known = changes.nextState();
   }
 }

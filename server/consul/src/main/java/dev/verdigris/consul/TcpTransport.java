@@ -31,26 +31,27 @@ final class TcpTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<Answer> get(String target, Map<String, String> headers) {
+  public CompletableFuture<ConsulResponse> get(String target, Map<String, String> headers) {
     HttpRequest.Builder request = HttpRequest.newBuilder(agent.resolve(target));
     headers.forEach(request::header);
     CompletableFuture<HttpResponse<byte[]>> sent =
         client.sendAsync(
-            request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
-    CompletableFuture<Answer> answer =
+            request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX));
+    CompletableFuture<ConsulResponse> result =
         sent.thenApply(
             response ->
-                new Answer(
+                new ConsulResponse(
                     response.statusCode(),
-                    Answer.index(response.headers().firstValue(Answer.INDEX_HEADER).orElse(null)),
+                    ConsulResponse.index(
+                        response.headers().firstValue(ConsulResponse.INDEX_HEADER).orElse(null)),
                     response.body()));
-    answer.whenComplete(
+    result.whenComplete(
         (_, failure) -> {
           if (failure != null) {
             sent.cancel(true);
           }
         });
-    return answer;
+    return result;
   }
 
   @Override

@@ -28,24 +28,25 @@ final class UnixTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<Answer> get(String target, Map<String, String> headers) {
-    var answer = new CompletableFuture<Answer>();
-    Thread asking =
+  public CompletableFuture<ConsulResponse> get(String target, Map<String, String> headers) {
+    var response = new CompletableFuture<ConsulResponse>();
+    Thread requestThread =
         Thread.ofVirtual()
             .name("consul-socket")
             .start(
                 () -> {
                   try {
-                    answer.complete(ask(target, headers));
+                    response.complete(send(target, headers));
                   } catch (IOException | RuntimeException failure) {
-                    answer.completeExceptionally(failure);
+                    response.completeExceptionally(failure);
                   }
                 });
-    answer.whenComplete((_, _) -> asking.interrupt()); // the interrupt closes the thread's channel
-    return answer;
+    response.whenComplete(
+        (_, _) -> requestThread.interrupt()); // the interrupt closes the thread's channel
+    return response;
   }
 
-  private Answer ask(String target, Map<String, String> headers) throws IOException {
+  private ConsulResponse send(String target, Map<String, String> headers) throws IOException {
     var request =
         new StringBuilder("GET ").append(target).append(" HTTP/1.0\r\nHost: localhost\r\n");
     headers.forEach(
@@ -62,7 +63,7 @@ final class UnixTransport implements Transport {
     }
   }
 
-  private static Answer read(InputStream in) throws IOException {
+  private static ConsulResponse read(InputStream in) throws IOException {
     String[] status = line(in).split(" ", 3);
     if (status.length < 2 || !status[1].matches("\\d{3}")) {
       throw new IOException("the response is not valid HTTP");
@@ -73,17 +74,18 @@ final class UnixTransport implements Transport {
       int colon = line.indexOf(':');
       String value = line.substring(colon + 1).strip();
       switch (line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT)) {
-        case Answer.INDEX_HEADER -> index = value;
-        case "content-length" -> length = Answer.index(value);
+        case ConsulResponse.INDEX_HEADER -> index = value;
+        case "content-length" -> length = ConsulResponse.index(value);
         default -> {}
       }
     }
-    return new Answer(Integer.parseInt(status[1]), Answer.index(index), body(in, length));
+    return new ConsulResponse(
+        Integer.parseInt(status[1]), ConsulResponse.index(index), body(in, length));
   }
 
   /// @param length the value of `Content-Length`; -1 if the header is absent
   private static byte[] body(InputStream in, long length) throws IOException {
-    byte[] body = in.readNBytes(ANSWER_BYTES_MAX);
+    byte[] body = in.readNBytes(RESPONSE_BYTES_MAX);
     if (length >= 0 && body.length != length) {
       throw new IOException("the response body has " + body.length + " bytes, expected " + length);
     }

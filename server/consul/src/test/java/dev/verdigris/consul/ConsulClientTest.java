@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConsulClientTest {
-  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final ConsulStandIn consul = new ConsulStandIn();
+  private final FakeConsul consul = new FakeConsul();
 
   @AfterEach
   void close() {
@@ -30,50 +30,52 @@ class ConsulClientTest {
   }
 
   @Test
-  void everyQuestionCarriesTokenNamespacePartitionAndDatacenter() throws Exception {
+  void requestsCarryTokenNamespacePartitionAndDatacenter() throws Exception {
     var scope = new ConsulClient.Scope("s3cret", "team a", "p1", "dc2");
-    try (var link = new ConsulClient(consul.address(), null, scope)) {
-      link.await(link.ask("agent/services", Map.of("index", "7"), SOON));
+    try (var client = new ConsulClient(consul.address(), null, scope)) {
+      client.await(client.get("agent/services", Map.of("index", "7"), TIMEOUT));
     }
-    assertThat(consul.asked())
+    assertThat(consul.requests())
         .containsExactly("/v1/agent/services?ns=team%20a&partition=p1&dc=dc2&index=7 s3cret");
     assertThat(scope.toString()).doesNotContain("s3cret");
   }
 
   @Test
-  void anAgentThatDoesNotAnswerIsGivenUp() {
+  void requestTimesOutWhenAgentDoesNotRespond() {
     consul.stall();
-    try (var link = new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE)) {
+    try (var client = new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE)) {
       assertThatThrownBy(
-              () -> link.await(link.ask("agent/services", Map.of(), Duration.ofMillis(20))))
+              () -> client.await(client.get("agent/services", Map.of(), Duration.ofMillis(20))))
           .isInstanceOf(IOException.class)
           .hasMessage("cannot reach Consul at " + consul.address() + ": the request timed out");
     }
   }
 
   @Test
-  void aSocketIsAsGoodAsAPort(@TempDir Path folder) throws Exception {
+  void unixSocketSupportsRequestsBlockingQueriesAndTimeouts(@TempDir Path directory)
+      throws Exception {
     consul.service("web-1", "web", 80);
     consul.check("up", "web-1", "passing", "");
-    Path socket = folder.resolve("consul.sock");
+    Path socket = directory.resolve("consul.sock");
     try (var _ = new Relay(socket, consul.address());
-        var link = new ConsulClient(ConsulClient.UNIX + socket, null, ConsulClient.Scope.NONE)) {
+        var client = new ConsulClient(ConsulClient.UNIX + socket, null, ConsulClient.Scope.NONE)) {
       assertThat(
-              Listing.parse(link.await(link.ask("agent/services", Map.of(), SOON)), Service::of)
+              Listing.parse(
+                      client.await(client.get("agent/services", Map.of(), TIMEOUT)), Service::of)
                   .entries())
           .containsOnlyKeys("web-1");
-      Answer health = link.ask("health/node/host1", Map.of(), SOON).get();
+      ConsulResponse health = client.get("health/node/host1", Map.of(), TIMEOUT).get();
       assertThat(health.index()).isPositive();
       var waiting =
-          link.ask(
+          client.get(
               "health/node/host1",
               Map.of("index", Long.toString(health.index()), "wait", "60s"),
-              SOON);
+              TIMEOUT);
       consul.check("up", "web-1", "critical", "");
       assertThat(waiting.get().index()).isGreaterThan(health.index());
       consul.stall();
       assertThatThrownBy(
-              () -> link.await(link.ask("agent/checks", Map.of(), Duration.ofMillis(20))))
+              () -> client.await(client.get("agent/checks", Map.of(), Duration.ofMillis(20))))
           .hasMessageContaining("the request timed out");
     }
   }
@@ -96,10 +98,10 @@ class ConsulClientTest {
     private void accept() {
       try {
         while (true) {
-          SocketChannel client = server.accept();
+          SocketChannel downstream = server.accept();
           SocketChannel consul = SocketChannel.open(port);
-          Thread.ofVirtual().start(() -> carry(client, consul));
-          Thread.ofVirtual().start(() -> carry(consul, client));
+          Thread.ofVirtual().start(() -> forward(downstream, consul));
+          Thread.ofVirtual().start(() -> forward(consul, downstream));
         }
       } catch (ClosedChannelException closed) {
         assertThat(closed).isInstanceOf(AsynchronousCloseException.class);
@@ -108,7 +110,7 @@ class ConsulClientTest {
       }
     }
 
-    private static void carry(SocketChannel from, SocketChannel to) {
+    private static void forward(SocketChannel from, SocketChannel to) {
       try (from;
           to) {
         Channels.newInputStream(from).transferTo(Channels.newOutputStream(to));

@@ -20,7 +20,7 @@ class ConsulSyncTest {
       "SELECT node, id, name, tags, meta, port, address, updated_at FROM consul_services";
   private static final String CHECKS = "SELECT id, status, output FROM consul_checks";
 
-  private final ConsulStandIn consul = new ConsulStandIn();
+  private final FakeConsul consul = new FakeConsul();
   private final SqliteRows rows = new SqliteRows();
   private Instant now = Instant.ofEpochMilli(1_700_000_000_000L);
   private ConsulSync sync = sync(ALL);
@@ -50,7 +50,7 @@ class ConsulSyncTest {
   }
 
   @Test
-  void servicesAndChecksOfTheAgentBecomeRowsOfThisNode() throws Exception {
+  void writesServicesAndChecksAsRowsOfThisNode() throws Exception {
     sync.once();
     assertThat(rows.show(SERVICES))
         .containsExactly(
@@ -66,7 +66,7 @@ class ConsulSyncTest {
   }
 
   @Test
-  void allThatHasChangedIsWrittenInOneTransactionAndNothingWhenNothingHas() throws Exception {
+  void writesChangesInOneTransactionAndNothingWhenUnchanged() throws Exception {
     sync.once();
     assertThat(rows.transactions()).isOne();
     sync.once();
@@ -81,7 +81,7 @@ class ConsulSyncTest {
   }
 
   @Test
-  void aRestartWritesNothingThatIsThere() throws Exception {
+  void restartDoesNotRewriteExistingRows() throws Exception {
     sync.once();
     try (ConsulSync next = sync(ALL)) {
       next.once();
@@ -90,7 +90,7 @@ class ConsulSyncTest {
   }
 
   @Test
-  void twoThatDoTheSameDoNotWriteAfterEachOther() throws Exception {
+  void secondSyncDoesNotRewriteIdenticalRows() throws Exception {
     sync.once();
     try (ConsulSync other = sync(ALL)) {
       other.once();
@@ -104,7 +104,7 @@ class ConsulSyncTest {
   }
 
   @Test
-  void rowsOfOthersAreNeitherWrittenNorDeleted() throws Exception {
+  void leavesRowsOfOtherSourcesAndNodesUnchanged() throws Exception {
     rows.exec(
         "INSERT INTO consul_services (node, id, name, source) VALUES"
             + " ('n1', 'web-1', 'theirs', 'nomad'), ('n1', 'more', 'theirs', 'nomad'),"
@@ -117,7 +117,7 @@ class ConsulSyncTest {
   }
 
   @Test
-  void whatConsulForgotWhileNobodyLookedIsDeletedAtTheStart() throws Exception {
+  void deletesStaleRowsAtStartup() throws Exception {
     rows.exec("INSERT INTO consul_services (node, id) VALUES ('n1', 'old')");
     rows.exec("INSERT INTO consul_checks (node, id) VALUES ('n1', 'old')");
     sync.once();
@@ -128,13 +128,13 @@ class ConsulSyncTest {
   }
 
   @Test
-  void oneMalformedCheckStaysAsItWasAndTheOthersAreWritten() throws Exception {
+  void skipsMalformedCheckAndWritesTheRest() throws Exception {
     sync.once();
-    consul.spoil("web-up", "Status", "dizzy");
+    consul.setCheckField("web-up", "Status", "dizzy");
     consul.check("disk", "", "critical", "full");
     sync.once();
     assertThat(rows.show(CHECKS)).containsExactly("disk|critical|full", "web-up|passing|ok");
-    consul.spoil("web-up", "Status", 7);
+    consul.setCheckField("web-up", "Status", 7);
     sync.once();
     consul.check("web-up", "web-1", "warning", "slow");
     sync.once();
@@ -142,89 +142,89 @@ class ConsulSyncTest {
   }
 
   @Test
-  void outputAloneIsWrittenByTheNextFullComparisonOnly() throws Exception {
+  void outputChangeWaitsForFullComparison() throws Exception {
     sync.once();
     consul.check("web-up", "web-1", "passing", "ok in 3 ms");
     sync.once();
     assertThat(rows.show(CHECKS)).contains("web-up|passing|ok");
-    now = now.plus(ConsulSync.BETWEEN_FULL.multipliedBy(2));
+    now = now.plus(ConsulSync.FULL_COMPARISON_INTERVAL.multipliedBy(2));
     sync.once();
     assertThat(rows.show(CHECKS)).contains("web-up|passing|ok in 3 ms");
   }
 
   @Test
-  void outputThatIsIncludedIsWrittenAtOnceAndLookedForEachSecond() throws Exception {
+  void hashedOutputIsPolledEverySecondAndWritten() throws Exception {
     String notes = "{\"hash_include\": [\"status\", \"output\"]}";
     consul.check("web-up", "web-1", "passing", "a", notes);
     sync.once();
     consul.check("web-up", "web-1", "passing", "b", notes);
-    now = now.plus(ConsulSync.UNWATCHED);
-    assertThat(sync.look()).isEqualTo(ConsulSync.UNWATCHED);
+    now = now.plus(ConsulSync.UNWATCHED_INTERVAL);
+    assertThat(sync.poll()).isEqualTo(ConsulSync.UNWATCHED_INTERVAL);
     assertThat(rows.show(CHECKS)).contains("web-up|passing|b");
   }
 
   @Test
-  void aFullComparisonMendsWhatSomebodyDidToTheRows() throws Exception {
+  void fullComparisonRepairsExternallyModifiedRows() throws Exception {
     sync.once();
     rows.exec("DELETE FROM consul_services WHERE id = 'web-1'");
     rows.exec("UPDATE consul_services SET port = 1");
-    now = now.plus(ConsulSync.BETWEEN_FULL.multipliedBy(2));
+    now = now.plus(ConsulSync.FULL_COMPARISON_INTERVAL.multipliedBy(2));
     sync.once();
     assertThat(rows.show("SELECT id, port FROM consul_services"))
         .containsExactly("db-1|5432", "web-1|80");
   }
 
   @Test
-  void rowsStayWhileConsulIsAwayAndItIsAskedLessAndLess() throws Exception {
+  void keepsRowsAndBacksOffWhileConsulIsUnreachable() throws Exception {
     sync.once();
     consul.stop();
-    now = now.plus(ConsulSync.WATCHED);
-    Duration first = sync.look();
+    now = now.plus(ConsulSync.WATCHED_INTERVAL);
+    Duration first = sync.poll();
     Duration last = first;
     for (int i = 0; i < 10; i++) {
-      last = sync.look();
+      last = sync.poll();
     }
-    assertThat(first).isLessThanOrEqualTo(ConsulSync.UNWATCHED);
+    assertThat(first).isLessThanOrEqualTo(ConsulSync.UNWATCHED_INTERVAL);
     assertThat(last).isBetween(ConsulSync.RETRY_MAX.dividedBy(2), ConsulSync.RETRY_MAX);
     assertThat(rows.show("SELECT count(*) FROM consul_services")).containsExactly("2");
     consul.start();
     consul.remove("db-1");
-    sync.look();
+    sync.poll();
     assertThat(rows.show("SELECT id FROM consul_services")).containsExactly("web-1");
   }
 
   @Test
-  void rowsStayWhenConsulRefusesOrAnswersNonsense() throws Exception {
+  void keepsRowsOnErrorOrInvalidResponse() throws Exception {
     sync.once();
-    consul.refuse("/v1/agent/checks", 403, "ACL not found");
+    consul.reject("/v1/agent/checks", 403, "ACL not found");
     assertThatThrownBy(sync::once)
         .isInstanceOf(IOException.class)
         .hasMessageContaining("HTTP status 403: ACL not found");
-    consul.refuse("/v1/agent/services", 200, "[]");
+    consul.reject("/v1/agent/services", 200, "[]");
     assertThatThrownBy(sync::once).hasMessageContaining("not a map");
-    consul.refuse("/v1/agent/services", 200, "{\"web-1\": {\"ID\"");
+    consul.reject("/v1/agent/services", 200, "{\"web-1\": {\"ID\"");
     assertThatThrownBy(sync::once).hasMessageContaining("not JSON");
     assertThat(rows.transactions()).isOne();
   }
 
   @Test
-  void afterATransactionOfUnknownEndTheRowsAreLookedAt() throws Exception {
-    rows.setAway(true);
+  void rereadsRowsAfterTransactionWithUnknownOutcome() throws Exception {
+    rows.setUnreachable(true);
     assertThatThrownBy(sync::once).hasMessage("the node is unreachable");
-    rows.setAway(false);
+    rows.setUnreachable(false);
     sync.once();
     consul.remove("db-1");
-    rows.setAway(true);
+    rows.setUnreachable(true);
     assertThatThrownBy(sync::once).hasMessage("the node is unreachable");
     rows.exec("DELETE FROM consul_services WHERE id = 'db-1'"); // the transaction did commit
-    rows.setAway(false);
+    rows.setUnreachable(false);
     int before = rows.transactions();
     sync.once();
     assertThat(rows.transactions()).isEqualTo(before);
   }
 
   @Test
-  void aTableThatIsMissingOrUnfitIsNamed() {
+  void reportsMissingOrIncompatibleTable() {
     rows.exec("ALTER TABLE consul_checks DROP COLUMN source");
     assertThatThrownBy(sync::once)
         .hasMessage("table consul_checks needs a column source of type TEXT");
@@ -239,12 +239,12 @@ class ConsulSyncTest {
   }
 
   @Test
-  void onlyWantedServicesAreTakenWithTheirChecksAndThoseOfTheHost() throws Exception {
+  void filterSelectsServicesWithTheirChecksAndNodeChecks() throws Exception {
     consul.service("web-2", "web", 81, "private");
     consul.check("web-2-up", "web-2", "passing", "");
     consul.check("db-up", "db-1", "passing", "");
-    try (ConsulSync some = sync(new SyncOptions("n1", Set.of("web"), Set.of("public", "x")))) {
-      some.once();
+    try (ConsulSync filtered = sync(new SyncOptions("n1", Set.of("web"), Set.of("public", "x")))) {
+      filtered.once();
     }
     assertThat(rows.show("SELECT id FROM consul_services")).containsExactly("web-1");
     assertThat(rows.show("SELECT id FROM consul_checks")).containsExactly("disk", "web-up");
@@ -252,70 +252,70 @@ class ConsulSyncTest {
 
   @Test
   @Timeout(60)
-  void aChangeIsNews() throws Exception {
-    assertThat(sync.look()).isEqualTo(ConsulSync.UNWATCHED); // the index is not known yet
-    while (!sync.look().equals(ConsulSync.WATCHED)) {
-      sync.awaitNews(Duration.ofMinutes(1));
+  void blockingQueryDetectsChanges() throws Exception {
+    assertThat(sync.poll()).isEqualTo(ConsulSync.UNWATCHED_INTERVAL); // the index is not known yet
+    while (!sync.poll().equals(ConsulSync.WATCHED_INTERVAL)) {
+      sync.awaitChange(Duration.ofMinutes(1));
     }
     consul.check("web-up", "web-1", "critical", "refused");
-    lookUntilThereIs("SELECT 1 FROM consul_checks WHERE status = 'critical'");
+    pollUntilRowExists("SELECT 1 FROM consul_checks WHERE status = 'critical'");
     consul.service("new", "new", 1);
-    lookUntilThereIs("SELECT 1 FROM consul_services WHERE id = 'new'");
-    assertThat(consul.asked())
+    pollUntilRowExists("SELECT 1 FROM consul_services WHERE id = 'new'");
+    assertThat(consul.requests())
         .anyMatch(
-            asked -> asked.matches("/v1/health/node/host1\\?filter=[^&]+&index=\\d+&wait=60s"));
+            request -> request.matches("/v1/health/node/host1\\?filter=[^&]+&index=\\d+&wait=60s"));
   }
 
   /// The clock is frozen, so only a reported change causes a request to the agent.
-  private void lookUntilThereIs(String row) throws Exception {
+  private void pollUntilRowExists(String row) throws Exception {
     while (rows.show(row).isEmpty()) {
-      sync.awaitNews(Duration.ofMinutes(1));
-      sync.look();
+      sync.awaitChange(Duration.ofMinutes(1));
+      sync.poll();
     }
   }
 
   @Test
   @Timeout(60)
-  void aNewStatusIsTakenWithoutAllThatHaveNone() throws Exception {
-    while (!sync.look().equals(ConsulSync.WATCHED)) {
-      sync.awaitNews(Duration.ofMinutes(1));
+  void statusChangeIsWrittenWithoutFetchingFullLists() throws Exception {
+    while (!sync.poll().equals(ConsulSync.WATCHED_INTERVAL)) {
+      sync.awaitChange(Duration.ofMinutes(1));
     }
-    consul.asked().clear();
+    consul.requests().clear();
     for (String status : List.of("critical", "warning", "passing")) {
       consul.check("web-up", "web-1", status, "new");
-      lookUntilThereIs(
+      pollUntilRowExists(
           "SELECT 1 FROM consul_checks WHERE id = 'web-up' AND status = '" + status + "'");
     }
-    assertThat(consul.asked()).doesNotContain("/v1/agent/services", "/v1/agent/checks");
-    now = now.plus(AgentList.AMENDED_AGE_MAX);
-    sync.look();
-    assertThat(consul.asked()).contains("/v1/agent/checks");
+    assertThat(consul.requests()).doesNotContain("/v1/agent/services", "/v1/agent/checks");
+    now = now.plus(CachedAgentList.PATCHED_AGE_MAX);
+    sync.poll();
+    assertThat(consul.requests()).contains("/v1/agent/checks");
   }
 
   @Test
   @Timeout(60)
-  void whatIsNewOrGoneBesideANewStatusIsTakenSoon() throws Exception {
-    while (!sync.look().equals(ConsulSync.WATCHED)) {
-      sync.awaitNews(Duration.ofMinutes(1));
+  void checkAddedAlongsideStatusChangeIsWrittenSoon() throws Exception {
+    while (!sync.poll().equals(ConsulSync.WATCHED_INTERVAL)) {
+      sync.awaitChange(Duration.ofMinutes(1));
     }
     consul.check("web-up", "web-1", "critical", "refused");
     consul.check("more", "web-1", "passing", "");
-    lookUntilThereIs("SELECT 1 FROM consul_checks WHERE status = 'critical'");
-    now = now.plus(AgentList.AMENDED_AGE_MAX);
-    sync.look();
+    pollUntilRowExists("SELECT 1 FROM consul_checks WHERE status = 'critical'");
+    now = now.plus(CachedAgentList.PATCHED_AGE_MAX);
+    sync.poll();
     assertThat(rows.show(CHECKS)).contains("more|passing|", "web-up|critical|refused");
   }
 
   @Test
-  void withoutACatalogTheAgentIsAskedEachSecond() throws Exception {
-    consul.refuse("/v1/catalog", 403, "Permission denied");
-    sync.look();
-    sync.awaitNews(Duration.ofMinutes(1));
+  void pollsEverySecondWithoutCatalogAccess() throws Exception {
+    consul.reject("/v1/catalog", 403, "Permission denied");
+    sync.poll();
+    sync.awaitChange(Duration.ofMinutes(1));
     for (int i = 0; i < 20; i++) {
-      assertThat(sync.look()).isEqualTo(ConsulSync.UNWATCHED);
+      assertThat(sync.poll()).isEqualTo(ConsulSync.UNWATCHED_INTERVAL);
     }
-    assertThat(consul.asked())
-        .filteredOn(asked -> asked.startsWith("/v1/catalog"))
+    assertThat(consul.requests())
+        .filteredOn(request -> request.startsWith("/v1/catalog"))
         .hasSizeLessThanOrEqualTo(1);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FingerprintTest {
   @Test
-  void textHashesToTheValueThatSeaHashPublishes() {
+  void seaHashMatchesPublishedTestVector() {
     byte[] text = "to be or not to be".getBytes(StandardCharsets.UTF_8);
     assertThat(SeaHash.of(text)).isEqualTo(1_988_685_042_348_123_509L);
   }
@@ -25,7 +25,7 @@ class FingerprintTest {
     "service-id, service-name, '', 123, 1337, 127.0.0.1, cb63ab8803927f8c",
     "web, web, a b, '', 80, '', 7978c6fa39303887",
   })
-  void aServiceHasTheFingerprintThatCorrosionGivesIt(
+  void serviceFingerprintMatchesCorrosion(
       String id,
       String name,
       String tags,
@@ -45,7 +45,7 @@ class FingerprintTest {
   }
 
   @Test
-  void aCheckHasTheFingerprintThatCorrosionGivesIt() {
+  void checkFingerprintMatchesCorrosion() {
     assertThat(HexFormat.of().toHexDigits(check("passing", "ok", "").fingerprint()))
         .isEqualTo("99b2e059ff9fa1a2");
   }
@@ -63,7 +63,7 @@ class FingerprintTest {
         "{\"hash_include\": [\"mood\"]}|true|false",
         "{\"hash_include\"|true|false",
       })
-  void theNotesOfACheckSayWhatCountsAsAChange(String notes, boolean status, boolean output) {
+  void checkNotesSelectHashedFields(String notes, boolean status, boolean output) {
     long before = check("passing", "ok", notes).fingerprint();
     assertThat(check("critical", "ok", notes).fingerprint() != before).isEqualTo(status);
     assertThat(check("passing", "slow", notes).fingerprint() != before).isEqualTo(output);

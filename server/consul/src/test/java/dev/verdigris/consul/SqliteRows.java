@@ -28,7 +28,7 @@ final class SqliteRows implements Rows, AutoCloseable {
 
   private final Connection database = Connection.openMemory();
   private int transactions;
-  private boolean isAway;
+  private boolean isUnreachable;
 
   SqliteRows() {
     database.exec(SCHEMA);
@@ -40,8 +40,8 @@ final class SqliteRows implements Rows, AutoCloseable {
   }
 
   /// Simulates an unreachable node, for which the outcome of a transaction is unknown.
-  void setAway(boolean away) {
-    isAway = away;
+  void setUnreachable(boolean unreachable) {
+    isUnreachable = unreachable;
   }
 
   void exec(String sql) {
@@ -57,7 +57,7 @@ final class SqliteRows implements Rows, AutoCloseable {
 
   @Override
   public List<List<@Nullable Object>> query(Statement query) throws IOException {
-    try (var statement = bound(query)) {
+    try (var statement = prepareAndBind(query)) {
       var rows = new ArrayList<List<@Nullable Object>>();
       while (statement.step()) {
         var row = new ArrayList<@Nullable Object>();
@@ -80,25 +80,25 @@ final class SqliteRows implements Rows, AutoCloseable {
   @Override
   public void transact(List<Statement> statements) throws IOException {
     transactions++;
-    if (isAway) {
+    if (isUnreachable) {
       throw new IOException("the node is unreachable");
     }
     database.exec("BEGIN");
     for (Statement each : statements) {
-      try (var statement = bound(each)) {
+      try (var statement = prepareAndBind(each)) {
         statement.run();
       }
     }
     database.exec("COMMIT");
   }
 
-  private dev.verdigris.sqlite.Statement bound(Statement sent) {
-    dev.verdigris.sqlite.Statement statement = database.prepare(sent.sql());
-    for (int i = 0; i < sent.params().size(); i++) {
-      if (sent.params().get(i) instanceof Long number) {
+  private dev.verdigris.sqlite.Statement prepareAndBind(Statement request) {
+    dev.verdigris.sqlite.Statement statement = database.prepare(request.sql());
+    for (int i = 0; i < request.params().size(); i++) {
+      if (request.params().get(i) instanceof Long number) {
         statement.bindLong(i + 1, number);
       } else {
-        statement.bindText(i + 1, (String) sent.params().get(i));
+        statement.bindText(i + 1, (String) request.params().get(i));
       }
     }
     return statement;

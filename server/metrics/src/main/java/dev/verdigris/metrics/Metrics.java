@@ -33,18 +33,18 @@ public final class Metrics implements AutoCloseable {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics collections = new JvmGcMetrics();
+  private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
   private final Timings timings = new Timings(registry);
 
   /// Counters whose names do not end in `_total`, like most of Corrosion's. Micrometer would append
   /// that suffix, so they are registered as gauges and their type is corrected in the output.
-  private final Set<String> plainCounters = new HashSet<>();
+  private final Set<String> unsuffixedCounters = new HashSet<>();
 
-  private @Nullable MetricsSnapshot figures; // guarded by this
+  private @Nullable MetricsSnapshot snapshot; // guarded by this
 
   /// @param version the Verdigris version
   public Metrics(String version) {
-    registry.config().namingConvention(new Names());
+    registry.config().namingConvention(new NamingConvention());
     Gauge.builder("corro_build_info", () -> 1)
         .tag("version", version)
         .description("Always 1; the `version` label is the running version.")
@@ -55,12 +55,12 @@ public final class Metrics implements AutoCloseable {
     new ProcessorMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-    collections.bindTo(registry);
+    gcMetrics.bindTo(registry);
   }
 
   /// Exports Verdigris metric names unchanged. Micrometer's built-in metrics follow its naming
   /// convention.
-  private static final class Names extends PrometheusNamingConvention {
+  private static final class NamingConvention extends PrometheusNamingConvention {
     @Override
     public String name(String name, Meter.Type type, @Nullable String unit) {
       return name.startsWith("corro_") || name.startsWith("verdigris_")
@@ -84,27 +84,27 @@ public final class Metrics implements AutoCloseable {
             _ -> metric.value().getAsDouble()));
   }
 
-  private void register(PolledMetric reading) {
-    boolean isCounter = reading.kind() == Metric.Kind.COUNTER;
-    ToDoubleFunction<Metrics> value = metrics -> reading.value().applyAsDouble(metrics.figures());
-    if (isCounter && reading.name().endsWith("_total")) {
-      FunctionCounter.builder(reading.name(), this, value)
-          .tags(reading.labels())
-          .description(reading.help())
+  private void register(PolledMetric metric) {
+    boolean isCounter = metric.kind() == Metric.Kind.COUNTER;
+    ToDoubleFunction<Metrics> value = metrics -> metric.value().applyAsDouble(metrics.snapshot());
+    if (isCounter && metric.name().endsWith("_total")) {
+      FunctionCounter.builder(metric.name(), this, value)
+          .tags(metric.labels())
+          .description(metric.help())
           .register(registry);
       return;
     }
     if (isCounter) {
-      plainCounters.add(reading.name());
+      unsuffixedCounters.add(metric.name());
     }
-    Gauge.builder(reading.name(), this, value)
-        .tags(reading.labels())
-        .description(reading.help())
+    Gauge.builder(metric.name(), this, value)
+        .tags(metric.labels())
+        .description(metric.help())
         .register(registry);
   }
 
-  private synchronized MetricsSnapshot figures() {
-    return Objects.requireNonNull(figures);
+  private synchronized MetricsSnapshot snapshot() {
+    return Objects.requireNonNull(snapshot);
   }
 
   /// Returns the recorder for durations.
@@ -114,19 +114,19 @@ public final class Metrics implements AutoCloseable {
 
   /// Returns all metrics in the Prometheus text format.
   synchronized String text(MetricsSnapshot now) {
-    figures = now;
-    return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::type);
+    snapshot = now;
+    return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::correctTypeLine);
   }
 
-  private String type(MatchResult line) {
-    return plainCounters.contains(line.group(1))
+  private String correctTypeLine(MatchResult line) {
+    return unsuffixedCounters.contains(line.group(1))
         ? "# TYPE " + line.group(1) + " counter"
         : line.group();
   }
 
   @Override
   public void close() {
-    collections.close();
+    gcMetrics.close();
     registry.close();
   }
 }

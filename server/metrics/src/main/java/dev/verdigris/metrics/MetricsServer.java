@@ -25,30 +25,30 @@ public final class MetricsServer implements AutoCloseable {
   static final int CONNECTIONS_MAX = 32;
 
   /// The time allowed to receive a request and to produce its response.
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private static final int BODY_BYTES_MAX = 4 * 1024;
 
   private final EventLoopGroup eventLoop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("metrics", true), NioIoHandler.newFactory());
-  private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
+  private final Semaphore connectionPermits = new Semaphore(CONNECTIONS_MAX);
   private final Metrics metrics;
-  private final MetricsSnapshot.Source figures;
+  private final MetricsSnapshot.Source source;
   private final Channel listener;
 
   /// @param source called for each scrape
   /// @throws IOException if the address cannot be bound
-  public MetricsServer(InetSocketAddress address, Metrics metrics, MetricsSnapshot.Source figures)
+  public MetricsServer(InetSocketAddress address, Metrics metrics, MetricsSnapshot.Source source)
       throws IOException {
     this.metrics = metrics;
-    this.figures = figures;
+    this.source = source;
     ChannelFuture bound =
         new ServerBootstrap()
             .group(eventLoop)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .childHandler(new Setup())
+            .childHandler(new ConnectionInitializer())
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -60,21 +60,21 @@ public final class MetricsServer implements AutoCloseable {
     listener = bound.channel();
   }
 
-  private final class Setup extends ChannelInitializer<Channel> {
+  private final class ConnectionInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel connection) {
-      if (!places.tryAcquire()) {
+      if (!connectionPermits.tryAcquire()) {
         var _ = connection.close();
         return;
       }
-      connection.closeFuture().addListener(_ -> places.release());
+      connection.closeFuture().addListener(_ -> connectionPermits.release());
       connection
           .pipeline()
           .addLast(
-              new ReadTimeoutHandler(PATIENCE_SECONDS),
+              new ReadTimeoutHandler(TIMEOUT_SECONDS),
               new HttpServerCodec(),
               new HttpObjectAggregator(BODY_BYTES_MAX, true),
-              new Scrape(metrics, figures));
+              new ScrapeHandler(metrics, source));
     }
   }
 

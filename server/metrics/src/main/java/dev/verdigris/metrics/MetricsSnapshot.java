@@ -22,7 +22,7 @@ public record MetricsSnapshot(
     StoreStats store,
     TransportStats transport,
     List<LiveInfo> live,
-    Edges edges,
+    IoStats io,
     long conflicts) {
   public MetricsSnapshot {
     live = List.copyOf(live);
@@ -42,7 +42,8 @@ public record MetricsSnapshot(
   /// @param freePages the number of unused pages in the database file
   /// @param inboxDropped peer messages that were dropped before the node processed them
   /// @param commitsSkipped local commits that were not broadcast and are replicated by sync instead
-  public record Edges(long databaseBytes, long freePages, long inboxDropped, long commitsSkipped) {}
+  public record IoStats(
+      long databaseBytes, long freePages, long inboxDropped, long commitsSkipped) {}
 
   /// Supplies snapshots.
   @FunctionalInterface

@@ -47,7 +47,7 @@ final class PolledMetrics {
         counter(
             "corro_agent_changes_dropped",
             "Received messages dropped because a queue was full; sync recovers their changes.",
-            f -> f.node().intake().dropped() + f.edges().inboxDropped()),
+            f -> f.node().intake().dropped() + f.io().inboxDropped()),
         counter(
             "verdigris_changes_batches_failed_total",
             "Batches of changesets whose entire transaction failed.",
@@ -60,7 +60,7 @@ final class PolledMetrics {
             "corro_broadcast_dropped",
             "Changesets not broadcast or relayed because a queue was full; sync delivers them"
                 + " instead.",
-            f -> f.node().broadcast().dropped() + f.edges().commitsSkipped()),
+            f -> f.node().broadcast().dropped() + f.io().commitsSkipped()),
         gauge(
             "corro_broadcast_pending_count",
             "Changesets that are waiting to be broadcast.",
@@ -268,11 +268,11 @@ final class PolledMetrics {
             "verdigris_conflicts",
             "Rows with an unresolved `UNIQUE` or foreign key conflict.",
             MetricsSnapshot::conflicts),
-        gauge("corro_db_size", "Size of the database file.", f -> f.edges().databaseBytes()),
+        gauge("corro_db_size", "Size of the database file.", f -> f.io().databaseBytes()),
         gauge(
             "corro_db_freelist_count",
             "Unused pages in the database file that are available for reuse.",
-            f -> f.edges().freePages()),
+            f -> f.io().freePages()),
         gauge(
             "corro_db_wal_size",
             "Bytes of the write-ahead log that are in use.",

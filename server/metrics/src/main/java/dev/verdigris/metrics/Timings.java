@@ -11,7 +11,7 @@ import java.util.stream.DoubleStream;
 public final class Timings {
   /// Corrosion's histogram bucket bounds in seconds, plus smaller ones, because most writes finish
   /// below Corrosion's lowest bound.
-  private static final Duration[] LIMITS =
+  private static final Duration[] BUCKET_BOUNDS =
       DoubleStream.of(
               .0001, .00025, .0005, .001, .005, .025, .05, .1, .2, 1, 2, 3, 4, 5, 10, 30, 60)
           .mapToObj(seconds -> Duration.ofNanos(Math.round(seconds * 1e9)))
@@ -61,46 +61,46 @@ public final class Timings {
     return Timer.builder(name)
         .description(help)
         .tags(labels)
-        .serviceLevelObjectives(LIMITS)
+        .serviceLevelObjectives(BUCKET_BOUNDS)
         .register(registry);
   }
 
   /// Records a completed client query.
-  public void queried(long nanos, boolean succeeded) {
+  public void recordQuery(long nanos, boolean succeeded) {
     (succeeded ? queries : failedQueries).record(nanos, TimeUnit.NANOSECONDS);
   }
 
   /// Records a completed client transaction request.
-  public void transacted(long nanos, boolean committed) {
+  public void recordTransaction(long nanos, boolean committed) {
     transactions.increment();
     if (committed) {
-      committed(nanos);
+      recordCommit(nanos);
     }
   }
 
   /// Records a client transaction that is durable.
-  public void committed(long nanos) {
+  public void recordCommit(long nanos) {
     local.record(nanos, TimeUnit.NANOSECONDS);
   }
 
   /// Records a PostgreSQL login.
-  public void sessionBegan() {
+  public void recordLogin() {
     sessions.increment();
   }
 
   /// Records the end of a logged-in PostgreSQL session.
-  public void sessionEnded() {
+  public void recordLogout() {
     sessionsEnded.increment();
   }
 
   /// Records the time taken to apply a batch of remote changesets.
-  public void merged(long nanos) {
+  public void recordMerge(long nanos) {
     remote.record(nanos, TimeUnit.NANOSECONDS);
   }
 
   /// Records the time from a change's commit on its origin node to its commit on this node.
-  public void lagged(Duration by) {
-    lag.record(by);
+  public void recordLag(Duration duration) {
+    lag.record(duration);
   }
 
   long queryCount() {

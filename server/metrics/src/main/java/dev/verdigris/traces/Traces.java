@@ -83,13 +83,13 @@ public final class Traces implements AutoCloseable {
   /// @throws IllegalArgumentException if the environment variables are invalid
   public Traces(@Nullable URI collector, ActorId self, String version) {
     this.self = self;
-    LibraryLog.take();
+    SdkLogHandler.install();
     try {
       sdk =
           AutoConfiguredOpenTelemetrySdk.builder()
               .disableShutdownHook()
               .addPropertiesSupplier(() -> DEFAULTS)
-              .addPropertiesCustomizer(variables -> fixed(collector, variables))
+              .addPropertiesCustomizer(variables -> enforcedProperties(collector, variables))
               .addResourceCustomizer(
                   (given, _) ->
                       Resource.create(
@@ -99,11 +99,13 @@ public final class Traces implements AutoCloseable {
                                   stringKey("service.instance.id"),
                                   self.toString()))
                           .merge(given))
-              .addTracerProviderCustomizer((tracers, _) -> tracers.setIdGenerator(new Ids()))
+              .addTracerProviderCustomizer(
+                  (tracers, _) -> tracers.setIdGenerator(new SpanIdGenerator()))
               .build()
               .getOpenTelemetrySdk();
-    } catch (ConfigurationException wrong) {
-      throw new IllegalArgumentException("telemetry.open-telemetry: " + wrong.getMessage(), wrong);
+    } catch (ConfigurationException invalid) {
+      throw new IllegalArgumentException(
+          "telemetry.open-telemetry: " + invalid.getMessage(), invalid);
     }
     sampler = sdk.getSdkTracerProvider().getSampler();
     tracer = sdk.getTracer("verdigris", version);
@@ -111,7 +113,8 @@ public final class Traces implements AutoCloseable {
 
   /// Returns the properties that cannot be overridden: only traces are exported, and only over
   /// HTTP.
-  private static Map<String, String> fixed(@Nullable URI collector, ConfigProperties variables) {
+  private static Map<String, String> enforcedProperties(
+      @Nullable URI collector, ConfigProperties variables) {
     var properties =
         new HashMap<>(
             Map.of(
@@ -123,13 +126,14 @@ public final class Traces implements AutoCloseable {
                 "http/protobuf",
                 "otel.exporter.otlp.traces.protocol",
                 "http/protobuf"));
-    String all = collector == null ? variables.getString(ENDPOINT) : collector.toString();
-    if (all != null) {
-      properties.put(ENDPOINT, overHttp(all, ""));
+    String generalEndpoint =
+        collector == null ? variables.getString(ENDPOINT) : collector.toString();
+    if (generalEndpoint != null) {
+      properties.put(ENDPOINT, overHttp(generalEndpoint, ""));
     }
-    String ofTraces = variables.getString(TRACES_ENDPOINT);
-    if (ofTraces != null) {
-      properties.put(TRACES_ENDPOINT, overHttp(ofTraces, "/v1/traces"));
+    String tracesEndpoint = variables.getString(TRACES_ENDPOINT);
+    if (tracesEndpoint != null) {
+      properties.put(TRACES_ENDPOINT, overHttp(tracesEndpoint, "/v1/traces"));
     }
     return properties;
   }
@@ -149,14 +153,14 @@ public final class Traces implements AutoCloseable {
   ///
   /// @param traceparent the unvalidated header value; null if the client sent none
   /// @param nanos the time since the request arrived
-  public void committed(DbVersion version, @Nullable String traceparent, long nanos) {
+  public void recordCommit(DbVersion version, @Nullable String traceparent, long nanos) {
     Instant now = Instant.now();
-    Instant asked = now.minusNanos(nanos);
+    Instant startedAt = now.minusNanos(nanos);
     Context client =
         W3CTraceContextPropagator.getInstance().extract(Context.root(), traceparent, TRACEPARENT);
-    SpanBuilder first = tracer.spanBuilder(WRITE).setNoParent().setSpanKind(SpanKind.SERVER);
+    SpanBuilder root = tracer.spanBuilder(WRITE).setNoParent().setSpanKind(SpanKind.SERVER);
     if (Span.fromContext(client).getSpanContext().isValid()) {
-      Span ofClient =
+      Span clientSpan =
           start(
               tracer
                   .spanBuilder(WRITE)
@@ -165,28 +169,28 @@ public final class Traces implements AutoCloseable {
                   .addLink(VersionContext.of(self, version)),
               self,
               version,
-              asked);
-      ofClient.end(now);
-      first = tracer.spanBuilder("commit").setNoParent().addLink(ofClient.getSpanContext());
+              startedAt);
+      clientSpan.end(now);
+      root = tracer.spanBuilder("commit").setNoParent().addLink(clientSpan.getSpanContext());
     }
-    begin(first, version, asked, now);
+    recordRootSpan(root, version, startedAt, now);
   }
 
   /// Records the commit of a PostgreSQL transaction, which starts the version's trace.
   ///
   /// @param nanos the duration of the commit
-  public void committed(DbVersion version, long nanos) {
+  public void recordCommit(DbVersion version, long nanos) {
     Instant now = Instant.now();
-    begin(
+    recordRootSpan(
         tracer.spanBuilder(POSTGRES_WRITE).setNoParent().setSpanKind(SpanKind.SERVER),
         version,
         now.minusNanos(nanos),
         now);
   }
 
-  private void begin(SpanBuilder first, DbVersion version, Instant asked, Instant now) {
-    ScopedValue.where(Ids.GIVEN, VersionContext.of(self, version))
-        .call(() -> start(first, self, version, asked))
+  private void recordRootSpan(SpanBuilder root, DbVersion version, Instant startedAt, Instant now) {
+    ScopedValue.where(SpanIdGenerator.PREDETERMINED, VersionContext.of(self, version))
+        .call(() -> start(root, self, version, startedAt))
         .end(now);
   }
 
@@ -194,18 +198,18 @@ public final class Traces implements AutoCloseable {
   ///
   /// @param age the time since the version was committed on its origin node
   /// @param nanos the time since the version was submitted to the writer
-  public void merged(ActorId actor, DbVersion version, Duration age, long nanos) {
+  public void recordMerge(ActorId actor, DbVersion version, Duration age, long nanos) {
     if (age.compareTo(MERGE_AGE_MAX) > 0) {
       return;
     }
-    SpanContext first = VersionContext.of(actor, version);
+    SpanContext root = VersionContext.of(actor, version);
     // Reproduces the origin node's sampling decision, provided that both use the same sampling
     // ratio.
     SamplingDecision decision =
         sampler
             .shouldSample(
                 Context.root(),
-                first.getTraceId(),
+                root.getTraceId(),
                 WRITE,
                 SpanKind.SERVER,
                 Attributes.empty(),
@@ -218,7 +222,7 @@ public final class Traces implements AutoCloseable {
     start(
             tracer
                 .spanBuilder(MERGE)
-                .setParent(Context.root().with(Span.wrap(first)))
+                .setParent(Context.root().with(Span.wrap(root)))
                 .setSpanKind(SpanKind.CONSUMER),
             actor,
             version,

@@ -36,29 +36,29 @@ class MetricsServerTest {
     return new Socket(server.address().getAddress(), server.address().getPort());
   }
 
-  private static String ask(Socket socket, String request) throws IOException {
+  private static String send(Socket socket, String request) throws IOException {
     socket.getOutputStream().write(request.getBytes(US_ASCII));
     return new String(socket.getInputStream().readAllBytes(), US_ASCII);
   }
 
   @Test
-  void aNodeThatIsStoppingHasNoMetricsAndSaysSo() throws IOException {
+  void returns503WhileNodeIsStopping() throws IOException {
     try (Socket socket = connect()) {
-      assertThat(ask(socket, "GET /metrics HTTP/1.1\r\n\r\n"))
+      assertThat(send(socket, "GET /metrics HTTP/1.1\r\n\r\n"))
           .startsWith("HTTP/1.1 503")
           .endsWith("the node is stopping\n");
     }
   }
 
   @Test
-  void whatIsNoRequestIsRefused() throws IOException {
+  void rejectsMalformedRequest() throws IOException {
     try (Socket socket = connect()) {
-      assertThat(ask(socket, "what\r\n\r\n")).startsWith("HTTP/1.1 400");
+      assertThat(send(socket, "what\r\n\r\n")).startsWith("HTTP/1.1 400");
     }
   }
 
   @Test
-  void connectionsBeyondTheLimitAreClosedAndTheOthersServed() throws IOException {
+  void closesConnectionsBeyondLimitAndServesTheRest() throws IOException {
     var open = new ArrayList<Socket>();
     try {
       for (int i = 0; i < MetricsServer.CONNECTIONS_MAX; i++) {
@@ -67,7 +67,7 @@ class MetricsServerTest {
       try (Socket oneMore = connect()) {
         assertThat(oneMore.getInputStream().read()).isEqualTo(-1);
       }
-      assertThat(ask(open.getFirst(), "GET /health HTTP/1.1\r\n\r\n")).endsWith("OK");
+      assertThat(send(open.getFirst(), "GET /health HTTP/1.1\r\n\r\n")).endsWith("OK");
     } finally {
       for (Socket each : open) {
         each.close();
@@ -76,7 +76,7 @@ class MetricsServerTest {
   }
 
   @Test
-  void anAddressThatIsTakenIsNamed() {
+  void bindFailureReportsAddress() {
     assertThatThrownBy(() -> new MetricsServer(server.address(), metrics, () -> null))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen for Prometheus on " + server.address());

@@ -39,7 +39,7 @@ class TracesTest {
   private HttpServer collector;
 
   @BeforeEach
-  void keepHalf() throws IOException {
+  void startCollectorAndSampleHalf() throws IOException {
     System.setProperty("otel.traces.sampler", "parentbased_traceidratio");
     System.setProperty("otel.traces.sampler.arg", "0.5");
     collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -73,10 +73,10 @@ class TracesTest {
   }
 
   @Test
-  void spansNameTheNodeTheyAreOf() {
+  void spansCarryActorIdAsServiceInstance() {
     try (var traces = new Traces(address(), OTHER, "1")) {
       for (int version = 1; version <= WRITES; version++) {
-        traces.merged(new ActorId(1, 2), new DbVersion(version), Duration.ZERO, 1_000);
+        traces.recordMerge(new ActorId(1, 2), new DbVersion(version), Duration.ZERO, 1_000);
       }
     }
     assertThat(received)
@@ -93,28 +93,28 @@ class TracesTest {
     "http://collector:4318/own, /v1/traces, http://collector:4318/own",
     "http://collector:43170,    '',         http://collector:43170",
   })
-  void aCollectorsPortForGrpcStandsForTheOneForHttp(String given, String path, String used) {
+  void mapsGrpcPortToHttpPort(String given, String path, String used) {
     assertThat(Traces.overHttp(given, path)).isEqualTo(used);
   }
 
   @Test
-  void whatANewNodeCatchesUpOnHasNoSpans() {
+  void oldVersionsProduceNoMergeSpans() {
     try (var traces = new Traces(address(), OTHER, "1")) {
       for (int version = 1; version <= WRITES; version++) {
-        traces.merged(new ActorId(1, 2), new DbVersion(version), Duration.ofDays(1), 1_000);
+        traces.recordMerge(new ActorId(1, 2), new DbVersion(version), Duration.ofDays(1), 1_000);
       }
     }
     assertThat(received).isEmpty();
   }
 
   @Test
-  void nodesThatKeepAPartOfTheTracesKeepTheSame() {
+  void nodesSampleTheSameTraces() {
     var writer = new ActorId(1, 2);
-    try (var here = new Traces(address(), writer, "1");
-        var there = new Traces(address(), OTHER, "1")) {
+    try (var origin = new Traces(address(), writer, "1");
+        var replica = new Traces(address(), OTHER, "1")) {
       for (int version = 1; version <= WRITES; version++) {
-        here.committed(new DbVersion(version), null, 1_000);
-        there.merged(writer, new DbVersion(version), Duration.ofMillis(5), 1_000);
+        origin.recordCommit(new DbVersion(version), null, 1_000);
+        replica.recordMerge(writer, new DbVersion(version), Duration.ofMillis(5), 1_000);
       }
     }
     var written = new TreeSet<>(tracesByName.get("POST /v1/transactions"));

@@ -17,20 +17,20 @@ final class ArrayFunctions {
       case "is_empty/1" -> new Value.Bool(items.isEmpty());
       case "contains/2" -> new Value.Bool(indexOf(call, items) >= 0);
       case "index_of/2" -> new Value.Int(indexOf(call, items));
-      case "join/1" -> joined(items, "");
-      case "join/2" -> joined(items, call.text(1));
-      case "extract/2", "extract/3" -> Value.Array.of(part(call, items));
+      case "join/1" -> join(items, "");
+      case "join/2" -> join(items, call.text(1));
+      case "extract/2", "extract/3" -> Value.Array.of(slice(call, items));
       case "map/2" -> {
         var results = new ArrayList<Value>(items.size());
         for (int i = 0; i < items.size(); i++) {
-          results.add(ask(call, items, i));
+          results.add(applyCallback(call, items, i));
         }
         yield new Value.Array(results);
       }
       case "filter/2" -> {
         var kept = new ArrayList<Value>();
         for (int i = 0; i < items.size(); i++) {
-          if (holds(call, items, i)) {
+          if (matches(call, items, i)) {
             kept.add(items.get(i));
           }
         }
@@ -42,26 +42,26 @@ final class ArrayFunctions {
         }
         yield Value.Unit.UNIT;
       }
-      case "some/2" -> new Value.Bool(firstThat(call, items, true) >= 0);
-      case "all/2" -> new Value.Bool(firstThat(call, items, false) < 0);
+      case "some/2" -> new Value.Bool(firstIndexWhere(call, items, true) >= 0);
+      case "all/2" -> new Value.Bool(firstIndexWhere(call, items, false) < 0);
       case "find/2" -> {
-        int found = firstThat(call, items, true);
+        int found = firstIndexWhere(call, items, true);
         yield found < 0 ? Value.Unit.UNIT : items.get(found);
       }
-      case "find_index/2" -> new Value.Int(firstThat(call, items, true));
-      case "reduce/2" -> reduced(call, items, Value.Unit.UNIT);
-      case "reduce/3" -> reduced(call, items, call.value(2));
-      case "reduce_rev/2" -> reduced(call, items.reversed(), Value.Unit.UNIT);
-      case "reduce_rev/3" -> reduced(call, items.reversed(), call.value(2));
+      case "find_index/2" -> new Value.Int(firstIndexWhere(call, items, true));
+      case "reduce/2" -> reduce(call, items, Value.Unit.UNIT);
+      case "reduce/3" -> reduce(call, items, call.value(2));
+      case "reduce_rev/2" -> reduce(call, items.reversed(), Value.Unit.UNIT);
+      case "reduce_rev/3" -> reduce(call, items.reversed(), call.value(2));
       case "get/2" -> {
         long index = call.integer(1) < 0 ? call.integer(1) + items.size() : call.integer(1);
         yield index < 0 || index >= items.size() ? Value.Unit.UNIT : items.get((int) index);
       }
-      default -> changing(call, items);
+      default -> callMutating(call, items);
     };
   }
 
-  private static @Nullable Value changing(Invocation call, List<Value> items) {
+  private static @Nullable Value callMutating(Invocation call, List<Value> items) {
     switch (call.signature()) {
       case "push/2",
           "append/2",
@@ -81,7 +81,7 @@ final class ArrayFunctions {
           "retain/2",
           "splice/3",
           "splice/4" ->
-          call.requireChangeable();
+          call.requireMutable();
       default -> {
         return null;
       }
@@ -112,10 +112,10 @@ final class ArrayFunctions {
         }
       }
       case "drain/2" -> {
-        return taken(call, items, true);
+        return removeMatching(call, items, true);
       }
       case "retain/2" -> {
-        return taken(call, items, false);
+        return removeMatching(call, items, false);
       }
       case "reverse/1" -> Collections.reverse(items);
       case "sort/1" -> items.sort(call::compare);
@@ -136,30 +136,30 @@ final class ArrayFunctions {
         items.addAll(kept);
       }
       default -> { // splice
-        List<Value> part = part(call, items);
-        part.clear();
-        Value put = call.arguments().getLast();
-        part.addAll(put instanceof Value.Array(var more) ? more : List.of(put));
+        List<Value> slice = slice(call, items);
+        slice.clear();
+        Value replacement = call.arguments().getLast();
+        slice.addAll(replacement instanceof Value.Array(var more) ? more : List.of(replacement));
       }
     }
     return Value.Unit.UNIT;
   }
 
   /// Removes and returns the items for which the callback returns `expected`.
-  private static Value taken(Invocation call, List<Value> items, boolean holds) {
-    var taken = new ArrayList<Value>();
+  private static Value removeMatching(Invocation call, List<Value> items, boolean expected) {
+    var removed = new ArrayList<Value>();
     var kept = new ArrayList<Value>();
     for (int i = 0; i < items.size(); i++) {
-      (holds(call, items, i) == holds ? taken : kept).add(items.get(i));
+      (matches(call, items, i) == expected ? removed : kept).add(items.get(i));
     }
     items.clear();
     items.addAll(kept);
-    return new Value.Array(taken);
+    return new Value.Array(removed);
   }
 
   private static int indexOf(Invocation call, List<Value> items) {
     if (call.value(1) instanceof Value.Function) {
-      return firstThat(call, items, true);
+      return firstIndexWhere(call, items, true);
     }
     for (int i = 0; i < items.size(); i++) {
       if (Operators.isEqual(items.get(i), call.value(1))) {
@@ -169,15 +169,15 @@ final class ArrayFunctions {
     return -1;
   }
 
-  private static Value joined(List<Value> items, String separator) {
+  private static Value join(List<Value> items, String separator) {
     return new Value.Text(
-        items.stream().map(Printing::plain).collect(Collectors.joining(separator)));
+        items.stream().map(ValueFormat::plain).collect(Collectors.joining(separator)));
   }
 
   /// Returns the sublist specified by a range, or by a start index and a length.
-  private static List<Value> part(Invocation call, List<Value> items) {
+  private static List<Value> slice(Invocation call, List<Value> items) {
     int size = items.size();
-    if (call.value(1) instanceof Value.Span(long from, long to)) {
+    if (call.value(1) instanceof Value.Range(long from, long to)) {
       int begin = Math.clamp(from, 0, size);
       return items.subList(begin, Math.clamp(to, begin, size));
     }
@@ -187,28 +187,28 @@ final class ArrayFunctions {
     return items.subList(begin, begin + length);
   }
 
-  private static Value ask(Invocation call, List<Value> items, int index) {
+  private static Value applyCallback(Invocation call, List<Value> items, int index) {
     Value.Function function = call.function(1);
     return function.parameters().isEmpty()
         ? call.callOn(index, function)
         : call.call(function, items.get(index), new Value.Int(index));
   }
 
-  private static boolean holds(Invocation call, List<Value> items, int index) {
-    return call.isTrue(ask(call, items, index));
+  private static boolean matches(Invocation call, List<Value> items, int index) {
+    return call.isTrue(applyCallback(call, items, index));
   }
 
-  private static int firstThat(Invocation call, List<Value> items, boolean holds) {
+  private static int firstIndexWhere(Invocation call, List<Value> items, boolean expected) {
     for (int i = 0; i < items.size(); i++) {
-      if (holds(call, items, i) == holds) {
+      if (matches(call, items, i) == expected) {
         return i;
       }
     }
     return -1;
   }
 
-  private static Value reduced(Invocation call, List<Value> items, Value begin) {
-    Value result = begin;
+  private static Value reduce(Invocation call, List<Value> items, Value initial) {
+    Value result = initial;
     for (int i = 0; i < items.size(); i++) {
       result = call.call(call.function(1), result, items.get(i), new Value.Int(i));
     }

@@ -8,24 +8,24 @@ import org.jspecify.annotations.Nullable;
 /// defined here. Those for strings, arrays and maps have their own classes.
 final class Builtins {
   /// The array functions that also work on the rows of a query result.
-  private static final Set<String> OF_ROWS =
+  private static final Set<String> ROW_FUNCTIONS =
       Set.of("map", "filter", "find", "some", "all", "reduce", "for_each");
 
   private Builtins() {}
 
   /// @return the result, or null if no function matches the name and arguments
   static @Nullable Value call(Invocation call) {
-    Value general = general(call);
-    if (general != null || call.arguments().isEmpty()) {
-      return general;
+    Value generic = callGeneric(call);
+    if (generic != null || call.arguments().isEmpty()) {
+      return generic;
     }
     return switch (call.value(0)) {
-      case Value.Text _, Value.Letter _ -> TextFunctions.call(call);
+      case Value.Text _, Value.Char _ -> TextFunctions.call(call);
       case Value.Array(var items) -> ArrayFunctions.call(call, items);
       case Value.ObjectMap(var fields) -> MapFunctions.call(call, fields);
-      case Value.Int(long number) -> ofInteger(call, number);
-      case Value.Real(double number, _) -> ofReal(call, number);
-      case Value.Table table -> ofTable(call, table);
+      case Value.Int(long number) -> callOnInteger(call, number);
+      case Value.Real(double number, _) -> callOnFloat(call, number);
+      case Value.Table table -> callOnTable(call, table);
       case Value.Blob(byte[] bytes) when call.signature().equals("len/1") ->
           new Value.Int(bytes.length);
       case Value.Cell cell ->
@@ -34,20 +34,20 @@ final class Builtins {
             case "value/1" -> cell.content();
             default -> null;
           };
-      case Value.Span range when call.signature().equals("contains/2") ->
+      case Value.Range range when call.signature().equals("contains/2") ->
           Operators.binary("in", call.value(1), range, call.at());
-      case Value.Unit _, Value.Bool _, Value.Blob _, Value.Span _, Value.Function _, Value.Row _ ->
+      case Value.Unit _, Value.Bool _, Value.Blob _, Value.Range _, Value.Function _, Value.Row _ ->
           null;
     };
   }
 
-  private static @Nullable Value general(Invocation call) {
+  private static @Nullable Value callGeneric(Invocation call) {
     return switch (call.signature()) {
-      case "to_string/1" -> new Value.Text(Printing.plain(call.value(0)));
-      case "to_debug/1" -> new Value.Text(Printing.inside(call.value(0)));
+      case "to_string/1" -> new Value.Text(ValueFormat.plain(call.value(0)));
+      case "to_debug/1" -> new Value.Text(ValueFormat.debug(call.value(0)));
       case "type_of/1" -> new Value.Text(call.value(0).type());
       case "Fn/1" -> call.functionNamed(call.text(0));
-      case "set/3" -> call.value(0) instanceof Value.ObjectMap ? null : call.setPart();
+      case "set/3" -> call.value(0) instanceof Value.ObjectMap ? null : call.setElement();
       case "is_null/1" -> new Value.Bool(call.value(0) == Value.Unit.UNIT);
       case "to_json/1" -> new Value.Text(JsonText.of(call.value(0), false, false));
       case "to_json/2" ->
@@ -55,28 +55,28 @@ final class Builtins {
               JsonText.of(
                   call.value(0), isSet(call, "pretty"), isSet(call, "row_values_as_array")));
       case "print/1" -> {
-        call.print(Printing.plain(call.value(0)));
+        call.print(ValueFormat.plain(call.value(0)));
         yield Value.Unit.UNIT;
       }
       case "debug/1" -> {
-        call.print(Printing.inside(call.value(0)));
+        call.print(ValueFormat.debug(call.value(0)));
         yield Value.Unit.UNIT;
       }
       case "range/2", "range/3" -> range(call);
-      case "min/2" -> better(call, -1);
-      case "max/2" -> better(call, 1);
+      case "min/2" -> minOrMax(call, -1);
+      case "max/2" -> minOrMax(call, 1);
       default -> null;
     };
   }
 
   /// @param sign 1 for the maximum, -1 for the minimum. If an integer and a float are compared, the
   ///     result is a float
-  private static Value better(Invocation call, int sign) {
+  private static Value minOrMax(Invocation call, int sign) {
     Value left = call.value(0);
     Value right = call.value(1);
-    Value better = call.compare(left, right) * sign >= 0 ? left : right;
+    Value chosen = call.compare(left, right) * sign >= 0 ? left : right;
     boolean isMixed = left instanceof Value.Real || right instanceof Value.Real;
-    return isMixed && better instanceof Value.Int(long number) ? new Value.Real(number) : better;
+    return isMixed && chosen instanceof Value.Int(long number) ? new Value.Real(number) : chosen;
   }
 
   /// Returns whether an option is `true`. A missing option or any other value counts as false.
@@ -89,7 +89,7 @@ final class Builtins {
     long from = call.integer(0);
     long end = call.integer(1);
     if (call.arguments().size() == 2) {
-      return new Value.Span(from, end);
+      return new Value.Range(from, end);
     }
     long step = call.integer(2);
     if (step == 0) {
@@ -106,9 +106,10 @@ final class Builtins {
     return new Value.Array(numbers);
   }
 
-  private static @Nullable Value ofInteger(Invocation call, long number) {
+  private static @Nullable Value callOnInteger(Invocation call, long number) {
     return switch (call.signature()) {
-      case "abs/1" -> new Value.Int(Operators.whole(call.at(), () -> Math.absExact(number)));
+      case "abs/1" ->
+          new Value.Int(Operators.checkedInteger(call.at(), () -> Math.absExact(number)));
       case "sign/1" -> new Value.Int(Long.signum(number));
       case "to_int/1", "floor/1", "ceiling/1", "round/1" -> call.value(0);
       case "to_float/1" -> new Value.Real(number);
@@ -123,13 +124,13 @@ final class Builtins {
     };
   }
 
-  private static @Nullable Value ofReal(Invocation call, double number) {
+  private static @Nullable Value callOnFloat(Invocation call, double number) {
     return switch (call.signature()) {
       case "abs/1" -> new Value.Real(Math.abs(number));
       case "sign/1" -> new Value.Int((long) Math.signum(number));
       case "to_int/1" -> {
         if (Double.isNaN(number) || Math.abs(number) >= 0x1p63) {
-          throw call.failure(Printing.decimal(number) + " is out of range for a 64-bit integer");
+          throw call.failure(ValueFormat.decimal(number) + " is out of range for a 64-bit integer");
         }
         yield new Value.Int((long) number);
       }
@@ -144,13 +145,13 @@ final class Builtins {
     };
   }
 
-  private static @Nullable Value ofTable(Invocation call, Value.Table table) {
+  private static @Nullable Value callOnTable(Invocation call, Value.Table table) {
     return switch (call.signature()) {
       case "to_csv/1" -> new Value.Text(CsvText.of(table));
       case "len/1" -> new Value.Int(table.rows().size());
       case "is_empty/1" -> new Value.Bool(table.rows().isEmpty());
       case "columns/1" -> Value.Array.of(table.columns().stream().map(Value.Text::new).toList());
-      case String _ when OF_ROWS.contains(call.name()) ->
+      case String _ when ROW_FUNCTIONS.contains(call.name()) ->
           ArrayFunctions.call(
               call,
               table.rows().stream()

@@ -19,7 +19,7 @@ final class CsvText {
   private static String field(Value value) {
     return value instanceof Value.Real(double number, _)
         ? JsonText.number(number)
-        : Printing.plain(value);
+        : ValueFormat.plain(value);
   }
 
   private static String line(List<String> fields) {

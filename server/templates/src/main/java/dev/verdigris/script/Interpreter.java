@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// intend to modify it.
 final class Interpreter {
   /// The maximum call depth.
-  private static final int CALLS_MAX = 64;
+  private static final int CALL_DEPTH_MAX = 64;
 
   /// The number of steps between checks for thread interruption.
   private static final long STEPS_PER_CHECK = 1 << 14;
@@ -26,22 +26,22 @@ final class Interpreter {
   private static final int CHARS_PER_STEP = 64;
 
   private final Map<String, Value.Function> functions;
-  private final Functions others;
+  private final Functions hostFunctions;
   private final Limits limits;
-  private final Consumer<String> printed;
+  private final Consumer<String> printSink;
   private final StringBuilder out = new StringBuilder();
   private long steps;
-  private int calls;
+  private int callDepth;
 
   Interpreter(
       Map<String, Value.Function> functions,
-      Functions others,
+      Functions hostFunctions,
       Limits limits,
-      Consumer<String> printed) {
+      Consumer<String> printSink) {
     this.functions = functions;
-    this.others = others;
+    this.hostFunctions = hostFunctions;
     this.limits = limits;
-    this.printed = printed;
+    this.printSink = printSink;
   }
 
   /// @return the rendered output
@@ -53,7 +53,7 @@ final class Interpreter {
         throw jump.outsideOfLoop();
       }
     } catch (StackOverflowError _) {
-      throw ScriptException.atLimit(script.at(), "values or calls are nested too deeply");
+      throw ScriptException.limitExceeded(script.at(), "values or calls are nested too deeply");
     }
     return out.toString();
   }
@@ -63,17 +63,18 @@ final class Interpreter {
   }
 
   void print(String line) {
-    printed.accept(line);
+    printSink.accept(line);
   }
 
   void requireItems(int items, Position at) {
     if (items > limits.items()) {
-      throw ScriptException.atLimit(at, "an array has more than " + limits.items() + " items");
+      throw ScriptException.limitExceeded(
+          at, "an array has more than " + limits.items() + " items");
     }
   }
 
   Value evaluate(Node node, Scope scope) {
-    Value value = look(node, scope);
+    Value value = evaluateInPlace(node, scope);
     return node instanceof Node.Variable
             || node instanceof Node.Index
             || node instanceof Node.Property
@@ -81,18 +82,19 @@ final class Interpreter {
         : value;
   }
 
-  private Value look(Node node, Scope scope) {
+  private Value evaluateInPlace(Node node, Scope scope) {
     step(1, node.at());
     return switch (node) {
       case Node.Write(Position at, String text) -> write(text, at);
-      case Node.Output(Position at, Node value) -> write(Printing.plain(look(value, scope)), at);
+      case Node.Output(Position at, Node value) ->
+          write(ValueFormat.plain(evaluateInPlace(value, scope)), at);
       case Node.Literal literal -> literal.value();
       case Node.Interpolated(Position at, var parts) -> {
         var text = new StringBuilder();
         for (Node part : parts) {
-          text.append(Printing.plain(look(part, scope)));
+          text.append(ValueFormat.plain(evaluateInPlace(part, scope)));
         }
-        yield fitting(new Value.Text(text.toString()), at);
+        yield checkSize(new Value.Text(text.toString()), at);
       }
       case Node.ArrayOf(_, var items) -> new Value.Array(evaluateAll(items, scope));
       case Node.MapOf(_, var keys, var values) -> {
@@ -104,10 +106,10 @@ final class Interpreter {
       }
       case Node.Closure(_, var parameters, Node body) ->
           new Value.Function("closure", parameters, body, scope);
-      case Node.Variable _, Node.Property _, Node.Index _ -> place(node, scope).value();
+      case Node.Variable _, Node.Property _, Node.Index _ -> resolve(node, scope).value();
       case Node.Call call -> call(call, scope);
       case Node.Unary(Position at, String operator, Node operand) ->
-          Operators.unary(operator, content(operand, scope), at);
+          Operators.unary(operator, operand(operand, scope), at);
       case Node.Binary binary -> binary(binary, scope);
       case Node.Let(_, String name, Node value, boolean isConstant) -> {
         scope.declare(name, evaluate(value, scope), isConstant);
@@ -123,10 +125,11 @@ final class Interpreter {
         yield last;
       }
       case Node.If(_, Node condition, Node then, Node otherwise) ->
-          evaluate(holds(condition, scope) ? then : otherwise, scope);
+          evaluate(isTrue(condition, scope) ? then : otherwise, scope);
       case Node.Loop loop -> loop(loop, scope);
-      case Node.For loop -> loopOver(loop, scope);
-      case Node.Switch(_, Node subject, var cases) -> choose(content(subject, scope), cases, scope);
+      case Node.For loop -> forLoop(loop, scope);
+      case Node.Switch(_, Node subject, var cases) ->
+          evaluateSwitch(operand(subject, scope), cases, scope);
       case Node.Break(Position at, Node value) ->
           throw new Jump(Jump.Kind.BREAK, evaluate(value, scope), at);
       case Node.Continue(Position at) -> throw new Jump(Jump.Kind.CONTINUE, Value.Unit.UNIT, at);
@@ -134,18 +137,18 @@ final class Interpreter {
           throw new Jump(Jump.Kind.RETURN, evaluate(value, scope), at);
       case Node.Throw(Position at, Node value) ->
           throw ScriptException.of(at, evaluate(value, scope));
-      case Node.Try attempt -> attempt(attempt, scope);
+      case Node.Try tryNode -> evaluateTry(tryNode, scope);
     };
   }
 
   /// Evaluates an operand, unwrapping a cell to its value.
-  private Value content(Node node, Scope scope) {
-    Value value = look(node, scope);
+  private Value operand(Node node, Scope scope) {
+    Value value = evaluateInPlace(node, scope);
     return value instanceof Value.Cell(_, Value content) ? content : value;
   }
 
-  private boolean holds(Node condition, Scope scope) {
-    return Operators.truth(content(condition, scope), condition.at());
+  private boolean isTrue(Node condition, Scope scope) {
+    return Operators.toBoolean(operand(condition, scope), condition.at());
   }
 
   private List<Value> evaluateAll(List<Node> nodes, Scope scope) {
@@ -158,7 +161,7 @@ final class Interpreter {
 
   private Value write(String text, Position at) {
     if (out.length() + text.length() > limits.outputChars()) {
-      throw ScriptException.atLimit(
+      throw ScriptException.limitExceeded(
           at, "more than " + limits.outputChars() + " characters were written");
     }
     out.append(text);
@@ -168,69 +171,70 @@ final class Interpreter {
   private Value binary(Node.Binary node, Scope scope) {
     String operator = node.operator();
     if (operator.equals("&&") || operator.equals("||")) {
-      boolean left = holds(node.left(), scope);
-      return new Value.Bool(left == operator.equals("||") ? left : holds(node.right(), scope));
+      boolean left = isTrue(node.left(), scope);
+      return new Value.Bool(left == operator.equals("||") ? left : isTrue(node.right(), scope));
     }
     if (operator.equals("??")) {
       Value left = evaluate(node.left(), scope);
       return left == Value.Unit.UNIT ? evaluate(node.right(), scope) : left;
     }
-    return fresh(
+    return checkedCopy(
         Operators.binary(
-            operator, content(node.left(), scope), content(node.right(), scope), node.at()),
+            operator, operand(node.left(), scope), operand(node.right(), scope), node.at()),
         node.at());
   }
 
   private Value assign(Node.Assign node, Scope scope) {
     Value value = evaluate(node.value(), scope);
-    Place place = place(node.target(), scope);
-    if (place.isConstant()) {
+    Location location = resolve(node.target(), scope);
+    if (location.isConstant()) {
       throw new ScriptException(node.at(), "a constant cannot be changed");
     }
     String operator = node.operator();
-    if ("+".equals(operator) && place.value() instanceof Value.Array(var items)) {
+    if ("+".equals(operator) && location.value() instanceof Value.Array(var items)) {
       items.addAll(value instanceof Value.Array(var more) ? more : List.of(value));
       requireItems(items.size(), node.at());
     } else {
-      place.put(
+      location.put(
           operator == null
               ? value
-              : fresh(Operators.binary(operator, place.value(), value, node.at()), node.at()));
+              : checkedCopy(
+                  Operators.binary(operator, location.value(), value, node.at()), node.at()));
     }
     return Value.Unit.UNIT;
   }
 
   /// Resolves an expression to the location of its value, so that the value can be modified there.
-  private Place place(Node node, Scope scope) {
+  private Location resolve(Node node, Scope scope) {
     return switch (node) {
       case Node.Variable(Position at, String name) -> {
         Scope.Variable variable = scope.find(name);
         if (variable != null) {
           yield variable;
         }
-        Value.Function function = named(name);
+        Value.Function function = findFunction(name);
         if (function == null) {
           throw new ScriptException(at, "undefined variable " + name);
         }
-        yield new Place.Nowhere(function);
+        yield new Location.Temporary(function);
       }
       case Node.Index(Position at, Node target, Node index, boolean isSafe) -> {
-        Place whole = place(target, scope);
-        yield isSafe && whole.value() == Value.Unit.UNIT
-            ? whole
-            : new Part(whole, content(index, scope), at);
+        Location container = resolve(target, scope);
+        yield isSafe && container.value() == Value.Unit.UNIT
+            ? container
+            : new ElementLocation(container, operand(index, scope), at);
       }
       case Node.Property(Position at, Node target, String name, boolean isSafe) -> {
-        Place whole = place(target, scope);
-        boolean hasParts =
-            whole.value() instanceof Value.ObjectMap || whole.value() instanceof Value.Row;
-        yield isSafe && whole.value() == Value.Unit.UNIT
-            ? whole
-            : hasParts
-                ? new Part(whole, new Value.Text(name), at)
-                : new Place.Nowhere(invoke(at, name, whole, List.of(whole.value())));
+        Location container = resolve(target, scope);
+        boolean hasFields =
+            container.value() instanceof Value.ObjectMap || container.value() instanceof Value.Row;
+        yield isSafe && container.value() == Value.Unit.UNIT
+            ? container
+            : hasFields
+                ? new ElementLocation(container, new Value.Text(name), at)
+                : new Location.Temporary(invoke(at, name, container, List.of(container.value())));
       }
-      case Node other -> new Place.Nowhere(look(other, scope));
+      case Node other -> new Location.Temporary(evaluateInPlace(other, scope));
     };
   }
 
@@ -238,19 +242,19 @@ final class Interpreter {
     Node target = node.target();
     if (target == null) {
       Scope.Variable variable = scope.find(node.name());
-      Value.Function own =
+      Value.Function scriptFunction =
           variable != null && variable.value() instanceof Value.Function closure
               ? closure
               : functions.get(Parser.key(node.name(), node.arguments().size()));
-      if (own != null) {
-        return call(node.at(), own, evaluateAll(node.arguments(), scope));
+      if (scriptFunction != null) {
+        return call(node.at(), scriptFunction, evaluateAll(node.arguments(), scope));
       }
       if (node.arguments().isEmpty()) {
-        return invoke(node.at(), node.name(), new Place.Nowhere(Value.Unit.UNIT), List.of());
+        return invoke(node.at(), node.name(), new Location.Temporary(Value.Unit.UNIT), List.of());
       }
     }
-    Place first = place(target == null ? node.arguments().getFirst() : target, scope);
-    if (node.isSafe() && first.value() == Value.Unit.UNIT) {
+    Location receiver = resolve(target == null ? node.arguments().getFirst() : target, scope);
+    if (node.isSafe() && receiver.value() == Value.Unit.UNIT) {
       return Value.Unit.UNIT;
     }
     List<Value> rest =
@@ -259,14 +263,15 @@ final class Interpreter {
                 ? node.arguments().subList(1, node.arguments().size())
                 : node.arguments(),
             scope);
-    Value.Function method = target == null ? null : method(first.value(), node.name(), rest.size());
+    Value.Function method =
+        target == null ? null : method(receiver.value(), node.name(), rest.size());
     if (method != null) {
-      return callOn(first, method, rest, node.at());
+      return callOn(receiver, method, rest, node.at());
     }
     var all = new ArrayList<Value>(rest.size() + 1);
-    all.add(first.value());
+    all.add(receiver.value());
     all.addAll(rest);
-    return invoke(node.at(), node.name(), first, all);
+    return invoke(node.at(), node.name(), receiver, all);
   }
 
   /// Returns the script function that `value.name(...)` calls, or null if there is none.
@@ -282,10 +287,10 @@ final class Interpreter {
   }
 
   /// Calls a function with `this` bound to the receiver.
-  Value callOn(Place first, Value.Function method, List<Value> arguments, Position at) {
+  Value callOn(Location receiver, Value.Function method, List<Value> arguments, Position at) {
     var scope = new Scope(method.captured());
-    Value before = first.value();
-    scope.declare("this", before, first.isConstant());
+    Value before = receiver.value();
+    scope.declare("this", before, receiver.isConstant());
     Value result =
         call(
             at,
@@ -293,30 +298,30 @@ final class Interpreter {
             arguments);
     Scope.Variable self = scope.find("this");
     if (self != null && self.value() != before) {
-      first.put(self.value());
+      receiver.put(self.value());
     }
     return result;
   }
 
   /// Returns the function with this name that has the fewest parameters, or null if there is none.
-  Value.@Nullable Function named(String name) {
+  Value.@Nullable Function findFunction(String name) {
     return functions.values().stream()
-        .filter(known -> known.name().equals(name))
-        .min(Comparator.comparingInt(known -> known.parameters().size()))
+        .filter(candidate -> candidate.name().equals(name))
+        .min(Comparator.comparingInt(candidate -> candidate.parameters().size()))
         .orElse(null);
   }
 
-  private Value invoke(Position at, String name, Place first, List<Value> arguments) {
-    var call = new Invocation(at, name, first, arguments, this);
-    Value result = others.call(call);
+  private Value invoke(Position at, String name, Location receiver, List<Value> arguments) {
+    var call = new Invocation(at, name, receiver, arguments, this);
+    Value result = hostFunctions.call(call);
     if (result == null) {
       result = Builtins.call(call);
     }
     if (result == null) {
-      throw call.unknown();
+      throw call.undefinedFunction();
     }
-    fitting(first.value(), at);
-    return fresh(result, at);
+    checkSize(receiver.value(), at);
+    return checkedCopy(result, at);
   }
 
   /// Calls a script function. Arguments beyond its parameter count are ignored.
@@ -334,10 +339,10 @@ final class Interpreter {
     for (int i = 0; i < function.parameters().size(); i++) {
       scope.declare(function.parameters().get(i), arguments.get(i), false);
     }
-    if (calls == CALLS_MAX) {
-      throw ScriptException.atLimit(at, "more than " + CALLS_MAX + " nested calls");
+    if (callDepth == CALL_DEPTH_MAX) {
+      throw ScriptException.limitExceeded(at, "more than " + CALL_DEPTH_MAX + " nested calls");
     }
-    calls++;
+    callDepth++;
     try {
       return evaluate(function.body(), scope);
     } catch (Jump jump) {
@@ -346,35 +351,35 @@ final class Interpreter {
       }
       return jump.value;
     } finally {
-      calls--;
+      callDepth--;
     }
   }
 
   private Value loop(Node.Loop loop, Scope scope) {
-    boolean goesOn = !loop.isAsked() || holds(loop.condition(), scope) == loop.goesOnIf();
-    while (goesOn) {
+    boolean continues = !loop.testsFirst() || isTrue(loop.condition(), scope) == loop.continuesIf();
+    while (continues) {
       try {
-        look(loop.body(), scope);
+        evaluateInPlace(loop.body(), scope);
       } catch (Jump jump) {
         if (jump.endsLoop()) {
           return jump.value;
         }
       }
-      goesOn = holds(loop.condition(), scope) == loop.goesOnIf();
+      continues = isTrue(loop.condition(), scope) == loop.continuesIf();
     }
     return Value.Unit.UNIT;
   }
 
-  private Value loopOver(Node.For loop, Scope scope) {
+  private Value forLoop(Node.For loop, Scope scope) {
     Iterator<Value> items = items(evaluate(loop.items(), scope), loop.items().at());
-    for (long turn = 0; items.hasNext(); turn++) {
+    for (long iteration = 0; items.hasNext(); iteration++) {
       var inner = new Scope(scope);
       inner.declare(loop.name(), items.next(), false);
       if (loop.counter() != null) {
-        inner.declare(loop.counter(), new Value.Int(turn), false);
+        inner.declare(loop.counter(), new Value.Int(iteration), false);
       }
       try {
-        look(loop.body(), inner);
+        evaluateInPlace(loop.body(), inner);
       } catch (Jump jump) {
         if (jump.endsLoop()) {
           return jump.value;
@@ -387,7 +392,7 @@ final class Interpreter {
   private static Iterator<Value> items(Value value, Position at) {
     return switch (value) {
       case Value.Array(var items) -> items.iterator();
-      case Value.Span(long from, long end) ->
+      case Value.Range(long from, long end) ->
           LongStream.range(from, end).<Value>mapToObj(Value.Int::new).iterator();
       case Value.Text(String text) -> TextFunctions.characters(text).iterator();
       case Value.Table(var columns, var rows) ->
@@ -404,32 +409,32 @@ final class Interpreter {
     };
   }
 
-  private Value choose(Value subject, List<Node.Case> cases, Scope scope) {
-    for (Node.Case one : cases) {
-      boolean fits = one.choices().isEmpty();
-      for (Node choice : one.choices()) {
-        Value value = look(choice, scope);
-        fits |=
-            value instanceof Value.Span(long from, long end)
+  private Value evaluateSwitch(Value subject, List<Node.Case> cases, Scope scope) {
+    for (Node.Case switchCase : cases) {
+      boolean matches = switchCase.patterns().isEmpty();
+      for (Node pattern : switchCase.patterns()) {
+        Value value = evaluateInPlace(pattern, scope);
+        matches |=
+            value instanceof Value.Range(long from, long end)
                 ? subject instanceof Value.Int(long number) && number >= from && number < end
                 : Operators.isEqual(subject, value);
       }
-      if (fits && (one.condition() == null || holds(one.condition(), scope))) {
-        return evaluate(one.value(), scope);
+      if (matches && (switchCase.condition() == null || isTrue(switchCase.condition(), scope))) {
+        return evaluate(switchCase.value(), scope);
       }
     }
     return Value.Unit.UNIT;
   }
 
-  private Value attempt(Node.Try node, Scope scope) {
-    int callsBefore = calls;
+  private Value evaluateTry(Node.Try node, Scope scope) {
+    int depthBefore = callDepth;
     try {
       return evaluate(node.body(), scope);
     } catch (ScriptException failure) {
-      if (failure.isFinal()) {
+      if (failure.isUncatchable()) {
         throw failure;
       }
-      calls = callsBefore;
+      callDepth = depthBefore;
       var inner = new Scope(scope);
       if (node.name() != null) {
         inner.declare(node.name(), failure.thrown(), false);
@@ -439,15 +444,15 @@ final class Interpreter {
   }
 
   /// Checks the size limits and returns a deep copy that shares no mutable state with its inputs.
-  private Value fresh(Value value, Position at) {
-    return copy(fitting(value, at));
+  private Value checkedCopy(Value value, Position at) {
+    return copy(checkSize(value, at));
   }
 
-  private Value fitting(Value value, Position at) {
+  private Value checkSize(Value value, Position at) {
     switch (value) {
       case Value.Text(String text) -> {
         if (text.length() > limits.textChars()) {
-          throw ScriptException.atLimit(
+          throw ScriptException.limitExceeded(
               at, "a string has more than " + limits.textChars() + " characters");
         }
         step(text.length() / CHARS_PER_STEP, at);
@@ -481,12 +486,12 @@ final class Interpreter {
     long before = steps;
     steps += count;
     if (steps > limits.operations()) {
-      throw ScriptException.atLimit(
+      throw ScriptException.limitExceeded(
           at, "the template did not finish within " + limits.operations() + " steps");
     }
     if (before / STEPS_PER_CHECK != steps / STEPS_PER_CHECK
         && Thread.currentThread().isInterrupted()) {
-      throw ScriptException.atLimit(at, "interrupted");
+      throw ScriptException.limitExceeded(at, "interrupted");
     }
   }
 

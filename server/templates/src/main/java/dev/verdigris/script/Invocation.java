@@ -9,16 +9,17 @@ import java.util.stream.Collectors;
 public final class Invocation {
   private final Position at;
   private final String name;
-  private final Place first;
+  private final Location receiver;
   private final List<Value> arguments;
-  private final Interpreter script;
+  private final Interpreter interpreter;
 
-  Invocation(Position at, String name, Place first, List<Value> arguments, Interpreter script) {
+  Invocation(
+      Position at, String name, Location receiver, List<Value> arguments, Interpreter interpreter) {
     this.at = at;
     this.name = name;
-    this.first = first;
+    this.receiver = receiver;
     this.arguments = arguments;
-    this.script = script;
+    this.interpreter = interpreter;
   }
 
   public String name() {
@@ -46,8 +47,8 @@ public final class Invocation {
   public String text(int argument) {
     return switch (value(argument)) {
       case Value.Text(String text) -> text;
-      case Value.Letter letter -> letter.text();
-      case Value other -> throw wrong(argument, "a string", other);
+      case Value.Char letter -> letter.text();
+      case Value other -> throw wrongType(argument, "a string", other);
     };
   }
 
@@ -55,7 +56,7 @@ public final class Invocation {
     if (value(argument) instanceof Value.Int(long number)) {
       return number;
     }
-    throw wrong(argument, "an integer", value(argument));
+    throw wrongType(argument, "an integer", value(argument));
   }
 
   /// Returns an argument as an index or count, clamped to `size`. A negative value counts from the
@@ -69,31 +70,32 @@ public final class Invocation {
     if (value(argument) instanceof Value.Function function) {
       return function;
     }
-    throw wrong(argument, "a function", value(argument));
+    throw wrongType(argument, "a function", value(argument));
   }
 
   /// Calls a script function. Arguments beyond its parameter count are ignored.
   Value call(Value.Function function, Value... values) {
-    return script.call(at, function, Arrays.stream(values).map(script::copy).toList());
+    return interpreter.call(at, function, Arrays.stream(values).map(interpreter::copy).toList());
   }
 
   /// Calls a script function with `this` bound to an item of the receiver, which the function may
   /// modify.
   Value callOn(int item, Value.Function function, Value... values) {
-    return script.callOn(new Part(first, new Value.Int(item), at), function, List.of(values), at);
+    return interpreter.callOn(
+        new ElementLocation(receiver, new Value.Int(item), at), function, List.of(values), at);
   }
 
   /// Returns the script function with the given name.
-  Value functionNamed(String wanted) {
-    Value.Function function = script.named(wanted);
+  Value functionNamed(String functionName) {
+    Value.Function function = interpreter.findFunction(functionName);
     if (function == null) {
-      throw failure("undefined function " + wanted);
+      throw failure("undefined function " + functionName);
     }
     return function;
   }
 
   boolean isTrue(Value value) {
-    return Operators.truth(value, at);
+    return Operators.toBoolean(value, at);
   }
 
   int compare(Value left, Value right) {
@@ -101,36 +103,36 @@ public final class Invocation {
   }
 
   /// Replaces the value of the receiver.
-  Value change(Value changed) {
-    requireChangeable();
-    first.put(changed);
+  Value replaceReceiver(Value changed) {
+    requireMutable();
+    receiver.put(changed);
     return changed;
   }
 
   /// Implements `receiver.set(index, value)`.
-  Value setPart() {
-    requireChangeable();
-    new Part(first, value(1), at).put(value(2));
+  Value setElement() {
+    requireMutable();
+    new ElementLocation(receiver, value(1), at).put(value(2));
     return Value.Unit.UNIT;
   }
 
-  void requireChangeable() {
-    if (first.isConstant()) {
+  void requireMutable() {
+    if (receiver.isConstant()) {
       throw failure("a constant cannot be changed");
     }
   }
 
   int textCharsMax() {
-    return script.limits().textChars();
+    return interpreter.limits().textChars();
   }
 
   /// @throws ScriptException if the count exceeds the array size limit
   void requireItems(int items) {
-    script.requireItems(items, at);
+    interpreter.requireItems(items, at);
   }
 
   void print(String line) {
-    script.print(line);
+    interpreter.print(line);
   }
 
   /// Creates the exception to throw when the function fails.
@@ -139,19 +141,19 @@ public final class Invocation {
   }
 
   /// Like [#failure], but the script cannot catch the exception.
-  public ScriptException atLimit(String message) {
-    return ScriptException.atLimit(at, message);
+  public ScriptException limitExceeded(String message) {
+    return ScriptException.limitExceeded(at, message);
   }
 
-  ScriptException unknown() {
+  ScriptException undefinedFunction() {
     return failure(
         "undefined function "
             + name
             + arguments.stream().map(Value::type).collect(Collectors.joining(", ", "(", ")")));
   }
 
-  private ScriptException wrong(int argument, String wanted, Value found) {
+  private ScriptException wrongType(int argument, String expected, Value found) {
     return failure(
-        name + " expects " + wanted + " as argument " + (argument + 1) + ", not " + found.type());
+        name + " expects " + expected + " as argument " + (argument + 1) + ", not " + found.type());
   }
 }

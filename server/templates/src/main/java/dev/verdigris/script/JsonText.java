@@ -9,26 +9,26 @@ import java.util.Map;
 /// Formats values as JSON in the same layout as Corrosion's templates.
 final class JsonText {
   /// Numbers whose magnitude is outside these bounds are written with an exponent.
-  private static final double NATURAL_MAX = Math.nextDown(1e16);
+  private static final double FIXED_NOTATION_MAX = Math.nextDown(1e16);
 
-  private static final double NATURAL_MIN = 1e-5;
+  private static final double FIXED_NOTATION_MIN = 1e-5;
 
   private static final String INDENT = "  ";
 
   private final StringBuilder out = new StringBuilder();
   private final boolean isPretty;
-  private final boolean hasBareRows;
+  private final boolean rowsAsArrays;
   private int depth;
 
-  private JsonText(boolean isPretty, boolean hasBareRows) {
+  private JsonText(boolean isPretty, boolean rowsAsArrays) {
     this.isPretty = isPretty;
-    this.hasBareRows = hasBareRows;
+    this.rowsAsArrays = rowsAsArrays;
   }
 
   /// @param isPretty whether to put each value on its own line, indented by two spaces
   /// @param rowsAsArrays whether to write rows as arrays of values instead of objects
-  static String of(Value value, boolean isPretty, boolean hasBareRows) {
-    var text = new JsonText(isPretty, hasBareRows);
+  static String of(Value value, boolean isPretty, boolean rowsAsArrays) {
+    var text = new JsonText(isPretty, rowsAsArrays);
     text.write(value);
     return text.out.toString();
   }
@@ -40,7 +40,7 @@ final class JsonText {
       case Value.Int(long number) -> out.append(number);
       case Value.Real(double number, _) -> out.append(number(number));
       case Value.Text(String text) -> string(text);
-      case Value.Letter letter -> string(letter.text());
+      case Value.Char letter -> string(letter.text());
       case Value.Blob(byte[] bytes) -> {
         var numbers = new ArrayList<Value>(bytes.length);
         for (byte one : bytes) {
@@ -50,7 +50,7 @@ final class JsonText {
       }
       case Value.Array(var items) -> array(items);
       case Value.ObjectMap(var fields) -> object(fields);
-      case Value.Row row when hasBareRows -> array(row.values());
+      case Value.Row row when rowsAsArrays -> array(row.values());
       case Value.Row(var columns, var values) -> {
         var fields = new LinkedHashMap<String, Value>();
         for (int i = 0; i < columns.size(); i++) {
@@ -61,7 +61,7 @@ final class JsonText {
       case Value.Table(var columns, var rows) ->
           array(rows.stream().map(values -> (Value) new Value.Row(columns, values)).toList());
       case Value.Cell(_, Value content) -> write(content);
-      case Value.Span _, Value.Function _ -> string(Printing.plain(value));
+      case Value.Range _, Value.Function _ -> string(ValueFormat.plain(value));
     }
   }
 
@@ -105,7 +105,9 @@ final class JsonText {
   }
 
   static String number(double number) {
-    return Double.isFinite(number) ? Printing.withPoint(number, NATURAL_MIN, NATURAL_MAX) : "null";
+    return Double.isFinite(number)
+        ? ValueFormat.withPoint(number, FIXED_NOTATION_MIN, FIXED_NOTATION_MAX)
+        : "null";
   }
 
   private void string(String text) {

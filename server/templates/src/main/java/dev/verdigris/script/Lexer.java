@@ -26,7 +26,7 @@ final class Lexer {
   private final String text;
   private final int[] lineStarts;
   private final List<Token> tokens = new ArrayList<>();
-  private int at;
+  private int cursor;
   private boolean atTag;
 
   private Lexer(String text) {
@@ -48,8 +48,8 @@ final class Lexer {
 
   private void template() {
     boolean afterCode = false;
-    while (at < text.length()) {
-      int open = text.indexOf(OPEN, at);
+    while (cursor < text.length()) {
+      int open = text.indexOf(OPEN, cursor);
       literal(open < 0 ? text.length() : open, afterCode);
       if (open < 0) {
         break;
@@ -59,12 +59,12 @@ final class Lexer {
       if (isOutput) {
         add(Kind.OUTPUT, "", open);
       }
-      at = open + OPEN.length() + (isOutput ? 1 : 0);
+      cursor = open + OPEN.length() + (isOutput ? 1 : 0);
       code(open, false);
       if (isOutput) {
-        add(Kind.OUTPUT_END, "", at);
+        add(Kind.OUTPUT_END, "", cursor);
       }
-      at += CLOSE.length();
+      cursor += CLOSE.length();
       atTag = true;
       afterCode = !isOutput;
     }
@@ -72,50 +72,52 @@ final class Lexer {
   }
 
   private void literal(int end, boolean afterCode) {
-    String literal = text.substring(at, end);
+    String literal = text.substring(cursor, end);
     String newline = literal.startsWith("\r\n") ? "\r\n" : "\n";
     if (afterCode && literal.startsWith(newline) && !literal.equals(newline)) {
       literal = literal.substring(newline.length());
     }
     if (!literal.isEmpty()) {
-      add(Kind.LITERAL, literal, at);
+      add(Kind.LITERAL, literal, cursor);
     }
-    at = end;
+    cursor = end;
   }
 
   /// Tokenizes code up to the end of the tag or, inside a string, up to the closing brace.
   private void code(int begin, boolean inString) {
     int braces = 0;
     while (true) {
-      skipBlank(begin);
-      if (at >= text.length()) {
+      skipWhitespaceAndComments(begin);
+      if (cursor >= text.length()) {
         throw failure(begin, inString ? "'${' is not closed" : "the tag is not closed");
       }
-      if (text.startsWith(CLOSE, at)) {
+      if (text.startsWith(CLOSE, cursor)) {
         if (inString) {
           throw failure(begin, "'${' is not closed");
         }
         return;
       }
-      char c = text.charAt(at);
+      char c = text.charAt(cursor);
       if (c == '}' && inString && braces == 0) {
         return;
       }
-      braces += c == '{' || text.startsWith("#{", at) ? 1 : c == '}' ? -1 : 0;
+      braces += c == '{' || text.startsWith("#{", cursor) ? 1 : c == '}' ? -1 : 0;
       token(c);
     }
   }
 
-  private void skipBlank(int begin) {
-    while (at < text.length()) {
-      if (Character.isWhitespace(text.charAt(at))) {
-        at++;
-      } else if (text.startsWith("//", at)) {
+  private void skipWhitespaceAndComments(int begin) {
+    while (cursor < text.length()) {
+      if (Character.isWhitespace(text.charAt(cursor))) {
+        cursor++;
+      } else if (text.startsWith("//", cursor)) {
         // The end of the tag also ends the comment.
-        while (at < text.length() && text.charAt(at) != '\n' && !text.startsWith(CLOSE, at)) {
-          at++;
+        while (cursor < text.length()
+            && text.charAt(cursor) != '\n'
+            && !text.startsWith(CLOSE, cursor)) {
+          cursor++;
         }
-      } else if (text.startsWith("/*", at)) {
+      } else if (text.startsWith("/*", cursor)) {
         skipComment(begin);
       } else {
         return;
@@ -125,33 +127,33 @@ final class Lexer {
 
   /// Skips a block comment. Comments can nest, and can span tags and the text between them.
   private void skipComment(int begin) {
-    int first = at;
+    int first = cursor;
     int depth = 0;
     do {
-      if (at >= text.length()) {
+      if (cursor >= text.length()) {
         throw failure(Math.max(first, begin), "the comment is not closed");
       }
-      int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
+      int step = text.startsWith("/*", cursor) ? 1 : text.startsWith("*/", cursor) ? -1 : 0;
       depth += step;
-      at += step == 0 ? 1 : 2;
+      cursor += step == 0 ? 1 : 2;
     } while (depth > 0);
   }
 
   private void token(char c) {
     if (Character.isLetter(c) || c == '_') {
-      int begin = at;
-      while (at < text.length()
-          && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_')) {
-        at++;
+      int begin = cursor;
+      while (cursor < text.length()
+          && (Character.isLetterOrDigit(text.charAt(cursor)) || text.charAt(cursor) == '_')) {
+        cursor++;
       }
-      add(Kind.NAME, text.substring(begin, at), begin);
+      add(Kind.NAME, text.substring(begin, cursor), begin);
     } else if (isDigit(c)) {
       number();
     } else if (c == '"') {
-      int begin = at++;
+      int begin = cursor++;
       add(Kind.STRING, quoted('"', begin), begin);
     } else if (c == '\'') {
-      int begin = at++;
+      int begin = cursor++;
       String content = quoted('\'', begin);
       if (content.codePointCount(0, content.length()) != 1) {
         throw failure(
@@ -163,50 +165,56 @@ final class Lexer {
     } else {
       String symbol =
           SYMBOLS.stream()
-              .filter(known -> text.startsWith(known, at))
+              .filter(candidate -> text.startsWith(candidate, cursor))
               .findFirst()
-              .orElseThrow(() -> failure(at, "unexpected character '" + c + "'"));
-      add(Kind.SYMBOL, symbol, at);
-      at += symbol.length();
+              .orElseThrow(() -> failure(cursor, "unexpected character '" + c + "'"));
+      add(Kind.SYMBOL, symbol, cursor);
+      cursor += symbol.length();
     }
   }
 
   private void number() {
-    int begin = at;
-    String prefix = text.substring(at, Math.min(at + 2, text.length())).toLowerCase(Locale.ROOT);
+    int begin = cursor;
+    String prefix =
+        text.substring(cursor, Math.min(cursor + 2, text.length())).toLowerCase(Locale.ROOT);
     if (prefix.equals("0x") || prefix.equals("0b") || prefix.equals("0o")) {
-      at += 2;
-      while (at < text.length()
-          && (Character.digit(text.charAt(at), 16) >= 0 || text.charAt(at) == '_')) {
-        at++;
+      cursor += 2;
+      while (cursor < text.length()
+          && (Character.digit(text.charAt(cursor), 16) >= 0 || text.charAt(cursor) == '_')) {
+        cursor++;
       }
-      add(Kind.INTEGER, text.substring(begin, at).replace("_", ""), begin);
+      add(Kind.INTEGER, text.substring(begin, cursor).replace("_", ""), begin);
       return;
     }
     digits();
     boolean isDecimal = false;
-    if (at + 1 < text.length() && text.charAt(at) == '.' && isDigit(text.charAt(at + 1))) {
+    if (cursor + 1 < text.length()
+        && text.charAt(cursor) == '.'
+        && isDigit(text.charAt(cursor + 1))) {
       isDecimal = true;
-      at++;
+      cursor++;
       digits();
     }
-    if (at < text.length() && Character.toLowerCase(text.charAt(at)) == 'e') {
-      int exponent = at + 1;
+    if (cursor < text.length() && Character.toLowerCase(text.charAt(cursor)) == 'e') {
+      int exponent = cursor + 1;
       if (exponent < text.length() && "+-".indexOf(text.charAt(exponent)) >= 0) {
         exponent++;
       }
       if (exponent < text.length() && isDigit(text.charAt(exponent))) {
         isDecimal = true;
-        at = exponent;
+        cursor = exponent;
         digits();
       }
     }
-    add(isDecimal ? Kind.DECIMAL : Kind.INTEGER, text.substring(begin, at).replace("_", ""), begin);
+    add(
+        isDecimal ? Kind.DECIMAL : Kind.INTEGER,
+        text.substring(begin, cursor).replace("_", ""),
+        begin);
   }
 
   private void digits() {
-    while (at < text.length() && (isDigit(text.charAt(at)) || text.charAt(at) == '_')) {
-      at++;
+    while (cursor < text.length() && (isDigit(text.charAt(cursor)) || text.charAt(cursor) == '_')) {
+      cursor++;
     }
   }
 
@@ -218,10 +226,10 @@ final class Lexer {
   private String quoted(char quote, int begin) {
     var content = new StringBuilder();
     while (true) {
-      if (at >= text.length() || text.charAt(at) == '\n') {
+      if (cursor >= text.length() || text.charAt(cursor) == '\n') {
         throw failure(begin, "the " + (quote == '"' ? "string" : "character") + " is not closed");
       }
-      char c = text.charAt(at++);
+      char c = text.charAt(cursor++);
       if (c == quote) {
         return content.toString();
       }
@@ -234,7 +242,7 @@ final class Lexer {
   }
 
   private void escape(StringBuilder content) {
-    char c = at < text.length() ? text.charAt(at++) : 0;
+    char c = cursor < text.length() ? text.charAt(cursor++) : 0;
     switch (c) {
       case 'n' -> content.append('\n');
       case 'r' -> content.append('\r');
@@ -244,18 +252,18 @@ final class Lexer {
       case 'u' -> content.appendCodePoint(hex(4));
       case 'U' -> content.appendCodePoint(hex(8));
       case '\n' -> { // line continuation: skips the next line's leading whitespace
-        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-          at++;
+        while (cursor < text.length() && Character.isWhitespace(text.charAt(cursor))) {
+          cursor++;
         }
       }
-      default -> throw failure(at - 2, "unknown escape sequence '\\" + c + "'");
+      default -> throw failure(cursor - 2, "unknown escape sequence '\\" + c + "'");
     }
   }
 
   private int hex(int digits) {
-    int begin = at;
-    at = Math.min(at + digits, text.length());
-    String number = text.substring(begin, at);
+    int begin = cursor;
+    cursor = Math.min(cursor + digits, text.length());
+    String number = text.substring(begin, cursor);
     if (!number.matches("[0-9A-Fa-f]{" + digits + "}")
         || Long.parseLong(number, 16) > Character.MAX_CODE_POINT) {
       throw failure(
@@ -269,29 +277,29 @@ final class Lexer {
 
   /// Reads a backtick string, which is literal except for `${code}`.
   private void interpolated() {
-    int begin = at;
-    add(Kind.SYMBOL, "`", at++);
-    at += text.startsWith("\r\n", at) ? 2 : text.startsWith("\n", at) ? 1 : 0;
-    int part = at;
+    int begin = cursor;
+    add(Kind.SYMBOL, "`", cursor++);
+    cursor += text.startsWith("\r\n", cursor) ? 2 : text.startsWith("\n", cursor) ? 1 : 0;
+    int segmentStart = cursor;
     while (true) {
-      if (at >= text.length()) {
+      if (cursor >= text.length()) {
         throw failure(begin, "the string is not closed");
       }
-      if (text.charAt(at) == '`') {
-        add(Kind.STRING, text.substring(part, at), part);
-        add(Kind.SYMBOL, "`", at++);
+      if (text.charAt(cursor) == '`') {
+        add(Kind.STRING, text.substring(segmentStart, cursor), segmentStart);
+        add(Kind.SYMBOL, "`", cursor++);
         return;
       }
-      if (text.startsWith("${", at)) {
-        add(Kind.STRING, text.substring(part, at), part);
-        add(Kind.SYMBOL, "${", at);
-        int open = at;
-        at += 2;
+      if (text.startsWith("${", cursor)) {
+        add(Kind.STRING, text.substring(segmentStart, cursor), segmentStart);
+        add(Kind.SYMBOL, "${", cursor);
+        int open = cursor;
+        cursor += 2;
         code(open, true);
-        add(Kind.SYMBOL, "}", at++);
-        part = at;
+        add(Kind.SYMBOL, "}", cursor++);
+        segmentStart = cursor;
       } else {
-        at++;
+        cursor++;
       }
     }
   }

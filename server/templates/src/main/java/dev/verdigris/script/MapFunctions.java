@@ -28,22 +28,22 @@ final class MapFunctions {
         return fields.getOrDefault(call.text(1), Value.Unit.UNIT);
       }
       case "remove/2" -> {
-        call.requireChangeable();
+        call.requireMutable();
         Value removed = fields.remove(call.text(1));
         return removed == null ? Value.Unit.UNIT : removed;
       }
       case "set/3" -> {
-        call.requireChangeable();
+        call.requireMutable();
         fields.put(call.text(1), call.value(2));
       }
       case "mixin/2" -> {
-        call.requireChangeable();
+        call.requireMutable();
         if (call.value(1) instanceof Value.ObjectMap(var more)) {
           fields.putAll(more);
         }
       }
       case "clear/1" -> {
-        call.requireChangeable();
+        call.requireMutable();
         fields.clear();
       }
       default -> {

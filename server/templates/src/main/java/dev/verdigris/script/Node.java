@@ -54,7 +54,7 @@ sealed interface Node {
   ///
   /// @param testsFirst whether the condition is also tested before the first iteration
   /// @param continuesIf the value of the condition for which the loop continues
-  record Loop(Position at, Node condition, boolean isAsked, boolean goesOnIf, Node body)
+  record Loop(Position at, Node condition, boolean testsFirst, boolean continuesIf, Node body)
       implements Node {}
 
   /// @param counter the variable that counts iterations from 0; null if there is none
@@ -65,7 +65,7 @@ sealed interface Node {
 
   /// @param patterns the alternatives, any of which may match; empty for `_`
   /// @param condition the guard, which must also be true; null if there is none
-  record Case(List<Node> choices, @Nullable Node condition, Node value) {}
+  record Case(List<Node> patterns, @Nullable Node condition, Node value) {}
 
   record Break(Position at, Node value) implements Node {}
 

@@ -24,10 +24,10 @@ final class Operators {
       case "+" -> sum(left, right, at);
       case "..", "..=" -> {
         if (left instanceof Value.Int(long from) && right instanceof Value.Int(long end)) {
-          yield new Value.Span(
-              from, operator.equals("..") ? end : whole(at, () -> Math.addExact(end, 1)));
+          yield new Value.Range(
+              from, operator.equals("..") ? end : checkedInteger(at, () -> Math.addExact(end, 1)));
         }
-        throw unfit(operator, left, right, at);
+        throw unsupportedOperands(operator, left, right, at);
       }
       default -> arithmetic(operator, left, right, at);
     };
@@ -73,12 +73,12 @@ final class Operators {
     }
     if (isNumber(left)) {
       // Adding 0.0 makes -0.0 equal to 0.0.
-      return Double.compare(real(left) + 0.0, real(right) + 0.0);
+      return Double.compare(toDouble(left) + 0.0, toDouble(right) + 0.0);
     }
     if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
       return Boolean.compare(one, other);
     }
-    return Printing.plain(left).compareTo(Printing.plain(right));
+    return ValueFormat.plain(left).compareTo(ValueFormat.plain(right));
   }
 
   private static boolean isNumber(Value value) {
@@ -86,18 +86,18 @@ final class Operators {
   }
 
   private static boolean isText(Value value) {
-    return value instanceof Value.Text || value instanceof Value.Letter;
+    return value instanceof Value.Text || value instanceof Value.Char;
   }
 
-  private static double real(Value number) {
-    return number instanceof Value.Int(long whole)
-        ? whole
+  private static double toDouble(Value number) {
+    return number instanceof Value.Int(long integer)
+        ? integer
         : number instanceof Value.Real(double real, _) ? real : Double.NaN;
   }
 
   /// Converts a condition to a boolean. As in SQLite, 0 and NULL are false and other integers are
   /// true.
-  static boolean truth(Value value, Position at) {
+  static boolean toBoolean(Value value, Position at) {
     return switch (value) {
       case Value.Bool(boolean truth) -> truth;
       case Value.Int(long number) -> number != 0;
@@ -110,18 +110,18 @@ final class Operators {
   private static boolean isIn(Value item, Value container, Position at) {
     return switch (container) {
       case Value.Array(var items) -> items.stream().anyMatch(one -> isEqual(one, item));
-      case Value.Text(String text) when isText(item) -> text.contains(Printing.plain(item));
+      case Value.Text(String text) when isText(item) -> text.contains(ValueFormat.plain(item));
       case Value.ObjectMap(var fields) when isText(item) ->
-          fields.containsKey(Printing.plain(item));
-      case Value.Span(long from, long end) when item instanceof Value.Int(long number) ->
+          fields.containsKey(ValueFormat.plain(item));
+      case Value.Range(long from, long end) when item instanceof Value.Int(long number) ->
           number >= from && number < end;
-      case Value _ -> throw unfit("in", item, container, at);
+      case Value _ -> throw unsupportedOperands("in", item, container, at);
     };
   }
 
   private static Value sum(Value left, Value right, Position at) {
     if (isText(left) || isText(right)) {
-      return new Value.Text(Printing.plain(left) + Printing.plain(right));
+      return new Value.Text(ValueFormat.plain(left) + ValueFormat.plain(right));
     }
     if (left instanceof Value.Array(var items)) {
       var all = new ArrayList<Value>(items);
@@ -138,7 +138,7 @@ final class Operators {
 
   private static Value arithmetic(String operator, Value left, Value right, Position at) {
     if (left instanceof Value.Int(long one) && right instanceof Value.Int(long other)) {
-      return new Value.Int(whole(at, () -> integers(operator, one, other, at)));
+      return new Value.Int(checkedInteger(at, () -> integers(operator, one, other, at)));
     }
     if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
       return new Value.Bool(
@@ -146,17 +146,17 @@ final class Operators {
             case "&" -> one && other;
             case "|" -> one || other;
             case "^" -> one ^ other;
-            default -> throw unfit(operator, left, right, at);
+            default -> throw unsupportedOperands(operator, left, right, at);
           });
     }
     if (operator.equals("-") && isText(left) && isText(right)) {
-      return new Value.Text(Printing.plain(left).replace(Printing.plain(right), ""));
+      return new Value.Text(ValueFormat.plain(left).replace(ValueFormat.plain(right), ""));
     }
     if (!isNumber(left) || !isNumber(right)) {
-      throw unfit(operator, left, right, at);
+      throw unsupportedOperands(operator, left, right, at);
     }
-    double one = real(left);
-    double other = real(right);
+    double one = toDouble(left);
+    double other = toDouble(right);
     return new Value.Real(
         switch (operator) {
           case "+" -> one + other;
@@ -165,7 +165,7 @@ final class Operators {
           case "/" -> one / other;
           case "%" -> one % other;
           case "**" -> Math.pow(one, other);
-          default -> throw unfit(operator, left, right, at);
+          default -> throw unsupportedOperands(operator, left, right, at);
         });
   }
 
@@ -182,7 +182,7 @@ final class Operators {
       case "&" -> left & right;
       case "|" -> left | right;
       case "^" -> left ^ right;
-      default -> throw unfit(operator, new Value.Int(left), new Value.Int(right), at);
+      default -> throw unsupportedOperands(operator, new Value.Int(left), new Value.Int(right), at);
     };
   }
 
@@ -205,25 +205,26 @@ final class Operators {
 
   static Value unary(String operator, Value operand, Position at) {
     return switch (operator) {
-      case "!" -> new Value.Bool(!truth(operand, at));
+      case "!" -> new Value.Bool(!toBoolean(operand, at));
       case "-" ->
-          binary("-", new Value.Int(0), operand, at) instanceof Value.Int whole
-              ? whole
-              : new Value.Real(-real(operand));
+          binary("-", new Value.Int(0), operand, at) instanceof Value.Int integer
+              ? integer
+              : new Value.Real(-toDouble(operand));
       default -> binary("+", new Value.Int(0), operand, at);
     };
   }
 
   /// @throws ScriptException on 64-bit overflow or division by zero
-  static long whole(Position at, LongSupplier computation) {
+  static long checkedInteger(Position at, LongSupplier computation) {
     try {
       return computation.getAsLong();
-    } catch (ArithmeticException impossible) {
-      throw new ScriptException(at, "integer arithmetic failed: " + impossible.getMessage());
+    } catch (ArithmeticException failure) {
+      throw new ScriptException(at, "integer arithmetic failed: " + failure.getMessage());
     }
   }
 
-  private static ScriptException unfit(String operator, Value left, Value right, Position at) {
+  private static ScriptException unsupportedOperands(
+      String operator, Value left, Value right, Position at) {
     return new ScriptException(
         at, "'" + operator + "' cannot be applied to " + left.type() + " and " + right.type());
   }

@@ -13,11 +13,12 @@ final class Parser {
   /// The maximum nesting depth of blocks and expressions.
   static final int DEPTH_MAX = 100;
 
-  private static final Set<String> BLOCKS = Set.of("if", "for", "while", "loop", "switch", "try");
+  private static final Set<String> BLOCK_KEYWORDS =
+      Set.of("if", "for", "while", "loop", "switch", "try");
 
   private final List<Token> tokens;
   private final Map<String, Value.Function> functions = new HashMap<>();
-  private final Expressions expressions = new Expressions(this);
+  private final ExpressionParser expressions = new ExpressionParser(this);
   private int next;
   private int depth;
 
@@ -74,16 +75,16 @@ final class Parser {
     return take();
   }
 
-  String name(String what) {
-    if (peek().kind() != Kind.NAME || Expressions.RESERVED.contains(peek().text())) {
-      throw unexpected(what);
+  String name(String expected) {
+    if (peek().kind() != Kind.NAME || ExpressionParser.RESERVED.contains(peek().text())) {
+      throw unexpected(expected);
     }
     return take().text();
   }
 
-  ScriptException unexpected(String wanted) {
+  ScriptException unexpected(String expected) {
     return new ScriptException(
-        peek().at(), "expected " + wanted + " but found " + peek().described());
+        peek().at(), "expected " + expected + " but found " + peek().describe());
   }
 
   /// Must be called before parsing a construct that can nest, with [#leave] called afterwards.
@@ -128,7 +129,7 @@ final class Parser {
       statements.add(new Node.Write(first.at(), first.text()));
     } else if (first.kind() == Kind.OUTPUT) {
       take();
-      Node value = expressions.read();
+      Node value = expressions.parse();
       if (take().kind() != Kind.OUTPUT_END) {
         next--;
         throw unexpected("'%>'");
@@ -141,14 +142,14 @@ final class Parser {
       }
       function();
     } else {
-      statements.add(simple(first));
-      boolean endsItself =
-          first.isSymbol("{") || first.kind() == Kind.NAME && BLOCKS.contains(first.text());
+      statements.add(codeStatement(first));
+      boolean needsNoSemicolon =
+          first.isSymbol("{") || first.kind() == Kind.NAME && BLOCK_KEYWORDS.contains(first.text());
       Token end = peek();
       if (!skip(";")
-          && !endsItself
+          && !needsNoSemicolon
           && !end.isSymbol("}")
-          && !end.beginsTag()
+          && !end.atTagBoundary()
           && end.kind() != Kind.END) {
         throw unexpected("';'");
       }
@@ -183,43 +184,43 @@ final class Parser {
     return parameters;
   }
 
-  private Node simple(Token first) {
+  private Node codeStatement(Token first) {
     Position at = first.at();
     if (first.kind() == Kind.NAME) {
       switch (first.text()) {
         case "let", "const" -> {
           take();
           String name = name("the name of a variable");
-          Node value = skip("=") ? expressions.read() : unit(at);
+          Node value = skip("=") ? expressions.parse() : unit(at);
           return new Node.Let(at, name, value, first.text().equals("const"));
         }
         case "for" -> {
-          return loopOver();
+          return forLoop();
         }
         case "try" -> {
-          return attempt();
+          return tryStatement();
         }
         case "import", "export" ->
             throw new ScriptException(
                 at,
                 "'" + first.text() + "' is not supported: a template cannot access other files");
         default -> {
-          if (BLOCKS.contains(first.text())) {
-            return expressions.controlled(take()); // no operator may follow
+          if (BLOCK_KEYWORDS.contains(first.text())) {
+            return expressions.controlFlow(take()); // no operator may follow
           }
         }
       }
     }
-    return first.isSymbol("{") ? block() : expressions.read();
+    return first.isSymbol("{") ? block() : expressions.parse();
   }
 
   /// Parses `for x in items { }` or `for (x, i) in items { }`.
-  Node loopOver() {
+  Node forLoop() {
     Position at = take().at();
-    boolean counts = skip("(");
+    boolean hasCounter = skip("(");
     String name = name("the name of a variable");
     String counter = null;
-    if (counts) {
+    if (hasCounter) {
       expect(",");
       counter = name("the name of a variable");
       expect(")");
@@ -227,10 +228,10 @@ final class Parser {
     if (!skipName("in")) {
       throw unexpected("'in'");
     }
-    return new Node.For(at, name, counter, expressions.read(), block());
+    return new Node.For(at, name, counter, expressions.parse(), block());
   }
 
-  private Node attempt() {
+  private Node tryStatement() {
     Position at = take().at();
     Block body = block();
     if (!skipName("catch")) {
@@ -247,14 +248,14 @@ final class Parser {
   /// Parses the optional value of `break`, `return` or `throw`.
   Node valueIfAny(Position at) {
     Token end = peek();
-    boolean isOver =
+    boolean endsStatement =
         end.isSymbol(";")
             || end.isSymbol("}")
             || end.isSymbol(",")
             || end.isSymbol(")")
-            || end.beginsTag()
+            || end.atTagBoundary()
             || end.kind() == Kind.END;
-    return isOver ? unit(at) : expressions.read();
+    return endsStatement ? unit(at) : expressions.parse();
   }
 
   static Node unit(Position at) {
@@ -262,7 +263,7 @@ final class Parser {
   }
 
   /// Returns the token after the next one, or the last token at the end of the input.
-  Token second() {
+  Token peekSecond() {
     return tokens.get(Math.min(next + 1, tokens.size() - 1));
   }
 }

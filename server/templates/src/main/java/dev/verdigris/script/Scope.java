@@ -28,7 +28,7 @@ final class Scope {
   }
 
   /// A variable and its current value.
-  static final class Variable implements Place {
+  static final class Variable implements Location {
     private final boolean isConstant;
     private Value value;
 

@@ -24,7 +24,7 @@ public final class Script {
   /// @param printSink receives the output of `print`
   /// @return the rendered output
   /// @throws ScriptException if the script fails or exceeds a limit
-  public String run(Functions functions, Limits limits, Consumer<String> printed) {
-    return new Interpreter(this.functions, functions, limits, printed).run(body);
+  public String run(Functions functions, Limits limits, Consumer<String> printSink) {
+    return new Interpreter(this.functions, functions, limits, printSink).run(body);
   }
 }

@@ -6,26 +6,26 @@ public final class ScriptException extends RuntimeException {
 
   private final transient Position at;
   private final transient Value thrown;
-  private final boolean isFinal;
+  private final boolean isUncatchable;
 
   ScriptException(Position at, String message) {
     this(at, message, new Value.Text(message), false);
   }
 
-  private ScriptException(Position at, String message, Value thrown, boolean isFinal) {
+  private ScriptException(Position at, String message, Value thrown, boolean isUncatchable) {
     super(at + ": " + message);
     this.at = at;
     this.thrown = thrown;
-    this.isFinal = isFinal;
+    this.isUncatchable = isUncatchable;
   }
 
   /// Creates the exception for a `throw` statement.
   static ScriptException of(Position at, Value thrown) {
-    return new ScriptException(at, Printing.plain(thrown), thrown, false);
+    return new ScriptException(at, ValueFormat.plain(thrown), thrown, false);
   }
 
   /// Creates an exception that the script cannot catch.
-  static ScriptException atLimit(Position at, String message) {
+  static ScriptException limitExceeded(Position at, String message) {
     return new ScriptException(at, message, new Value.Text(message), true);
   }
 
@@ -37,7 +37,7 @@ public final class ScriptException extends RuntimeException {
     return thrown;
   }
 
-  boolean isFinal() {
-    return isFinal;
+  boolean isUncatchable() {
+    return isUncatchable;
   }
 }

@@ -22,7 +22,7 @@ final class TextFunctions {
       case "len/1" -> new Value.Int(text.codePointCount(0, text.length()));
       case "bytes/1" -> new Value.Int(text.getBytes(StandardCharsets.UTF_8).length);
       case "get/2" -> character(text, call.integer(1));
-      case "pop/1", "pop/2" -> popped(call, text);
+      case "pop/1", "pop/2" -> pop(call, text);
       case "is_empty/1" -> new Value.Bool(text.isEmpty());
       case "to_upper/1" -> new Value.Text(text.toUpperCase(Locale.ROOT));
       case "to_lower/1" -> new Value.Text(text.toLowerCase(Locale.ROOT));
@@ -31,40 +31,40 @@ final class TextFunctions {
       case "ends_with/2" -> new Value.Bool(text.endsWith(call.text(1)));
       case "index_of/2" -> indexOf(text, call.text(1), 0);
       case "index_of/3" -> indexOf(text, call.text(1), offset(call, 2, text));
-      case "sub_string/2", "sub_string/3" -> new Value.Text(part(call, text));
-      case "split/1" -> texts(text.isBlank() ? new String[0] : text.strip().split("\\s+"));
+      case "sub_string/2", "sub_string/3" -> new Value.Text(substring(call, text));
+      case "split/1" -> stringArray(text.isBlank() ? new String[0] : text.strip().split("\\s+"));
       case "split/2" -> split(call, text);
       case "split/3" ->
-          texts(
+          stringArray(
               text.split(
                   Pattern.quote(call.text(1)),
                   Math.toIntExact(Math.clamp(call.integer(2), 1, Integer.MAX_VALUE))));
       case "chars/1", "to_chars/1" -> new Value.Array(characters(text));
-      case "parse_int/1" -> number(call, text, 10);
-      case "parse_int/2" -> number(call, text, radix(call));
-      case "parse_float/1" -> real(call, text);
-      case "to_int/1" -> number(call, text, 10);
-      case "to_float/1" -> real(call, text);
-      default -> changed(call, text);
+      case "parse_int/1" -> parseInteger(call, text, 10);
+      case "parse_int/2" -> parseInteger(call, text, radix(call));
+      case "parse_float/1" -> parseFloat(call, text);
+      case "to_int/1" -> parseInteger(call, text, 10);
+      case "to_float/1" -> parseFloat(call, text);
+      default -> callMutating(call, text);
     };
   }
 
-  private static @Nullable Value changed(Invocation call, String text) {
+  private static @Nullable Value callMutating(Invocation call, String text) {
     String result =
         switch (call.signature()) {
           case "trim/1" -> text.strip();
           case "make_upper/1" -> text.toUpperCase(Locale.ROOT);
           case "make_lower/1" -> text.toLowerCase(Locale.ROOT);
           case "replace/3" -> text.replace(call.text(1), call.text(2));
-          case "crop/2", "crop/3" -> part(call, text);
+          case "crop/2", "crop/3" -> substring(call, text);
           case "truncate/2" -> text.substring(0, offset(call, 1, text));
           case "remove/2" -> text.replace(call.text(1), "");
-          case "append/2", "push/2" -> text + Printing.plain(call.value(1));
+          case "append/2", "push/2" -> text + ValueFormat.plain(call.value(1));
           case "clear/1" -> "";
           case "pad/3" -> padded(call, text);
           default -> null;
         };
-    return result == null ? null : call.change(new Value.Text(result));
+    return result == null ? null : call.replaceReceiver(new Value.Text(result));
   }
 
   /// Returns the character at an index, or `()` if it is out of bounds. A negative index counts
@@ -74,18 +74,18 @@ final class TextFunctions {
     long position = index < 0 ? index + characters : index;
     return position < 0 || position >= characters
         ? Value.Unit.UNIT
-        : new Value.Letter(text.codePointAt(text.offsetByCodePoints(0, (int) position)));
+        : new Value.Char(text.codePointAt(text.offsetByCodePoints(0, (int) position)));
   }
 
   /// Removes and returns the last character, or the requested number of characters.
-  private static Value popped(Invocation call, String text) {
+  private static Value pop(Invocation call, String text) {
     int characters = text.codePointCount(0, text.length());
     boolean isOne = call.arguments().size() == 1;
     int count = Math.clamp(isOne ? 1 : call.integer(1), 0, characters);
     int end = text.offsetByCodePoints(0, characters - count);
-    Value taken = isOne ? character(text, -1) : new Value.Text(text.substring(end));
-    call.change(new Value.Text(text.substring(0, end)));
-    return taken;
+    Value removed = isOne ? character(text, -1) : new Value.Text(text.substring(end));
+    call.replaceReceiver(new Value.Text(text.substring(0, end)));
+    return removed;
   }
 
   private static Value indexOf(String text, String part, int from) {
@@ -99,11 +99,11 @@ final class TextFunctions {
         0, call.position(argument, text.codePointCount(0, text.length())));
   }
 
-  private static String part(Invocation call, String text) {
+  private static String substring(Invocation call, String text) {
     int characters = text.codePointCount(0, text.length());
     int begin;
     int end = characters;
-    if (call.value(1) instanceof Value.Span(long from, long to)) {
+    if (call.value(1) instanceof Value.Range(long from, long to)) {
       begin = Math.clamp(from, 0, characters);
       end = Math.clamp(to, begin, characters);
     } else {
@@ -119,22 +119,22 @@ final class TextFunctions {
   private static Value split(Invocation call, String text) {
     if (call.value(1) instanceof Value.Int) {
       int at = offset(call, 1, text);
-      return texts(text.substring(0, at), text.substring(at));
+      return stringArray(text.substring(0, at), text.substring(at));
     }
     String[] parts = text.split(Pattern.quote(call.text(1)), -1);
-    return texts(
+    return stringArray(
         call.text(1).isEmpty() // Rust also matches the empty string before the first character
             ? Stream.concat(Stream.of(""), Arrays.stream(parts)).toArray(String[]::new)
             : parts);
   }
 
-  private static Value texts(String... parts) {
+  private static Value stringArray(String... parts) {
     return Value.Array.of(Arrays.stream(parts).map(Value.Text::new).toList());
   }
 
   static List<Value> characters(String text) {
     var characters = new ArrayList<Value>();
-    text.codePoints().forEach(one -> characters.add(new Value.Letter(one)));
+    text.codePoints().forEach(one -> characters.add(new Value.Char(one)));
     return characters;
   }
 
@@ -146,7 +146,7 @@ final class TextFunctions {
     return (int) radix;
   }
 
-  private static Value number(Invocation call, String text, int radix) {
+  private static Value parseInteger(Invocation call, String text, int radix) {
     try {
       return new Value.Int(Long.parseLong(text.strip(), radix));
     } catch (NumberFormatException _) {
@@ -154,7 +154,7 @@ final class TextFunctions {
     }
   }
 
-  private static Value real(Invocation call, String text) {
+  private static Value parseFloat(Invocation call, String text) {
     try {
       return new Value.Real(Double.parseDouble(text.strip()));
     } catch (NumberFormatException _) {
@@ -164,15 +164,15 @@ final class TextFunctions {
 
   private static String padded(Invocation call, String text) {
     String filler = call.text(2);
-    long wanted = call.integer(1);
-    if (wanted > call.textCharsMax()) {
-      throw call.failure("a string of " + wanted + " characters is too long");
+    long targetLength = call.integer(1);
+    if (targetLength > call.textCharsMax()) {
+      throw call.failure("a string of " + targetLength + " characters is too long");
     }
     var padded = new StringBuilder(text);
-    int missing = (int) wanted - text.codePointCount(0, text.length());
-    int each = filler.codePointCount(0, filler.length());
-    for (; missing > 0 && each > 0; missing -= each) {
-      padded.append(filler, 0, filler.offsetByCodePoints(0, Math.min(each, missing)));
+    int missing = (int) targetLength - text.codePointCount(0, text.length());
+    int fillerLength = filler.codePointCount(0, filler.length());
+    for (; missing > 0 && fillerLength > 0; missing -= fillerLength) {
+      padded.append(filler, 0, filler.offsetByCodePoints(0, Math.min(fillerLength, missing)));
     }
     return padded.toString();
   }

@@ -5,7 +5,7 @@ package dev.verdigris.script;
 /// @param text the symbol, name, string content or digits
 /// @param atTagBoundary whether a tag opened or closed just before the token, which ends a
 ///     statement like `;`
-record Token(Kind kind, String text, Position at, boolean beginsTag) {
+record Token(Kind kind, String text, Position at, boolean atTagBoundary) {
   enum Kind {
     /// Text outside tags.
     LITERAL,
@@ -31,7 +31,7 @@ record Token(Kind kind, String text, Position at, boolean beginsTag) {
   }
 
   /// Describes the token for an error message.
-  String described() {
+  String describe() {
     return switch (kind) {
       case LITERAL -> "text";
       case OUTPUT -> "'<%='";

@@ -23,14 +23,14 @@ public sealed interface Value {
 
   /// @param isFromDatabase whether the value came from a query, in which case it prints as `1`
   ///     instead of `1.0`
-  record Real(double value, boolean isPlain) implements Value {
+  record Real(double value, boolean isFromDatabase) implements Value {
     public Real(double value) {
       this(value, false);
     }
   }
 
   /// One Unicode code point.
-  record Letter(int codePoint) implements Value {
+  record Char(int codePoint) implements Value {
     @Override
     public String text() {
       return Character.toString(codePoint);
@@ -66,7 +66,7 @@ public sealed interface Value {
   }
 
   /// The integers from `from` (inclusive) to `end` (exclusive).
-  record Span(long from, long end) implements Value {}
+  record Range(long from, long end) implements Value {}
 
   /// A script function or closure.
   ///
@@ -90,7 +90,7 @@ public sealed interface Value {
 
   /// Returns the value as `<%= %>` outputs it.
   default String text() {
-    return Printing.plain(this);
+    return ValueFormat.plain(this);
   }
 
   /// Returns the type name that `type_of` reports.
@@ -100,12 +100,12 @@ public sealed interface Value {
       case Bool _ -> "bool";
       case Int _ -> "i64";
       case Real _ -> "f64";
-      case Letter _ -> "char";
+      case Char _ -> "char";
       case Text _ -> "string";
       case Blob _ -> "blob";
       case Array _ -> "array";
       case ObjectMap _ -> "map";
-      case Span _ -> "range";
+      case Range _ -> "range";
       case Function _ -> "Fn";
       case Table _ -> "result of a query";
       case Row _ -> "row";

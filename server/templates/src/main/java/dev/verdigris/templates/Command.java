@@ -18,7 +18,7 @@ final class Command {
 
   private Command() {}
 
-  static CommandEnd run(Template template, Duration limit) throws InterruptedException {
+  static CommandEnd run(Template template, Duration timeout) throws InterruptedException {
     if (template.command().isEmpty()) {
       return new CommandEnd.None();
     }
@@ -32,15 +32,15 @@ final class Command {
     } catch (IOException failure) {
       return new CommandEnd.NotStarted(String.valueOf(failure.getMessage()));
     }
-    if (process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       return new CommandEnd.Exited(process.exitValue());
     }
-    end(process);
-    return new CommandEnd.TimedOut(limit);
+    terminate(process);
+    return new CommandEnd.TimedOut(timeout);
   }
 
   /// Terminates the process and all its descendants.
-  private static void end(Process process) throws InterruptedException {
+  private static void terminate(Process process) throws InterruptedException {
     var all = Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
     all.forEach(ProcessHandle::destroy);
     if (!process.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)

@@ -12,35 +12,35 @@ import java.util.random.RandomGenerator;
 /// command.
 public final class LiveTemplate implements AutoCloseable {
   /// The interval at which the template file is checked for changes.
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration SOURCE_POLL_INTERVAL = Duration.ofMillis(500);
 
   /// The interval at which queries that cannot be watched are run again.
-  static final Duration REPEAT = Duration.ofMinutes(1);
+  static final Duration UNWATCHED_QUERY_INTERVAL = Duration.ofMinutes(1);
 
   private final Template template;
   private final TemplateListener listener;
   private final Renderer renderer;
-  private final TemplateSubscriptions followed;
-  private final SourceChanges source;
-  private final RenderDebouncer pace;
-  private final Semaphore news = new Semaphore(0);
-  private boolean hasBegun;
-  private long lookedAt;
+  private final TemplateSubscriptions subscriptions;
+  private final SourceFileWatcher source;
+  private final RenderDebouncer debouncer;
+  private final Semaphore changeSignal = new Semaphore(0);
+  private boolean hasRendered;
+  private long sourcePolledAt;
 
   /// @param commandTimeout the time after which the template's command is terminated
   public LiveTemplate(
       Template template,
       QuerySource node,
       Delays delays,
-      Duration commandLimit,
+      Duration commandTimeout,
       TemplateListener listener) {
     this.template = template;
     this.listener = listener;
     this.renderer =
-        new Renderer(template, node, commandLimit, line -> listener.printed(template, line));
-    this.followed = new TemplateSubscriptions(node, news::release);
-    this.source = new SourceChanges(template.source());
-    this.pace = new RenderDebouncer(delays, RandomGenerator.getDefault());
+        new Renderer(template, node, commandTimeout, line -> listener.printed(template, line));
+    this.subscriptions = new TemplateSubscriptions(node, changeSignal::release);
+    this.source = new SourceFileWatcher(template.source());
+    this.debouncer = new RenderDebouncer(delays, RandomGenerator.getDefault());
   }
 
   /// Runs until the thread is interrupted, then closes all subscriptions.
@@ -48,8 +48,8 @@ public final class LiveTemplate implements AutoCloseable {
     try (this) {
       while (true) {
         long wait = step(System.nanoTime());
-        if (news.tryAcquire(wait, TimeUnit.NANOSECONDS)) {
-          news.release(); // restores the permit for the next step, which drains them all
+        if (changeSignal.tryAcquire(wait, TimeUnit.NANOSECONDS)) {
+          changeSignal.release(); // restores the permit for the next step, which drains them all
         }
       }
     } catch (InterruptedException _) {
@@ -62,62 +62,64 @@ public final class LiveTemplate implements AutoCloseable {
   /// @param now a monotonic time in nanoseconds
   /// @return the nanoseconds until the next step, unless a row changes first
   public long step(long now) throws InterruptedException {
-    boolean hasNews = news.drainPermits() > 0;
-    if (followed.takeLost()) {
-      pace.failed(now); // backs off, because the node may drop the query again
-    } else if (hasNews || looksAnew(now)) {
-      pace.changed(now);
+    boolean rowsChanged = changeSignal.drainPermits() > 0;
+    if (subscriptions.takeLost()) {
+      debouncer.recordFailure(now); // backs off, because the node may drop the query again
+    } else if (rowsChanged || pollSource(now)) {
+      debouncer.recordChange(now);
     }
-    if (!hasBegun || pace.waitNanos(now) <= 0) {
-      hasBegun = true;
+    if (!hasRendered || debouncer.waitNanos(now) <= 0) {
+      hasRendered = true;
       render(now);
     }
-    return Math.clamp(pace.waitNanos(now), 0, LOOK.toNanos());
+    return Math.clamp(debouncer.waitNanos(now), 0, SOURCE_POLL_INTERVAL.toNanos());
   }
 
-  private boolean looksAnew(long now) {
-    if (now - lookedAt < LOOK.toNanos()) {
+  private boolean pollSource(long now) {
+    if (now - sourcePolledAt < SOURCE_POLL_INTERVAL.toNanos()) {
       return false;
     }
-    lookedAt = now;
-    return source.haveCome();
+    sourcePolledAt = now;
+    return source.poll();
   }
 
   /// Returns the number of live queries that are being watched.
   public int followed() {
-    return followed.count();
+    return subscriptions.count();
   }
 
   private void render(long now) throws InterruptedException {
-    pace.began();
-    source.isRead();
-    followed.begin();
+    debouncer.recordStart();
+    source.markRead();
+    subscriptions.begin();
     try {
-      Rendering rendering = renderer.render(followed::follow);
-      followed.keepOnly(rendering.queries());
+      Rendering rendering = renderer.render(subscriptions::subscribe);
+      subscriptions.keepOnly(rendering.queries());
       if (rendering.command().isWell()) {
-        pace.succeeded();
+        debouncer.recordSuccess();
       } else {
-        pace.failed(now);
+        debouncer.recordFailure(now);
       }
-      if (followed.isIncomplete()) {
-        pace.repeat(now, REPEAT);
+      if (subscriptions.isIncomplete()) {
+        debouncer.scheduleWithin(now, UNWATCHED_QUERY_INTERVAL);
       }
       listener.rendered(template, rendering);
     } catch (TemplateException failure) {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedException(); // the failure was caused by the interrupt
       }
-      listener.failed(template, String.valueOf(failure.getMessage()), pace.failed(now));
+      listener.failed(template, String.valueOf(failure.getMessage()), debouncer.recordFailure(now));
     } catch (RuntimeException bug) {
       // A bug must not affect other templates or the node that this template may run in.
       listener.failed(
-          template, template.source() + ": this is a bug in verdigris: " + bug, pace.failed(now));
+          template,
+          template.source() + ": this is a bug in verdigris: " + bug,
+          debouncer.recordFailure(now));
     }
   }
 
   @Override
   public void close() {
-    followed.close();
+    subscriptions.close();
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 /// does not delay the others.
 public final class LiveTemplates implements AutoCloseable {
   /// How long to wait for blocked templates to stop.
-  private static final Duration END = Duration.ofSeconds(5);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final List<Thread> threads;
 
@@ -34,11 +34,11 @@ public final class LiveTemplates implements AutoCloseable {
   @Override
   public void close() {
     threads.forEach(Thread::interrupt);
-    long end = System.nanoTime() + END.toNanos();
+    long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
     boolean wasInterrupted = Thread.interrupted();
     for (Thread thread : threads) {
       try {
-        thread.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
+        thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
       } catch (InterruptedException _) {
         wasInterrupted = true;
       }

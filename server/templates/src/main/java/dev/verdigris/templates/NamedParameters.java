@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class NamedParameters {
   /// Matches the tokens that cannot contain a parameter (strings, quoted identifiers and comments),
   /// or a parameter in group 1.
-  private static final Pattern PART =
+  private static final Pattern TOKEN =
       Pattern.compile(
           """
           '(?:[^']|'')*+'|"(?:[^"]|"")*+"|`(?:[^`]|``)*+`|\\[[^]]*+]|--[^\\n]*+\
@@ -27,12 +27,13 @@ final class NamedParameters {
   static Statement bind(String sql, Map<String, @Nullable Object> values) {
     var names = new ArrayList<String>();
     String numbered =
-        PART.matcher(sql)
+        TOKEN
+            .matcher(sql)
             .replaceAll(
-                part -> {
-                  String name = part.group(1);
+                token -> {
+                  String name = token.group(1);
                   if (name == null) {
-                    return Matcher.quoteReplacement(part.group());
+                    return Matcher.quoteReplacement(token.group());
                   }
                   if (!names.contains(name)) {
                     names.add(name);

@@ -25,16 +25,16 @@ final class OutputFile {
     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
   };
 
-  private final Path named;
+  private final Path configuredPath;
 
-  OutputFile(Path named) {
-    this.named = named;
+  OutputFile(Path configuredPath) {
+    this.configuredPath = configuredPath;
   }
 
   /// Returns the path at which the previous content is kept. The name starts with a dot, so that
   /// programs that load every file in the directory skip it.
   Path previous() throws IOException {
-    return beside(file(), ".previous");
+    return hiddenSibling(file(), ".previous");
   }
 
   /// Writes the content if it differs from the current content.
@@ -47,15 +47,15 @@ final class OutputFile {
       Files.write(file, content, StandardOpenOption.WRITE); // a pipe or a terminal
       return true;
     }
-    boolean isThere = Files.exists(file);
-    if (isThere
+    boolean exists = Files.exists(file);
+    if (exists
         && Files.size(file) == content.length
         && Arrays.equals(Files.readAllBytes(file), content)) {
       return false;
     }
-    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Files.createDirectories(folder);
-    if (isThere && keepsPrevious) {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Files.createDirectories(directory);
+    if (exists && keepsPrevious) {
       Files.copy(
           file,
           previous(),
@@ -65,15 +65,15 @@ final class OutputFile {
     // The process ID keeps the name unique if another process writes the same file. A file left by
     // a killed process is removed by the next process with that ID, which in a container is always
     // 1.
-    Path next = beside(file, "." + ProcessHandle.current().pid() + ".new");
-    Files.deleteIfExists(next);
+    Path temporary = hiddenSibling(file, "." + ProcessHandle.current().pid() + ".new");
+    Files.deleteIfExists(temporary);
     try {
-      write(next, content, isThere ? attributes(file) : null);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      write(temporary, content, exists ? attributes(file) : null);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(next);
+      Files.deleteIfExists(temporary);
     }
-    try (var entries = FileChannel.open(folder, StandardOpenOption.READ)) {
+    try (var entries = FileChannel.open(directory, StandardOpenOption.READ)) {
       entries.force(true);
     }
     return true;
@@ -81,59 +81,59 @@ final class OutputFile {
 
   /// Resolves a symbolic link to its target, so that the link is preserved.
   private Path file() throws IOException {
-    if (Files.exists(named)) {
-      return Files.isRegularFile(named) ? named.toRealPath() : named;
+    if (Files.exists(configuredPath)) {
+      return Files.isRegularFile(configuredPath) ? configuredPath.toRealPath() : configuredPath;
     }
-    return Files.isSymbolicLink(named)
-        ? named.resolveSibling(Files.readSymbolicLink(named))
-        : named;
+    return Files.isSymbolicLink(configuredPath)
+        ? configuredPath.resolveSibling(Files.readSymbolicLink(configuredPath))
+        : configuredPath;
   }
 
-  private static Path beside(Path file, String end) {
-    return file.resolveSibling("." + file.getFileName() + end);
+  private static Path hiddenSibling(Path file, String suffix) {
+    return file.resolveSibling("." + file.getFileName() + suffix);
   }
 
   /// @param original the owner and mode to apply; null for the defaults of a new file
-  private static void write(Path file, byte[] content, @Nullable PosixFileAttributes like)
+  private static void write(Path file, byte[] content, @Nullable PosixFileAttributes original)
       throws IOException {
     // The file must stay private until it has its final mode.
-    FileAttribute<?>[] mode = like == null ? new FileAttribute<?>[0] : PRIVATE;
+    FileAttribute<?>[] mode = original == null ? new FileAttribute<?>[0] : PRIVATE;
     try (var out =
         FileChannel.open(
             file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode)) {
       for (var rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
         out.write(rest);
       }
-      if (like != null) {
-        become(file, like);
+      if (original != null) {
+        copyOwnerAndMode(file, original);
       }
       out.force(true);
     }
   }
 
-  private static void become(Path file, PosixFileAttributes like) throws IOException {
+  private static void copyOwnerAndMode(Path file, PosixFileAttributes original) throws IOException {
     var view =
         Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-    PosixFileAttributes own = view.readAttributes();
+    PosixFileAttributes current = view.readAttributes();
     try {
-      if (!own.owner().equals(like.owner())) {
-        view.setOwner(like.owner());
+      if (!current.owner().equals(original.owner())) {
+        view.setOwner(original.owner());
       }
-      if (!own.group().equals(like.group())) {
-        view.setGroup(like.group());
+      if (!current.group().equals(original.group())) {
+        view.setGroup(original.group());
       }
     } catch (FileSystemException _) {
       throw new IOException(
           "the file is owned by "
-              + like.owner().getName()
+              + original.owner().getName()
               + ":"
-              + like.group().getName()
+              + original.group().getName()
               + ", and user "
-              + own.owner().getName()
+              + current.owner().getName()
               + " cannot assign that owner to its replacement; change the file's owner to "
-              + own.owner().getName());
+              + current.owner().getName());
     }
-    view.setPermissions(like.permissions());
+    view.setPermissions(original.permissions());
   }
 
   private static PosixFileAttributes attributes(Path file) throws IOException {

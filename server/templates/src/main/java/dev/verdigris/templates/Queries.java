@@ -21,21 +21,21 @@ final class Queries implements Functions {
 
   private final QuerySource node;
   private final String hostname;
-  private final Consumer<Statement> before;
-  private final Set<Statement> asked = new LinkedHashSet<>();
-  private final Map<Statement, Value> answers = new HashMap<>();
+  private final Consumer<Statement> beforeQuery;
+  private final Set<Statement> executed = new LinkedHashSet<>();
+  private final Map<Statement, Value> results = new HashMap<>();
   private int cells;
 
   /// @param beforeQuery called with each query before it is sent
-  Queries(QuerySource node, String hostname, Consumer<Statement> before) {
+  Queries(QuerySource node, String hostname, Consumer<Statement> beforeQuery) {
     this.node = node;
     this.hostname = hostname;
-    this.before = before;
+    this.beforeQuery = beforeQuery;
   }
 
   /// Returns the queries that were executed, in order.
-  Set<Statement> asked() {
-    return asked;
+  Set<Statement> executed() {
+    return executed;
   }
 
   @Override
@@ -45,8 +45,8 @@ final class Queries implements Functions {
       case "hostname" -> arguments.isEmpty() ? new Value.Text(hostname) : null;
       case "sql" ->
           switch (arguments.size()) {
-            case 1 -> answer(call, Statement.of(call.text(0)));
-            case 2 -> answer(call, statement(call.text(0), arguments.get(1)));
+            case 1 -> execute(call, Statement.of(call.text(0)));
+            case 2 -> execute(call, statement(call.text(0), arguments.get(1)));
             default -> null;
           };
       default -> null;
@@ -81,24 +81,24 @@ final class Queries implements Functions {
   /// Runs a query. An invalid query is a script error, which the script can catch. An unavailable
   /// node is not catchable, because the script would then render output that does not reflect the
   /// data.
-  private Value answer(Invocation call, Statement query) {
-    Value known = answers.get(query);
-    if (known != null) {
-      return known;
+  private Value execute(Invocation call, Statement query) {
+    Value cached = results.get(query);
+    if (cached != null) {
+      return cached;
     }
-    asked.add(query);
+    executed.add(query);
     var rows = new Rows(call);
-    before.accept(query);
+    beforeQuery.accept(query);
     try {
       node.query(query, rows);
-    } catch (QueryException refusal) {
-      if (refusal.isInvalidQuery()) {
-        throw call.failure("sql: " + refusal.getMessage());
+    } catch (QueryException failure) {
+      if (failure.isInvalidQuery()) {
+        throw call.failure("sql: " + failure.getMessage());
       }
-      throw refusal;
+      throw failure;
     }
     var table = new Value.Table(rows.columns, rows.rows);
-    answers.put(query, table);
+    results.put(query, table);
     return table;
   }
 
@@ -120,7 +120,7 @@ final class Queries implements Functions {
     public void row(List<@Nullable Object> values) {
       cells += values.size();
       if (cells > CELLS_MAX) {
-        throw call.atLimit("the queries returned more than " + CELLS_MAX + " values");
+        throw call.limitExceeded("the queries returned more than " + CELLS_MAX + " values");
       }
       rows.add(values.stream().map(Queries::value).toList());
     }

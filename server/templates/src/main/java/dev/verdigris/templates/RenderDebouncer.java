@@ -15,7 +15,7 @@ final class RenderDebouncer {
   private final RandomGenerator random;
   private long firstChange = NEVER;
   private long lastChange = NEVER;
-  private long again = NEVER;
+  private long nextRenderAt = NEVER;
   private long retryNanos = RETRY_FIRST.toNanos();
 
   RenderDebouncer(Delays delays, RandomGenerator random) {
@@ -24,7 +24,7 @@ final class RenderDebouncer {
   }
 
   /// Records a change to the template or its data.
-  void changed(long now) {
+  void recordChange(long now) {
     firstChange = firstChange == NEVER ? now : firstChange;
     lastChange = now;
   }
@@ -37,31 +37,31 @@ final class RenderDebouncer {
             : Math.min(
                 lastChange - now + delays.least().toNanos(),
                 firstChange - now + delays.greatest().toNanos());
-    return Math.min(settled, again == NEVER ? NEVER : again - now);
+    return Math.min(settled, nextRenderAt == NEVER ? NEVER : nextRenderAt - now);
   }
 
   /// Records the start of a rendering. Later changes require another rendering.
-  void began() {
+  void recordStart() {
     firstChange = NEVER;
     lastChange = NEVER;
-    again = NEVER;
+    nextRenderAt = NEVER;
   }
 
-  void succeeded() {
+  void recordSuccess() {
     retryNanos = RETRY_FIRST.toNanos();
   }
 
   /// @return the delay before the retry, unless something changes first
-  Duration failed(long now) {
+  Duration recordFailure(long now) {
     // The jitter keeps templates that wait for the same node from retrying simultaneously.
     long pause = retryNanos / 2 + random.nextLong(retryNanos / 2);
     retryNanos = Math.min(2 * retryNanos, RETRY_LONGEST.toNanos());
-    again = now + pause;
+    nextRenderAt = now + pause;
     return Duration.ofNanos(pause);
   }
 
   /// Schedules a rendering after at most `pause`, for data whose changes are not reported.
-  void repeat(long now, Duration pause) {
-    again = Math.min(again, now + pause.toNanos());
+  void scheduleWithin(long now, Duration pause) {
+    nextRenderAt = Math.min(nextRenderAt, now + pause.toNanos());
   }
 }

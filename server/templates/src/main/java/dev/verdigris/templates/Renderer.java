@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 public final class Renderer {
   private final Template template;
   private final QuerySource node;
-  private final Duration commandLimit;
-  private final Consumer<String> printed;
+  private final Duration commandTimeout;
+  private final Consumer<String> printSink;
   private final OutputFile output;
   private final String hostname = Hostname.read();
   private CommandEnd lastCommand = new CommandEnd.None();
@@ -24,11 +24,11 @@ public final class Renderer {
   /// @param commandTimeout the time after which the command is terminated
   /// @param printSink receives the output of `print`
   public Renderer(
-      Template template, QuerySource node, Duration commandLimit, Consumer<String> printed) {
+      Template template, QuerySource node, Duration commandTimeout, Consumer<String> printSink) {
     this.template = template;
     this.node = node;
-    this.commandLimit = commandLimit;
-    this.printed = printed;
+    this.commandTimeout = commandTimeout;
+    this.printSink = printSink;
     this.output = new OutputFile(template.target());
   }
 
@@ -42,14 +42,14 @@ public final class Renderer {
   }
 
   /// @param beforeQuery called with each query before it is sent
-  Rendering render(Consumer<Statement> before) throws TemplateException, InterruptedException {
+  Rendering render(Consumer<Statement> beforeQuery) throws TemplateException, InterruptedException {
     Path source = template.source();
-    var queries = new Queries(node, hostname, before);
+    var queries = new Queries(node, hostname, beforeQuery);
     byte[] content;
     try {
       content =
-          Script.parse(withoutMark(Files.readString(source)))
-              .run(queries, Limits.DEFAULT, printed)
+          Script.parse(stripByteOrderMark(Files.readString(source)))
+              .run(queries, Limits.DEFAULT, printSink)
               .getBytes(StandardCharsets.UTF_8);
     } catch (ScriptException failure) {
       throw new TemplateException(source, failure);
@@ -67,15 +67,15 @@ public final class Renderer {
     }
     CommandEnd command =
         isWritten || !lastCommand.isWell()
-            ? Command.run(template, commandLimit)
+            ? Command.run(template, commandTimeout)
             : new CommandEnd.None();
     lastCommand = command;
-    return new Rendering(isWritten, content.length, command, queries.asked());
+    return new Rendering(isWritten, content.length, command, queries.executed());
   }
 
   /// Strips the byte order mark that some editors add, which would confuse programs that read the
   /// output.
-  private static String withoutMark(String text) {
+  private static String stripByteOrderMark(String text) {
     return text.startsWith("\ufeff") ? text.substring(1) : text;
   }
 }

@@ -26,7 +26,7 @@ public final class TemplateException extends Exception {
           case NoSuchFileException absent -> "no such file: " + absent.getFile();
           case AccessDeniedException denied -> "permission denied: " + denied.getFile();
           case CharacterCodingException _ -> file + " is not UTF-8";
-          case FileSystemException named -> String.valueOf(named.getMessage());
+          case FileSystemException fileFailure -> String.valueOf(fileFailure.getMessage());
           default -> file + ": " + failure.getMessage();
         },
         failure);

@@ -15,15 +15,15 @@ final class TemplateSubscriptions implements AutoCloseable {
   static final int QUERIES_MAX = 200;
 
   private final QuerySource node;
-  private final Runnable changed;
+  private final Runnable onChange;
   private final Map<Statement, QuerySource.Watch> queries = new ConcurrentHashMap<>();
   private volatile boolean hasLost;
   private boolean isIncomplete;
 
   /// @param onChange may be called on any thread
-  TemplateSubscriptions(QuerySource node, Runnable changed) {
+  TemplateSubscriptions(QuerySource node, Runnable onChange) {
     this.node = node;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   /// Marks the start of a rendering, which will subscribe to each of its queries.
@@ -35,7 +35,7 @@ final class TemplateSubscriptions implements AutoCloseable {
   /// that no change is missed.
   ///
   /// @throws QueryException if the node does not respond
-  void follow(Statement query) {
+  void subscribe(Statement query) {
     if (queries.containsKey(query)) {
       return;
     }
@@ -46,9 +46,9 @@ final class TemplateSubscriptions implements AutoCloseable {
     QuerySource.Watch watch;
     try {
       watch = node.watch(query);
-    } catch (QueryException refusal) {
-      if (!refusal.isInvalidQuery()) {
-        throw refusal;
+    } catch (QueryException failure) {
+      if (!failure.isInvalidQuery()) {
+        throw failure;
       }
       isIncomplete = true; // the query can be run but not watched
       return;
@@ -59,11 +59,11 @@ final class TemplateSubscriptions implements AutoCloseable {
 
   private void listen(QuerySource.Watch watch) {
     try {
-      watch.listen(changed);
+      watch.listen(onChange);
     } catch (QueryException _) {
       queries.values().remove(watch);
       hasLost = true;
-      changed.run();
+      onChange.run();
     }
   }
 
@@ -81,16 +81,16 @@ final class TemplateSubscriptions implements AutoCloseable {
   }
 
   /// Closes the subscriptions of all queries except the given ones.
-  void keepOnly(Collection<Statement> asked) {
+  void keepOnly(Collection<Statement> retained) {
     queries
         .entrySet()
         .removeIf(
             query -> {
-              boolean isOver = !asked.contains(query.getKey());
-              if (isOver) {
+              boolean isUnused = !retained.contains(query.getKey());
+              if (isUnused) {
                 query.getValue().close();
               }
-              return isOver;
+              return isUnused;
             });
   }
 

@@ -74,7 +74,7 @@ class ExpressionTest {
           "abc".len + [1].len() ==> 4
           range(0, 6, 2) ==> [0, 2, 4]
           """)
-  void expressionsMeanWhatTheyDoInRhai(String expression, String text) {
+  void expressionsEvaluateAsInRhai(String expression, String text) {
     assertThat(run("<%= " + expression + " %>")).isEqualTo(text.replace("\\t", "\t").strip());
   }
 
@@ -106,7 +106,7 @@ class ExpressionTest {
           let a = 1; if a == 1 { print("one") } [2].len() ==> one
           print(1); return; print(2) ==> 1
           """)
-  void statementsDoWhatTheyDoInRhai(String code, String printed) {
+  void statementsExecuteAsInRhai(String code, String printed) {
     var lines = new StringBuilder();
     Script.parse("<% " + code + " %>").run(_ -> null, Limits.DEFAULT, lines::append);
 

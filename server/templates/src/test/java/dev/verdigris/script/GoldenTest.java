@@ -40,7 +40,7 @@ class GoldenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"checklist", "checklist-newline", "pretty", "compact", "csv", "cells"})
-  void templatesOfCorrosionGiveTheSameBytes(String name) throws IOException {
+  void corrosionStyleTemplatesRenderExpectedBytes(String name) throws IOException {
     String text = Script.parse(read(name + ".rhai")).run(GoldenTest::call, Limits.DEFAULT, _ -> {});
 
     assertThat(text).isEqualTo(read(name + ".txt"));
@@ -49,18 +49,18 @@ class GoldenTest {
   /// Any exception other than ScriptException fails the test.
   @ParameterizedTest
   @ValueSource(strings = {"checklist", "pretty", "cells"})
-  void aTemplateThatIsCutOffAnywhereIsRunOrRefused(String name) throws IOException {
+  void truncatedTemplateRunsOrThrowsScriptException(String name) throws IOException {
     String template = read(name + ".rhai");
-    int refused = 0;
+    int rejected = 0;
     for (int end = 0; end < template.length(); end++) {
       try {
         Script.parse(template.substring(0, end)).run(GoldenTest::call, Limits.DEFAULT, _ -> {});
       } catch (ScriptException _) {
-        refused++;
+        rejected++;
       }
     }
 
-    assertThat(refused).isPositive();
+    assertThat(rejected).isPositive();
   }
 
   private static @Nullable Value call(Invocation call) {

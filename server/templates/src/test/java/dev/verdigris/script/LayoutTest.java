@@ -31,7 +31,7 @@ class LayoutTest {
           <% let x = 1 %><%= x %> ==> 1
           <% fn item(x) { %>[<%= x %>]<% } %><% item(1); item(2) %> ==> [1][2]
           """)
-  void textStandsAsItIsButForTheNewlineBehindATagOfCode(String template, String text) {
+  void textIsPreservedExceptNewlineAfterCodeTag(String template, String text) {
     assertThat(Script.parse(escaped(template)).run(_ -> null, Limits.DEFAULT, _ -> {}))
         .isEqualTo(escaped(text));
   }

@@ -26,7 +26,7 @@ class RecordedTest {
 
   @ParameterizedTest
   @MethodSource("lines")
-  void aTemplateGivesWhatItGivesInCorrosion(String line) {
+  void outputMatchesCorrosion(String line) {
     String[] parts = line.replace("\\n", "\n").replace("\\r", "\r").split("\t", 2);
     var text = new StringBuilder();
 

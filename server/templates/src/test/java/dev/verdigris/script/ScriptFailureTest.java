@@ -42,7 +42,7 @@ class ScriptFailureTest {
           <% try { loop { } } catch { } %> ==> the template did not finish within 10000 steps
           <% loop { %>text<% } %> ==> more than 1000 characters were written
           """)
-  void errorsTellWhereAndWhy(String template, String message) {
+  void errorsReportPositionAndCause(String template, String message) {
     assertThatThrownBy(
             () ->
                 Script.parse(template.replace("\\n", "\n").replace("\\\\", "\\"))
@@ -52,14 +52,14 @@ class ScriptFailureTest {
   }
 
   @Test
-  void whatIsNestedTooDeeplyIsRefusedRatherThanRead() {
+  void parserRejectsExcessiveNesting() {
     assertThatThrownBy(() -> Script.parse("<%= " + "(".repeat(10_000) + " %>"))
         .isInstanceOf(ScriptException.class)
         .hasMessageContaining("more than 100 nested expressions");
   }
 
   @Test
-  void aValueInItselfManyTimesEndsTheScriptAndNotTheProcess() {
+  void deeplyNestedValueFailsScriptWithoutCrashingProcess() {
     assertThatThrownBy(
             () ->
                 Script.parse("<% let a = []; loop { a = [a] } %>")

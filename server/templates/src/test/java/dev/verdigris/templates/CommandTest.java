@@ -12,44 +12,44 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private CommandEnd run(Duration limit, String... command) throws InterruptedException {
     return Command.run(
-        new Template(Path.of("a.rhai"), folder.resolve("a.conf"), List.of(command)), limit);
+        new Template(Path.of("a.rhai"), directory.resolve("a.conf"), List.of(command)), limit);
   }
 
   @Test
-  void theExitStatusIsTold() throws InterruptedException {
+  void reportsExitStatus() throws InterruptedException {
     assertThat(run(LONG, "sh", "-c", "exit 3")).isEqualTo(new CommandEnd.Exited(3));
     assertThat(run(LONG, "true").isWell()).isTrue();
     assertThat(run(LONG)).isEqualTo(new CommandEnd.None());
   }
 
   @Test
-  void aProgramThatIsNotThereIsAnOutcome() throws InterruptedException {
-    assertThat(run(LONG, folder + "/nothing")).isInstanceOf(CommandEnd.NotStarted.class);
+  void missingProgramIsReportedAsNotStarted() throws InterruptedException {
+    assertThat(run(LONG, directory + "/nothing")).isInstanceOf(CommandEnd.NotStarted.class);
   }
 
   @Test
-  void theCommandIsToldWhatItIsRunFor() throws Exception {
-    Path told = folder.resolve("environment");
+  void passesSourceAndTargetInEnvironment() throws Exception {
+    Path output = directory.resolve("environment");
 
     run(
         LONG,
         "sh",
         "-c",
         "echo \"$VERDIGRIS_TEMPLATE $VERDIGRIS_TARGET\" > \"$0\"",
-        told.toString());
+        output.toString());
 
-    assertThat(Files.readString(told)).isEqualTo("a.rhai " + folder + "/a.conf\n");
+    assertThat(Files.readString(output)).isEqualTo("a.rhai " + directory + "/a.conf\n");
   }
 
   @Test
-  void aCommandThatTakesTooLongIsEndedWithAllItHasStarted() throws InterruptedException {
-    CommandEnd end = run(Duration.ofMillis(200), "sh", "-c", "tail -f /dev/null & wait");
+  void timeoutTerminatesCommandAndDescendants() throws InterruptedException {
+    CommandEnd outcome = run(Duration.ofMillis(200), "sh", "-c", "tail -f /dev/null & wait");
 
-    assertThat(end).isEqualTo(new CommandEnd.TimedOut(Duration.ofMillis(200)));
+    assertThat(outcome).isEqualTo(new CommandEnd.TimedOut(Duration.ofMillis(200)));
     assertThat(
             ProcessHandle.current()
                 .descendants()

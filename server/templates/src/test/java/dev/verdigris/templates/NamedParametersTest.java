@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class NamedParametersTest {
   @Test
-  void namesBecomeNumbersOfTheirValues() {
+  void rewritesNamedParametersAsNumbered() {
     assertThat(
             NamedParameters.bind(
                 "SELECT :a, @b, $c, :a, :none",
@@ -17,7 +17,7 @@ class NamedParametersTest {
   }
 
   @Test
-  void whatOnlyLooksLikeANameStays() {
+  void ignoresNamesInStringsIdentifiersAndComments() {
     String sql = "SELECT ':a '':a', \":a\", `:a`, [:a] /* :a * */ -- :a\n";
 
     assertThat(NamedParameters.bind(sql + ", :a", Map.of("a", 1L)))

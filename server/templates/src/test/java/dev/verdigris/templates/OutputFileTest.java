@@ -15,32 +15,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OutputFileTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static boolean write(Path file, String content) throws IOException {
     return new OutputFile(file).write(content.getBytes(StandardCharsets.UTF_8), true);
   }
 
   private List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> file.getFileName().toString()).sorted().toList();
     }
   }
 
   @Test
-  void aNewFileIsMadeWithItsFoldersAndTheModeOfAnyOther() throws IOException {
-    Path file = folder.resolve("a/b/new.conf");
+  void createsFileWithParentDirectoriesAndDefaultMode() throws IOException {
+    Path file = directory.resolve("a/b/new.conf");
 
     assertThat(write(file, "text")).isTrue();
 
-    Path other = Files.createFile(folder.resolve("other"));
+    Path other = Files.createFile(directory.resolve("other"));
     assertThat(file).hasContent("text");
     assertThat(Files.getPosixFilePermissions(file)).isEqualTo(Files.getPosixFilePermissions(other));
   }
 
   @Test
-  void theSameBytesLeaveTheFileAlone() throws IOException {
-    Path file = Files.writeString(folder.resolve("x.conf"), "same");
+  void unchangedContentDoesNotTouchFile() throws IOException {
+    Path file = Files.writeString(directory.resolve("x.conf"), "same");
     Object identity = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
 
     assertThat(write(file, "same")).isFalse();
@@ -50,8 +50,8 @@ class OutputFileTest {
   }
 
   @Test
-  void aChangedFileIsReplacedWithItsModeAndWhatWasThereStays() throws IOException {
-    Path file = Files.writeString(folder.resolve("x.conf"), "old");
+  void replacementKeepsModeAndSavesPreviousContent() throws IOException {
+    Path file = Files.writeString(directory.resolve("x.conf"), "old");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r----x"));
     Object identity = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
 
@@ -68,8 +68,8 @@ class OutputFileTest {
   }
 
   @Test
-  void whatIsNotWorthKeepingDoesNotReplaceWhatWasKept() throws IOException {
-    Path file = Files.writeString(folder.resolve("x.conf"), "good");
+  void rejectedContentDoesNotOverwriteSavedContent() throws IOException {
+    Path file = Files.writeString(directory.resolve("x.conf"), "good");
     write(file, "refused");
 
     new OutputFile(file).write("next".getBytes(StandardCharsets.UTF_8), false);
@@ -78,9 +78,9 @@ class OutputFileTest {
   }
 
   @Test
-  void aLinkStaysOneAndItsFileIsWritten() throws IOException {
-    Path file = Files.writeString(folder.resolve("x.conf"), "old");
-    Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("x.conf"));
+  void writesThroughSymlinkAndPreservesIt() throws IOException {
+    Path file = Files.writeString(directory.resolve("x.conf"), "old");
+    Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("x.conf"));
 
     write(link, "new");
 
@@ -89,8 +89,8 @@ class OutputFileTest {
   }
 
   @Test
-  void whatCannotBeWrittenLeavesNothingBehind() throws IOException {
-    Path file = folder.resolve("x");
+  void failedWriteLeavesNoTemporaryFile() throws IOException {
+    Path file = directory.resolve("x");
     Files.createDirectories(file);
 
     assertThatThrownBy(() -> write(file, "new")).isInstanceOf(IOException.class);

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 class RenderDebouncerTest {
   private static final Delays DELAYS = new Delays(Duration.ofMillis(100), Duration.ofMillis(250));
 
-  private final RenderDebouncer pace = new RenderDebouncer(DELAYS, new Random(1));
+  private final RenderDebouncer debouncer = new RenderDebouncer(DELAYS, new Random(1));
 
   private long waitMillis(long nowMillis) {
-    return Duration.ofNanos(pace.waitNanos(millis(nowMillis))).toMillis();
+    return Duration.ofNanos(debouncer.waitNanos(millis(nowMillis))).toMillis();
   }
 
   private static long millis(long count) {
@@ -20,18 +20,18 @@ class RenderDebouncerTest {
   }
 
   @Test
-  void changesThatComeTogetherAreOne() {
-    pace.changed(millis(0));
-    pace.changed(millis(60));
+  void coalescesBurstOfChanges() {
+    debouncer.recordChange(millis(0));
+    debouncer.recordChange(millis(60));
 
     assertThat(waitMillis(100)).isEqualTo(60);
     assertThat(waitMillis(160)).isZero();
   }
 
   @Test
-  void changesWithoutEndDoNotPutItOffForEver() {
+  void continuousChangesRenderAfterMaximumDelay() {
     for (int i = 0; i <= 240; i += 40) {
-      pace.changed(millis(i));
+      debouncer.recordChange(millis(i));
     }
 
     assertThat(waitMillis(250)).isZero();
@@ -40,31 +40,31 @@ class RenderDebouncerTest {
   @Test
   void nothingIsDueWhenNothingChanges() {
     assertThat(waitMillis(0)).isGreaterThan(Duration.ofDays(365).toMillis());
-    pace.changed(millis(0));
-    pace.began();
+    debouncer.recordChange(millis(0));
+    debouncer.recordStart();
     assertThat(waitMillis(1_000)).isGreaterThan(Duration.ofDays(365).toMillis());
   }
 
   @Test
-  void failuresAreTriedAgainEverMoreRarelyUntilItGoesWell() {
+  void backsOffAfterFailuresAndResetsOnSuccess() {
     long last = 0;
     for (int i = 0; i < 10; i++) {
-      long pause = pace.failed(0).toMillis();
+      long pause = debouncer.recordFailure(0).toMillis();
       assertThat(pause).isBetween(last / 2, 60_000L);
       last = pause;
     }
     assertThat(last).isGreaterThanOrEqualTo(30_000);
 
-    pace.succeeded();
-    assertThat(pace.failed(0)).isLessThanOrEqualTo(RenderDebouncer.RETRY_FIRST);
+    debouncer.recordSuccess();
+    assertThat(debouncer.recordFailure(0)).isLessThanOrEqualTo(RenderDebouncer.RETRY_FIRST);
   }
 
   @Test
-  void aChangeDoesNotWaitForTheNextTry() {
+  void changeBypassesRetryBackoff() {
     for (int i = 0; i < 10; i++) {
-      pace.failed(0);
+      debouncer.recordFailure(0);
     }
-    pace.changed(0);
+    debouncer.recordChange(0);
 
     assertThat(waitMillis(0)).isEqualTo(100);
   }

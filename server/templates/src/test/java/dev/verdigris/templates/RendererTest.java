@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Uses templates without queries, which need no node.
 class RendererTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void aCommandThatFailedIsRunAgainUntilItGoesWell() throws Exception {
-    Path source = Files.writeString(folder.resolve("t.rhai"), "good");
-    Path target = folder.resolve("out");
-    Path allowed = Files.createFile(folder.resolve("allowed"));
+  void failedCommandIsRetriedUntilItSucceeds() throws Exception {
+    Path source = Files.writeString(directory.resolve("t.rhai"), "good");
+    Path target = directory.resolve("out");
+    Path allowed = Files.createFile(directory.resolve("allowed"));
     var renderer =
         new Renderer(
             new Template(source, target, List.of("test", "-f", allowed.toString())),
@@ -43,9 +43,9 @@ class RendererTest {
   }
 
   @Test
-  void theByteOrderMarkOfAnEditorIsNoPartOfTheFile() throws Exception {
-    Path source = Files.writeString(folder.resolve("t.rhai"), "\ufeffuser nginx;\n");
-    Path target = folder.resolve("nginx.conf");
+  void stripsByteOrderMarkFromTemplate() throws Exception {
+    Path source = Files.writeString(directory.resolve("t.rhai"), "\ufeffuser nginx;\n");
+    Path target = directory.resolve("nginx.conf");
     new Renderer(
             new Template(source, target, List.of()),
             new HttpQuerySource(new VerdigrisClient(URI.create("http://127.0.0.1"), null)),

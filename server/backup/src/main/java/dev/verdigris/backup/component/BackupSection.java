@@ -42,8 +42,8 @@ public final class BackupSection implements ComponentType<BackupConfig> {
   private static URI url(Setting setting) throws InvalidValueException {
     try {
       URI url = new URI(String.valueOf(setting.value()));
-      boolean isWeb = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
-      if (isWeb && url.getHost() != null) {
+      boolean isHttp = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
+      if (isHttp && url.getHost() != null) {
         return url;
       }
     } catch (URISyntaxException _) {

@@ -2,7 +2,7 @@ package dev.verdigris.backup.component;
 
 import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotBucket;
-import dev.verdigris.backup.SnapshotFolder;
+import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.TrustedAuthorities;
@@ -37,35 +37,35 @@ final class ScheduledBackups implements AutoCloseable {
 
   /// How long to wait for a cancelled backup to end. Without this limit, an unresponsive object
   /// store would delay shutdown for minutes.
-  private static final Duration END = Duration.ofSeconds(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   private final SnapshotSeries series;
   private final Duration interval;
   private final InstantSource clock;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "backup");
-  private Duration retry = RETRY_MIN;
-  private volatile Figures figures = new Figures(0, null, null, 0, null, null, null);
+  private Duration retryDelay = RETRY_MIN;
+  private volatile Status status = new Status(0, null, null, 0, null, null, null);
 
   /// @param next when the next backup is due
-  private record Figures(
-      long made,
+  private record Status(
+      long succeeded,
       @Nullable String latest,
-      @Nullable Instant madeAt,
+      @Nullable Instant succeededAt,
       long failed,
       @Nullable Instant failedAt,
       @Nullable String reason,
       @Nullable Instant next) {
-    Figures made(String name, Instant when) {
-      return new Figures(made + 1, name, when, failed, failedAt, reason, next);
+    Status succeeded(String name, Instant when) {
+      return new Status(succeeded + 1, name, when, failed, failedAt, reason, next);
     }
 
-    Figures failed(String why, Instant when) {
-      return new Figures(made, latest, madeAt, failed + 1, when, why, next);
+    Status failed(String cause, Instant when) {
+      return new Status(succeeded, latest, succeededAt, failed + 1, when, cause, next);
     }
 
-    Figures next(Instant when) {
-      return new Figures(made, latest, madeAt, failed, failedAt, reason, when);
+    Status next(Instant when) {
+      return new Status(succeeded, latest, succeededAt, failed, failedAt, reason, when);
     }
   }
 
@@ -77,51 +77,51 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   /// Starts the schedule. Returns null if no backup target is configured.
-  static @Nullable ScheduledBackups start(BackupConfig wanted, Path database) {
-    BackupTarget place = place(wanted);
-    if (place == null) {
+  static @Nullable ScheduledBackups start(BackupConfig config, Path database) {
+    BackupTarget target = target(config);
+    if (target == null) {
       return null;
     }
     var backups =
         new ScheduledBackups(
-            new SnapshotSeries(database, place, wanted.keep()),
-            wanted.interval(),
+            new SnapshotSeries(database, target, config.keep()),
+            config.interval(),
             InstantSource.system());
     backups.thread.start();
     return backups;
   }
 
-  static @Nullable BackupTarget place(BackupConfig wanted) {
-    if (wanted.bucket() != null) {
-      BackupConfig.Bucket in = wanted.bucket();
+  static @Nullable BackupTarget target(BackupConfig config) {
+    if (config.bucket() != null) {
+      BackupConfig.Bucket bucket = config.bucket();
       return new SnapshotBucket(
           new SnapshotBucket.Bucket(
-              in.endpoint(),
-              in.region(),
-              in.name(),
-              in.prefix(),
-              in.accessKeyId(),
-              in.secretAccessKey()),
-          in.caFile() == null ? null : authorities(in.caFile()));
+              bucket.endpoint(),
+              bucket.region(),
+              bucket.name(),
+              bucket.prefix(),
+              bucket.accessKeyId(),
+              bucket.secretAccessKey()),
+          bucket.caFile() == null ? null : trustLoader(bucket.caFile()));
     }
-    return wanted.folder() == null ? null : new SnapshotFolder(wanted.folder());
+    return config.folder() == null ? null : new SnapshotDirectory(config.folder());
   }
 
-  private static SnapshotBucket.Authorities authorities(Path file) {
+  private static SnapshotBucket.TrustLoader trustLoader(Path file) {
     return () -> {
       try {
         return TrustedAuthorities.of(file);
-      } catch (TlsException | GeneralSecurityException unfit) {
-        throw new IOException("backup.s3.ca_file cannot be used: " + unfit.getMessage(), unfit);
+      } catch (TlsException | GeneralSecurityException invalid) {
+        throw new IOException("backup.s3.ca_file cannot be used: " + invalid.getMessage(), invalid);
       }
     };
   }
 
   private void run() {
     try {
-      Duration pause = untilFirst();
+      Duration pause = initialDelay();
       while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-        pause = makeOne();
+        pause = runBackup();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -130,45 +130,45 @@ final class ScheduledBackups implements AutoCloseable {
 
   /// Returns the delay before the first backup. If the latest backup is dated in the future, the
   /// clock was set back and a backup is due immediately.
-  Duration untilFirst() {
+  Duration initialDelay() {
     Instant now = clock.instant();
     Instant latest;
     try {
       latest = series.latest();
-      figures = new Figures(0, null, latest, 0, null, null, null);
+      status = new Status(0, null, latest, 0, null, null, null);
     } catch (IOException | UncheckedIOException _) {
       latest = null; // the first backup attempt will report the problem
     }
     Duration since = latest == null ? interval : Duration.between(latest, now);
-    return pause(
+    return scheduleNext(
         since.isNegative() || since.compareTo(interval) > 0
             ? Duration.ZERO
             : interval.minus(since));
   }
 
   /// Runs one backup and returns the delay before the next one.
-  Duration makeOne() {
+  Duration runBackup() {
     Instant begin = clock.instant();
     try {
-      SnapshotSeries.Made made = series.add(begin, () -> closed.getCount() == 0);
+      SnapshotSeries.CreatedSnapshot snapshot = series.add(begin, () -> closed.getCount() == 0);
       Instant end = clock.instant();
-      figures = figures.made(made.name(), end);
+      status = status.succeeded(snapshot.name(), end);
       LOG.log(
           Level.INFO,
           "backed up the database name={0} seconds={1}",
-          made.name(),
+          snapshot.name(),
           Long.toString(Duration.between(begin, end).toSeconds()));
-      if (!made.findings().isEmpty()) {
+      if (!snapshot.findings().isEmpty()) {
         LOG.log(
             Level.ERROR,
             "the backup check found a problem in the database, run `verdigris db check`"
                 + " finding={0}",
-            made.findings().getFirst());
+            snapshot.findings().getFirst());
       }
-      removeOld(made.name());
-      retry = RETRY_MIN;
-      Duration rest = interval.minus(Duration.between(begin, end));
-      return pause(rest.isNegative() ? Duration.ZERO : rest);
+      removeOld(snapshot.name());
+      retryDelay = RETRY_MIN;
+      Duration delay = interval.minus(Duration.between(begin, end));
+      return scheduleNext(delay.isNegative() ? Duration.ZERO : delay);
     } catch (BackupRefused
         | IOException
         | UncheckedIOException
@@ -177,15 +177,18 @@ final class ScheduledBackups implements AutoCloseable {
       if (closed.getCount() > 0) {
         failed(problem);
       }
-      Duration rest = retry.compareTo(interval) < 0 ? retry : interval;
-      retry = retry.multipliedBy(2).compareTo(RETRY_MAX) < 0 ? retry.multipliedBy(2) : RETRY_MAX;
-      return pause(rest);
+      Duration delay = retryDelay.compareTo(interval) < 0 ? retryDelay : interval;
+      retryDelay =
+          retryDelay.multipliedBy(2).compareTo(RETRY_MAX) < 0
+              ? retryDelay.multipliedBy(2)
+              : RETRY_MAX;
+      return scheduleNext(delay);
     }
   }
 
   private void removeOld(String newest) {
     try {
-      series.thin(newest);
+      series.prune(newest);
     } catch (IOException | UncheckedIOException problem) {
       LOG.log(
           Level.WARNING,
@@ -195,52 +198,53 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   private void failed(Exception problem) {
-    figures = figures.failed(reason(problem), clock.instant());
+    status = status.failed(reason(problem), clock.instant());
     LOG.log(
         Level.ERROR,
         "backup failed, will retry reason={0} latest={1}",
         reason(problem),
-        figures.madeAt() == null ? "unknown" : text(figures.madeAt()));
+        status.succeededAt() == null ? "unknown" : format(status.succeededAt()));
   }
 
   private static String reason(Exception problem) {
-    return problem instanceof IOException inFiles
-        ? FileProblem.named(inFiles)
+    return problem instanceof IOException ioFailure
+        ? FileProblem.named(ioFailure)
         : String.valueOf(problem.getMessage());
   }
 
-  private Duration pause(Duration pause) {
-    figures = figures.next(clock.instant().plus(pause));
+  private Duration scheduleNext(Duration pause) {
+    status = status.next(clock.instant().plus(pause));
     return pause;
   }
 
   /// Returns whether the last backup failed.
   boolean isFailing() {
-    Figures now = figures;
-    return now.failedAt() != null && (now.madeAt() == null || now.failedAt().isAfter(now.madeAt()));
+    Status now = status;
+    return now.failedAt() != null
+        && (now.succeededAt() == null || now.failedAt().isAfter(now.succeededAt()));
   }
 
   /// Returns the age of the latest backup, or null if none is known.
   @Nullable Duration age() {
-    Instant made = figures.madeAt();
+    Instant made = status.succeededAt();
     return made == null ? null : Duration.between(made, clock.instant());
   }
 
   /// Returns the values that `verdigris cluster stats` shows.
   Map<String, @Nullable Object> stats() {
-    Figures now = figures;
+    Status now = status;
     var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("made", now.made());
+    json.put("made", now.succeeded());
     json.put("failed", now.failed());
     json.put("latest", now.latest());
-    json.put("made_at", text(now.madeAt()));
-    json.put("failed_at", text(now.failedAt()));
+    json.put("made_at", format(now.succeededAt()));
+    json.put("failed_at", format(now.failedAt()));
     json.put("failed_reason", now.reason());
-    json.put("next_at", text(now.next()));
+    json.put("next_at", format(now.next()));
     return json;
   }
 
-  private static @Nullable String text(@Nullable Instant time) {
+  private static @Nullable String format(@Nullable Instant time) {
     return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
@@ -249,7 +253,7 @@ final class ScheduledBackups implements AutoCloseable {
   public void close() {
     closed.countDown();
     try {
-      thread.join(END);
+      thread.join(STOP_TIMEOUT);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import dev.verdigris.backup.SnapshotFolder;
+import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.component.TrustedAuthorities;
 import dev.verdigris.config.BackupConfig;
@@ -43,46 +43,49 @@ import org.junit.jupiter.api.io.TempDir;
 class ScheduledBackupsTest {
   private static final Duration DAY = Duration.ofDays(1);
 
-  @TempDir private Path folder;
-  private Path kept = Path.of("");
+  @TempDir private Path directory;
+  private Path backupDirectory = Path.of("");
   private Instant now = Instant.parse("2026-05-01T12:00:00Z");
 
   @BeforeEach
-  void makeDatabase() throws IOException {
-    kept = folder.resolve("kept");
+  void createDatabase() throws IOException {
+    backupDirectory = directory.resolve("kept");
     var clock = new HybridClock(() -> now.getEpochSecond() * 1_000_000_000L);
-    Replica.open(ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 1)), clock).close();
+    Replica.open(ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 1)), clock)
+        .close();
   }
 
   /// Returns the schedule of a node that starts at the current time.
   private ScheduledBackups backups() {
     return new ScheduledBackups(
-        new SnapshotSeries(folder.resolve("state.db"), new SnapshotFolder(kept), 2),
+        new SnapshotSeries(
+            directory.resolve("state.db"), new SnapshotDirectory(backupDirectory), 2),
         DAY,
         () -> now);
   }
 
   private List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(kept)) {
+    try (Stream<Path> files = Files.list(backupDirectory)) {
       return files.map(file -> file.getFileName().toString()).sorted().toList();
     }
   }
 
   @Test
-  void theLatestAreKeptAndWhatElseLiesThereStays() throws IOException {
-    Files.createDirectory(kept);
-    Files.createFile(kept.resolve("other-20200101T000000Z.db"));
+  void retainsLatestBackupsAndIgnoresOtherFiles() throws IOException {
+    Files.createDirectory(backupDirectory);
+    Files.createFile(backupDirectory.resolve("other-20200101T000000Z.db"));
     ScheduledBackups backups = backups();
-    assertThat(backups.untilFirst()).isZero();
+    assertThat(backups.initialDelay()).isZero();
     for (int day = 0; day < 3; day++) {
-      assertThat(backups.makeOne()).isEqualTo(DAY);
+      assertThat(backups.runBackup()).isEqualTo(DAY);
       now = now.plus(DAY);
     }
     assertThat(names())
         .containsExactly(
             "other-20200101T000000Z.db", "state-20260502T120000Z.db", "state-20260503T120000Z.db");
     assertThat(
-            DatabaseCheck.run(kept.resolve("state-20260503T120000Z.db"), (stage, done) -> {})
+            DatabaseCheck.run(
+                    backupDirectory.resolve("state-20260503T120000Z.db"), (stage, done) -> {})
                 .findings())
         .isEmpty();
     assertThat(backups.stats())
@@ -90,36 +93,37 @@ class ScheduledBackupsTest {
         .containsEntry("failed", 0L)
         .containsEntry("latest", "state-20260503T120000Z.db");
     now = now.minus(Duration.ofHours(5));
-    assertThat(backups().untilFirst()).as("after a restart").isEqualTo(Duration.ofHours(5));
+    assertThat(backups().initialDelay()).as("after a restart").isEqualTo(Duration.ofHours(5));
     now = now.minus(Duration.ofDays(100)); // the clock is set back
     ScheduledBackups later = backups();
-    assertThat(later.untilFirst()).isZero();
-    later.makeOne();
+    assertThat(later.initialDelay()).isZero();
+    later.runBackup();
     now = now.plus(DAY);
-    later.makeOne();
+    later.runBackup();
     assertThat(names())
         .containsExactly(
             "other-20200101T000000Z.db", "state-20260124T070000Z.db", "state-20260125T070000Z.db");
   }
 
   @Test
-  void whatFailsIsToldAndTriedAgainLessAndLessOften() throws IOException {
-    Files.createFile(kept); // a file blocks the creation of the directory
+  void reportsFailuresAndRetriesWithBackoff() throws IOException {
+    Files.createFile(backupDirectory); // a file blocks the creation of the directory
     ScheduledBackups backups = backups();
-    assertThat(backups.untilFirst()).isZero();
+    assertThat(backups.initialDelay()).isZero();
     List<Long> minutes =
-        Stream.generate(backups::makeOne).limit(8).map(Duration::toMinutes).toList();
+        Stream.generate(backups::runBackup).limit(8).map(Duration::toMinutes).toList();
     assertThat(minutes).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L);
     assertThat(backups.stats())
         .containsEntry("failed", 8L)
         .containsEntry("latest", null)
         .hasEntrySatisfying(
-            "failed_reason", why -> assertThat(String.valueOf(why)).startsWith(kept.toString()));
+            "failed_reason",
+            reason -> assertThat(String.valueOf(reason)).startsWith(backupDirectory.toString()));
     assertThat(backups.isFailing()).isTrue();
     assertThat(backups.age()).isNull();
-    Files.delete(kept);
+    Files.delete(backupDirectory);
     now = now.plusSeconds(1);
-    assertThat(backups.makeOne()).isEqualTo(DAY);
+    assertThat(backups.runBackup()).isEqualTo(DAY);
     assertThat(backups.isFailing()).isFalse();
     now = now.plusSeconds(3);
     assertThat(backups.age()).hasSeconds(3);
@@ -127,8 +131,8 @@ class ScheduledBackupsTest {
   }
 
   @Test
-  void aStoreMayHaveACertificateOfAnAuthorityThatJavaDoesNotKnow() throws Exception {
-    Path authority = folder.resolve("ca.pem");
+  void trustsObjectStoreSignedByConfiguredCa() throws Exception {
+    Path authority = directory.resolve("ca.pem");
     HttpsServer store = store(authority);
     store.start();
     try {
@@ -152,7 +156,13 @@ class ScheduledBackupsTest {
               () ->
                   names(
                       new BackupConfig.Bucket(
-                          bucket.endpoint(), kept, "us-east-1", "b", "", "me", "hidden")))
+                          bucket.endpoint(),
+                          backupDirectory,
+                          "us-east-1",
+                          "b",
+                          "",
+                          "me",
+                          "hidden")))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("backup.s3.ca_file");
     } finally {
@@ -161,14 +171,15 @@ class ScheduledBackupsTest {
   }
 
   private static List<String> names(BackupConfig.Bucket bucket) throws IOException {
-    return Objects.requireNonNull(ScheduledBackups.place(new BackupConfig(null, bucket, DAY, 7)))
+    return Objects.requireNonNull(ScheduledBackups.target(new BackupConfig(null, bucket, DAY, 7)))
         .names();
   }
 
   private static SSLContext serverContext(KeyFiles files) throws Exception {
-    Credentials own = Credentials.load(files);
+    Credentials serverKeys = Credentials.load(files);
     KeyStore keys = TrustedAuthorities.emptyStore();
-    keys.setKeyEntry("own", own.key(), new char[0], own.chain().toArray(new X509Certificate[0]));
+    keys.setKeyEntry(
+        "own", serverKeys.key(), new char[0], serverKeys.chain().toArray(new X509Certificate[0]));
     var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     managers.init(keys, new char[0]);
     var context = SSLContext.getInstance("TLS");
@@ -179,14 +190,14 @@ class ScheduledBackupsTest {
   /// Creates an HTTPS object store that lists one backup, and writes its CA certificate to a file.
   private HttpsServer store(Path authorityFile) throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-    authority.credentials().save(authorityFile, folder.resolve("ca.key"), Existing.REFUSE);
-    var own = new KeyFiles(folder.resolve("store.pem"), folder.resolve("store.key"));
+    authority.credentials().save(authorityFile, directory.resolve("ca.key"), Existing.REFUSE);
+    var serverKeys = new KeyFiles(directory.resolve("store.pem"), directory.resolve("store.key"));
     authority
         .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
-        .save(own.certificate(), own.key(), Existing.REFUSE);
+        .save(serverKeys.certificate(), serverKeys.key(), Existing.REFUSE);
     HttpsServer store =
         HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    store.setHttpsConfigurator(new HttpsConfigurator(serverContext(own)));
+    store.setHttpsConfigurator(new HttpsConfigurator(serverContext(serverKeys)));
     store.createContext(
         "/",
         exchange -> {
@@ -203,7 +214,7 @@ class ScheduledBackupsTest {
   }
 
   @Test
-  void aStoreThatDoesNotAnswerHoldsUpNeitherTheEndNorAReload() throws IOException {
+  void unresponsiveObjectStoreDoesNotBlockStop() throws IOException {
     try (var store = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       var bucket =
           new BackupConfig.Bucket(
@@ -215,7 +226,8 @@ class ScheduledBackupsTest {
               "me",
               "hidden");
       var backups =
-          new BackupComponent(folder.resolve("state.db"), new BackupConfig(null, bucket, DAY, 7));
+          new BackupComponent(
+              directory.resolve("state.db"), new BackupConfig(null, bucket, DAY, 7));
       backups.start();
       store.accept(); // never responds
       assertTimeoutPreemptively(Duration.ofSeconds(30), backups::stop);

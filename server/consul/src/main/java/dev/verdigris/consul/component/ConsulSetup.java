@@ -64,23 +64,24 @@ public final class ConsulSetup {
       var context = SSLContext.getInstance("TLS");
       // Without a CA file, the JVM's default trust store is used.
       context.init(
-          ownKeys(files),
+          clientKeyManagers(files),
           files.caFile() == null ? null : TrustedAuthorities.of(files.caFile()),
           null);
       return context;
-    } catch (GeneralSecurityException | IOException unfit) {
-      throw new IllegalArgumentException("consul.client.tls cannot be used: " + unfit, unfit);
+    } catch (GeneralSecurityException | IOException invalid) {
+      throw new IllegalArgumentException("consul.client.tls cannot be used: " + invalid, invalid);
     }
   }
 
-  private static KeyManager @Nullable [] ownKeys(ConsulConfig.Tls files)
+  private static KeyManager @Nullable [] clientKeyManagers(ConsulConfig.Tls files)
       throws TlsException, GeneralSecurityException, IOException {
     if (files.own() == null) {
       return null;
     }
-    Credentials own = Credentials.load(files.own());
+    Credentials credentials = Credentials.load(files.own());
     KeyStore store = TrustedAuthorities.emptyStore();
-    store.setKeyEntry("own", own.key(), new char[0], own.chain().toArray(new X509Certificate[0]));
+    store.setKeyEntry(
+        "own", credentials.key(), new char[0], credentials.chain().toArray(new X509Certificate[0]));
     var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     managers.init(store, new char[0]);
     return managers.getKeyManagers();

@@ -34,7 +34,7 @@ record MetricsCollector(NodeContext node) implements MetricsSnapshot.Source {
           node.store().stats(),
           node.transportStats(),
           node.liveQueries().list(),
-          edges(),
+          ioStats(),
           node.store().conflictCount());
     } catch (NodeStoppingException _) {
       return null;
@@ -53,8 +53,8 @@ record MetricsCollector(NodeContext node) implements MetricsSnapshot.Source {
         behind.stream().map(PeerLag.Behind::age).max(Duration::compareTo).orElse(Duration.ZERO));
   }
 
-  private MetricsSnapshot.Edges edges() {
-    return new MetricsSnapshot.Edges(
+  private MetricsSnapshot.IoStats ioStats() {
+    return new MetricsSnapshot.IoStats(
         node.settings().storage().database().toFile().length(),
         node.store().freePages().count(),
         node.droppedMessages(),

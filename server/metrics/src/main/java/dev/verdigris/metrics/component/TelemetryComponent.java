@@ -52,10 +52,10 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   }
 
   private static @Nullable Traces createTraces(ComponentContext context, Telemetry config) {
-    Telemetry.Traces wanted = config.traces();
-    return wanted == null
+    Telemetry.Traces settings = config.traces();
+    return settings == null
         ? null
-        : new Traces(wanted.collector(), context.node().actor(), context.version());
+        : new Traces(settings.collector(), context.node().actor(), context.version());
   }
 
   @Override
@@ -108,7 +108,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
     if (current == null) {
       current = new Metrics(context.version());
       for (int i = 0; i < openSessions; i++) {
-        current.timings().sessionBegan();
+        current.timings().recordLogin();
       }
       metrics = current;
     }
@@ -146,7 +146,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void onQuery(long nanos, boolean succeeded) {
     Metrics current = metrics;
     if (current != null) {
-      current.timings().queried(nanos, succeeded);
+      current.timings().recordQuery(nanos, succeeded);
     }
   }
 
@@ -154,7 +154,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void onHttpTransaction(long nanos, boolean committed) {
     Metrics current = metrics;
     if (current != null) {
-      current.timings().transacted(nanos, committed);
+      current.timings().recordTransaction(nanos, committed);
     }
   }
 
@@ -162,7 +162,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void onHttpCommit(DbVersion version, @Nullable String traceparent, long nanos) {
     Traces current = traces;
     if (current != null) {
-      current.committed(version, traceparent, nanos);
+      current.recordCommit(version, traceparent, nanos);
     }
   }
 
@@ -170,7 +170,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public synchronized void onPostgresLogin() {
     openSessions++;
     if (metrics != null) {
-      metrics.timings().sessionBegan();
+      metrics.timings().recordLogin();
     }
   }
 
@@ -178,7 +178,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public synchronized void onPostgresLogout() {
     openSessions--;
     if (metrics != null) {
-      metrics.timings().sessionEnded();
+      metrics.timings().recordLogout();
     }
   }
 
@@ -186,7 +186,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void onPostgresTransaction(long nanos, boolean committed) {
     Metrics current = metrics;
     if (current != null && committed) {
-      current.timings().committed(nanos);
+      current.timings().recordCommit(nanos);
     }
   }
 
@@ -194,7 +194,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void onPostgresCommit(DbVersion version, long nanos) {
     Traces current = traces;
     if (current != null) {
-      current.committed(version, nanos);
+      current.recordCommit(version, nanos);
     }
   }
 
@@ -202,7 +202,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void merged(long nanos) {
     Metrics current = metrics;
     if (current != null) {
-      current.timings().merged(nanos);
+      current.timings().recordMerge(nanos);
     }
   }
 
@@ -211,11 +211,11 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   public void merged(Changeset.Full changeset, Duration lag, long nanos) {
     Metrics currentMetrics = metrics;
     if (currentMetrics != null) {
-      currentMetrics.timings().lagged(lag);
+      currentMetrics.timings().recordLag(lag);
     }
     Traces currentTraces = traces;
     if (currentTraces != null && changeset.seqs().last().equals(changeset.lastSeq())) {
-      currentTraces.merged(changeset.actor(), changeset.version(), lag, nanos);
+      currentTraces.recordMerge(changeset.actor(), changeset.version(), lag, nanos);
     }
   }
 }

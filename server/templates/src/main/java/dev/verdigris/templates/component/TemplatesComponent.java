@@ -38,7 +38,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   private record State(
       long written,
       @Nullable Instant writtenAt,
-      @Nullable Instant shownAt,
+      @Nullable Instant checkedAt,
       int bytes,
       int queries,
       @Nullable String problem,
@@ -136,7 +136,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
         new State(
             before.written(),
             before.writtenAt(),
-            before.shownAt(),
+            before.checkedAt(),
             before.bytes(),
             before.queries(),
             reason,
@@ -168,10 +168,10 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
     json.put("target", template.target().toString());
     json.put(
         "state",
-        state.problem() != null ? "failing" : state.shownAt() == null ? "starting" : "current");
+        state.problem() != null ? "failing" : state.checkedAt() == null ? "starting" : "current");
     json.put("problem", state.problem());
     json.put("retry_at", text(state.retryAt()));
-    json.put("checked_at", text(state.shownAt()));
+    json.put("checked_at", text(state.checkedAt()));
     json.put("written_at", text(state.writtenAt()));
     json.put("written", state.written());
     json.put("bytes", (long) state.bytes());

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The file is polled by path. This also detects a replaced file, a file reached through symbolic
 /// links (as in Kubernetes) and a file on a network file system.
-final class SourceChanges {
+final class SourceFileWatcher {
   /// @param identity distinguishes a file from one that replaced it
   private record Stamp(FileTime modified, long bytes, @Nullable Object identity) {
     static final Stamp NONE = new Stamp(FileTime.fromMillis(0), 0, null);
@@ -20,27 +20,27 @@ final class SourceChanges {
 
   private final Path file;
   private Stamp seen = Stamp.NONE;
-  private Stamp told = Stamp.NONE;
+  private Stamp reported = Stamp.NONE;
 
-  SourceChanges(Path file) {
+  SourceFileWatcher(Path file) {
     this.file = file;
   }
 
   /// Must be called before the file is read, so that its current state is not reported as a change.
-  void isRead() {
-    told = stamp();
-    seen = told;
+  void markRead() {
+    reported = stamp();
+    seen = reported;
   }
 
   /// Polls the file and returns whether it has changed. Must be called at regular intervals.
-  boolean haveCome() {
+  boolean poll() {
     Stamp now = stamp();
-    boolean come = !now.equals(told) && now.equals(seen);
+    boolean changed = !now.equals(reported) && now.equals(seen);
     seen = now;
-    if (come) {
-      told = now;
+    if (changed) {
+      reported = now;
     }
-    return come;
+    return changed;
   }
 
   /// Treats an inaccessible file as missing.

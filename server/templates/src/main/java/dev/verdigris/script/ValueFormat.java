@@ -5,63 +5,65 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /// Formats values as Rhai does.
-final class Printing {
+final class ValueFormat {
   /// Rhai uses an exponent for numbers whose magnitude is outside these bounds, which it defines
   /// with `float` precision.
-  private static final double NATURAL_MAX = 1e13f;
+  private static final double FIXED_NOTATION_MAX = 1e13f;
 
-  private static final double NATURAL_MIN = 1e-13f;
+  private static final double FIXED_NOTATION_MIN = 1e-13f;
 
   /// The bounds inside arrays and maps, where Rust's debug format applies.
-  private static final double INSIDE_MAX = Math.nextDown(1e16);
+  private static final double DEBUG_FIXED_NOTATION_MAX = Math.nextDown(1e16);
 
-  private static final double INSIDE_MIN = 1e-4;
+  private static final double DEBUG_FIXED_NOTATION_MIN = 1e-4;
 
-  private Printing() {}
+  private ValueFormat() {}
 
   /// Formats a value as `<%= %>` outputs it.
   static String plain(Value value) {
     return switch (value) {
       case Value.Unit _ -> "";
       case Value.Text(String text) -> text;
-      case Value.Letter letter -> letter.text();
+      case Value.Char letter -> letter.text();
       case Value.Cell(_, Value content) -> plain(content);
       case Value.Real(double number, boolean isPlain) ->
-          isPlain ? decimal(number) : withPoint(number, NATURAL_MIN, NATURAL_MAX);
+          isPlain ? decimal(number) : withPoint(number, FIXED_NOTATION_MIN, FIXED_NOTATION_MAX);
       case Value.Bool _,
           Value.Int _,
           Value.Blob _,
           Value.Array _,
           Value.ObjectMap _,
-          Value.Span _,
+          Value.Range _,
           Value.Function _,
           Value.Table _,
           Value.Row _ ->
-          inside(value);
+          debug(value);
     };
   }
 
   /// Formats a value as it appears inside an array or map.
-  static String inside(Value value) {
+  static String debug(Value value) {
     return switch (value) {
       case Value.Unit _ -> "()";
       case Value.Bool(boolean truth) -> Boolean.toString(truth);
       case Value.Int(long number) -> Long.toString(number);
       case Value.Real(double number, boolean isPlain) ->
-          isPlain ? decimal(number) : withPoint(number, INSIDE_MIN, INSIDE_MAX);
+          isPlain
+              ? decimal(number)
+              : withPoint(number, DEBUG_FIXED_NOTATION_MIN, DEBUG_FIXED_NOTATION_MAX);
       case Value.Text(String text) -> quoted(text, '"');
-      case Value.Letter letter -> quoted(letter.text(), '\'');
+      case Value.Char letter -> quoted(letter.text(), '\'');
       case Value.Blob(byte[] bytes) -> HexFormat.of().formatHex(bytes);
       case Value.Array(var items) ->
-          items.stream().map(Printing::inside).collect(Collectors.joining(", ", "[", "]"));
+          items.stream().map(ValueFormat::debug).collect(Collectors.joining(", ", "[", "]"));
       case Value.ObjectMap(var fields) ->
           fields.entrySet().stream()
-              .map(field -> quoted(field.getKey(), '"') + ": " + inside(field.getValue()))
+              .map(field -> quoted(field.getKey(), '"') + ": " + debug(field.getValue()))
               .collect(Collectors.joining(", ", "#{", "}"));
-      case Value.Span(long from, long end) -> from + ".." + end;
+      case Value.Range(long from, long end) -> from + ".." + end;
       case Value.Function function -> "Fn(" + function.name() + ")";
-      case Value.Row(_, var values) -> inside(new Value.Array(values));
-      case Value.Cell(_, Value content) -> inside(content);
+      case Value.Row(_, var values) -> debug(new Value.Array(values));
+      case Value.Cell(_, Value content) -> debug(content);
       case Value.Table(_, var rows) -> rows.size() + " rows";
     };
   }

@@ -10,24 +10,24 @@ import org.jspecify.annotations.Nullable;
 /// Forwards the OpenTelemetry SDK's log records to the node's log with a rate limit, because a node
 /// with too many spans would otherwise log twenty lines per second. Errors are logged as warnings,
 /// since an unreachable collector is not a fault of the node.
-final class LibraryLog extends Handler {
+final class SdkLogHandler extends Handler {
   private static final System.Logger LOG = System.getLogger(Traces.class.getName());
 
   /// A strong reference, because the JDK garbage-collects unreferenced loggers along with their
   /// handlers.
-  private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
+  private static final Logger SDK_LOGGER = Logger.getLogger("io.opentelemetry");
 
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private @Nullable Long lastNanos; // guarded by this
-  private long leftOut; // guarded by this
+  private long suppressed; // guarded by this
 
-  private LibraryLog() {}
+  private SdkLogHandler() {}
 
-  static synchronized void take() {
-    if (LIBRARY.getUseParentHandlers()) {
-      LIBRARY.setUseParentHandlers(false);
-      LIBRARY.addHandler(new LibraryLog());
+  static synchronized void install() {
+    if (SDK_LOGGER.getUseParentHandlers()) {
+      SDK_LOGGER.setUseParentHandlers(false);
+      SDK_LOGGER.addHandler(new SdkLogHandler());
     }
   }
 
@@ -38,18 +38,22 @@ final class LibraryLog extends Handler {
       LOG.log(System.Logger.Level.DEBUG, "{0}", text);
       return;
     }
-    long others;
+    long suppressedCount;
     synchronized (this) {
       long now = System.nanoTime();
-      if (lastNanos != null && now - lastNanos < PAUSE_NANOS) {
-        leftOut++;
+      if (lastNanos != null && now - lastNanos < MIN_INTERVAL_NANOS) {
+        suppressed++;
         return;
       }
       lastNanos = now;
-      others = leftOut;
-      leftOut = 0;
+      suppressedCount = suppressed;
+      suppressed = 0;
     }
-    LOG.log(System.Logger.Level.WARNING, others == 0 ? "{0}" : "{0} left_out={1}", text, others);
+    LOG.log(
+        System.Logger.Level.WARNING,
+        suppressedCount == 0 ? "{0}" : "{0} left_out={1}",
+        text,
+        suppressedCount);
   }
 
   private static String reason(@Nullable Throwable thrown) {

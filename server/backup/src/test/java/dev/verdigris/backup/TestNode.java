@@ -10,31 +10,31 @@ import java.util.List;
 import java.util.Objects;
 
 /// An open node store with a single table `t` of strings.
-final class Node implements AutoCloseable {
+final class TestNode implements AutoCloseable {
   private static final long WAL_BYTES = 64 << 20;
 
   private final Store store;
 
-  private Node(Store store) {
+  private TestNode(Store store) {
     this.store = store;
   }
 
-  static Node start(Path database, ActorId ifNew) {
+  static TestNode start(Path database, ActorId initialActor) {
     var config =
         new StoreConfig(
-            ReplicaConfig.file(database, ifNew),
+            ReplicaConfig.file(database, initialActor),
             StoreConfig.READERS_DEFAULT,
             StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
             WAL_BYTES);
-    var node = new Node(Store.open(config, Snapshots.clock(), _ -> {}));
+    var node = new TestNode(Store.open(config, Snapshots.clock(), _ -> {}));
     node.store.applySchema(
         Deadline.NONE, List.of("CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT)"));
     return node;
   }
 
   /// Opens the store, executes the statements and closes it.
-  static void make(Path database, ActorId actor, String... statements) {
-    try (Node node = start(database, actor)) {
+  static void populate(Path database, ActorId actor, String... statements) {
+    try (TestNode node = start(database, actor)) {
       for (String statement : statements) {
         node.write(statement);
       }

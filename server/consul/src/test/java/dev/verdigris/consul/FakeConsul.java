@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Go client.
 ///
 /// Checks are never executed and keep the status that was last set.
-final class ConsulStandIn implements AutoCloseable {
+final class FakeConsul implements AutoCloseable {
   static final String NODE = "host1";
   private static final long WAIT_SECONDS_MAX = 600;
   private static final Pattern TERM = Pattern.compile("(\\w+) (==|!=) `([^`]*)`");
@@ -40,33 +40,32 @@ final class ConsulStandIn implements AutoCloseable {
 
   private final Map<String, Map<String, Object>> services = new TreeMap<>();
   private final Map<String, Map<String, Object>> checks = new TreeMap<>();
-  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
   private final @Nullable SSLContext tls;
   private final int port;
   private HttpServer server;
   private ExecutorService threads;
   private long servicesIndex = 5;
   private long checksIndex = 5;
-  private @Nullable Reply refusal;
-  private String refused = "";
-  private boolean isSlow;
+  private @Nullable Reply rejection;
+  private String rejectedPrefix = "";
+  private boolean isStalled;
 
   /// @param port the port to bind; 0 for any free port
-  ConsulStandIn(int port, @Nullable SSLContext tls) {
+  FakeConsul(int port, @Nullable SSLContext tls) {
     this.tls = tls;
     server = listen(port);
     threads = serve(server);
     this.port = server.getAddress().getPort();
   }
 
-  ConsulStandIn() {
+  FakeConsul() {
     this(0, null);
   }
 
   /// Runs the fake agent for other programs until the process is terminated.
   static void main(String[] args) {
-    System.out.println(
-        "listening at " + new ConsulStandIn(Integer.parseInt(args[0]), null).address());
+    System.out.println("listening at " + new FakeConsul(Integer.parseInt(args[0]), null).address());
   }
 
   private HttpServer listen(int at) {
@@ -96,25 +95,25 @@ final class ConsulStandIn implements AutoCloseable {
   }
 
   /// Returns the received requests: the path and query, followed by the token if one was sent.
-  List<String> asked() {
-    return asked;
+  List<String> requests() {
+    return requests;
   }
 
   /// Returns the given response to requests that start with `path`, until [#recover] is called.
-  synchronized void refuse(String path, int status, String body) {
-    refused = path;
-    refusal = new Reply(status, 0, body);
+  synchronized void reject(String path, int status, String body) {
+    rejectedPrefix = path;
+    rejection = new Reply(status, 0, body);
     notifyAll();
   }
 
   /// Stops responding until [#recover] is called.
   synchronized void stall() {
-    isSlow = true;
+    isStalled = true;
   }
 
   synchronized void recover() {
-    refusal = null;
-    isSlow = false;
+    rejection = null;
+    isStalled = false;
     notifyAll();
   }
 
@@ -156,7 +155,7 @@ final class ConsulStandIn implements AutoCloseable {
 
   private synchronized void put(String id, Map<String, Object> service) {
     services.put(id, service);
-    servicesIndex = next();
+    servicesIndex = nextIndex();
     notifyAll();
   }
 
@@ -193,38 +192,38 @@ final class ConsulStandIn implements AutoCloseable {
                 List.of(),
                 "Type",
                 "ttl")));
-    checksIndex = next();
+    checksIndex = nextIndex();
     notifyAll();
   }
 
   /// Sets one field of a check to an arbitrary, possibly invalid value.
-  synchronized void spoil(String check, String field, Object value) {
+  synchronized void setCheckField(String check, String field, Object value) {
     Objects.requireNonNull(checks.get(check)).put(field, value);
   }
 
   synchronized void remove(String service) {
     services.remove(service);
-    servicesIndex = next();
+    servicesIndex = nextIndex();
     if (checks.values().removeIf(check -> service.equals(check.get("ServiceID")))) {
       checksIndex = servicesIndex;
     }
     notifyAll();
   }
 
-  private long next() {
+  private long nextIndex() {
     return Math.max(servicesIndex, checksIndex) + 1;
   }
 
   private void handle(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     String token = exchange.getRequestHeaders().getFirst("X-Consul-Token");
-    asked.add(exchange.getRequestURI() + (token == null ? "" : " " + token));
+    requests.add(exchange.getRequestURI() + (token == null ? "" : " " + token));
     Object body = bodyOf(exchange);
     Reply reply;
     try {
-      reply = refusal(path);
+      reply = rejection(path);
       if (reply == null) {
-        reply = answer(path, parameters(exchange), body);
+        reply = respond(path, parameters(exchange), body);
       }
     } catch (InterruptedException _) {
       exchange.close(); // the server is stopping
@@ -259,19 +258,19 @@ final class ConsulStandIn implements AutoCloseable {
     return parameters;
   }
 
-  private synchronized @Nullable Reply refusal(String path) throws InterruptedException {
-    while (isSlow) {
+  private synchronized @Nullable Reply rejection(String path) throws InterruptedException {
+    while (isStalled) {
       wait();
     }
-    return path.startsWith(refused) ? refusal : null;
+    return path.startsWith(rejectedPrefix) ? rejection : null;
   }
 
-  private Reply answer(String path, Map<String, String> parameters, @Nullable Object body)
+  private Reply respond(String path, Map<String, String> parameters, @Nullable Object body)
       throws InterruptedException {
     int last = path.lastIndexOf('/') + 1;
-    return switch (path.substring(0, last) + (isNamed(path) ? "*" : path.substring(last))) {
-      case "/v1/agent/services" -> listed(services);
-      case "/v1/agent/checks" -> listed(filtered(checks, parameters.get("filter")));
+    return switch (path.substring(0, last) + (endsWithId(path) ? "*" : path.substring(last))) {
+      case "/v1/agent/services" -> listReply(services);
+      case "/v1/agent/checks" -> listReply(filtered(checks, parameters.get("filter")));
       case "/v1/catalog/node/*" -> catalog(parameters);
       case "/v1/health/node/*" -> health(parameters);
       case "/v1/agent/service/register" -> register(object(body));
@@ -288,21 +287,22 @@ final class ConsulStandIn implements AutoCloseable {
     return body instanceof Map<?, ?> map ? map : Map.of();
   }
 
-  private static boolean isNamed(String path) {
+  private static boolean endsWithId(String path) {
     return path.contains("/node/") || path.contains("/update/") || path.contains("/deregister/");
   }
 
-  private synchronized Reply listed(Map<String, Map<String, Object>> all) {
-    return new Reply(200, 0, text(all));
+  private synchronized Reply listReply(Map<String, Map<String, Object>> all) {
+    return new Reply(200, 0, toJson(all));
   }
 
   /// Applies a Consul filter. Supports only comparisons of fields with strings, joined by `or`.
   private synchronized Map<String, Map<String, Object>> filtered(
       Map<String, Map<String, Object>> all, @Nullable String filter) {
-    var some = new TreeMap<>(all);
+    var matching = new TreeMap<>(all);
     if (filter != null) {
       List<MatchResult> terms = TERM.matcher(filter).results().toList();
-      some.values()
+      matching
+          .values()
           .removeIf(
               entry ->
                   terms.stream()
@@ -311,7 +311,7 @@ final class ConsulStandIn implements AutoCloseable {
                               term.group(2).equals("==")
                                   == term.group(3).equals(entry.get(term.group(1)))));
     }
-    return some;
+    return matching;
   }
 
   private synchronized Reply catalog(Map<String, String> parameters) throws InterruptedException {
@@ -319,7 +319,7 @@ final class ConsulStandIn implements AutoCloseable {
     return new Reply(
         200,
         servicesIndex,
-        text(
+        toJson(
             Map.of(
                 "Node",
                 Map.of("Node", NODE, "Address", "127.0.0.1", "Datacenter", "dc1"),
@@ -329,7 +329,7 @@ final class ConsulStandIn implements AutoCloseable {
 
   private synchronized Reply health(Map<String, String> parameters) throws InterruptedException {
     awaitChange(parameters, () -> checksIndex);
-    return new Reply(200, checksIndex, text(List.copyOf(checks.values())));
+    return new Reply(200, checksIndex, toJson(List.copyOf(checks.values())));
   }
 
   private interface Index {
@@ -347,7 +347,7 @@ final class ConsulStandIn implements AutoCloseable {
             WAIT_SECONDS_MAX,
             wait.endsWith("ms") ? 1 : Long.parseLong(wait.substring(0, wait.length() - 1)));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    while (known > 0 && index.now() <= known && refusal == null && end > System.nanoTime()) {
+    while (known > 0 && index.now() <= known && rejection == null && end > System.nanoTime()) {
       TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
   }
@@ -385,8 +385,8 @@ final class ConsulStandIn implements AutoCloseable {
           status.isEmpty() ? "critical" : status,
           "",
           Json.text(check, "Notes"));
-      spoil("service:" + id, "Name", "Service '" + name + "' check");
-      spoil("service:" + id, "ServiceTags", Json.list(body, "Tags"));
+      setCheckField("service:" + id, "Name", "Service '" + name + "' check");
+      setCheckField("service:" + id, "ServiceTags", Json.list(body, "Tags"));
     }
     return new Reply(200, 0, "");
   }
@@ -398,21 +398,21 @@ final class ConsulStandIn implements AutoCloseable {
     }
     check.put("Status", Json.text(body, "Status"));
     check.put("Output", Json.text(body, "Output"));
-    checksIndex = next();
+    checksIndex = nextIndex();
     notifyAll();
     return new Reply(200, 0, "");
   }
 
-  private static String text(@Nullable Object json) {
+  private static String toJson(@Nullable Object json) {
     return switch (json) {
       case Map<?, ?> map ->
           map.entrySet().stream()
-              .map(each -> text(each.getKey()) + ":" + text(each.getValue()))
+              .map(each -> toJson(each.getKey()) + ":" + toJson(each.getValue()))
               .collect(Collectors.joining(",", "{", "}"));
       case List<?> list ->
-          list.stream().map(ConsulStandIn::text).collect(Collectors.joining(",", "[", "]"));
+          list.stream().map(FakeConsul::toJson).collect(Collectors.joining(",", "[", "]"));
       case String one -> {
-        String list = Json.written(new ArrayList<>(List.of(one)));
+        String list = Json.serialize(new ArrayList<>(List.of(one)));
         yield list.substring(1, list.length() - 1);
       }
       case null -> "null";

@@ -4,17 +4,21 @@ import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.sdk.trace.IdGenerator;
 
 /// Generates random IDs, except for the root span of a version, whose IDs are predetermined.
-final class Ids implements IdGenerator {
+final class SpanIdGenerator implements IdGenerator {
   /// The IDs for the span that the current thread is creating.
-  static final ScopedValue<SpanContext> GIVEN = ScopedValue.newInstance();
+  static final ScopedValue<SpanContext> PREDETERMINED = ScopedValue.newInstance();
 
   @Override
   public String generateSpanId() {
-    return GIVEN.isBound() ? GIVEN.get().getSpanId() : IdGenerator.random().generateSpanId();
+    return PREDETERMINED.isBound()
+        ? PREDETERMINED.get().getSpanId()
+        : IdGenerator.random().generateSpanId();
   }
 
   @Override
   public String generateTraceId() {
-    return GIVEN.isBound() ? GIVEN.get().getTraceId() : IdGenerator.random().generateTraceId();
+    return PREDETERMINED.isBound()
+        ? PREDETERMINED.get().getTraceId()
+        : IdGenerator.random().generateTraceId();
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The agent's own lists do not support blocking queries. The catalog does, and the agent copies
 /// each change to it immediately. The catalog therefore signals when to poll, and the agent
 /// supplies the data. Not thread-safe.
-final class Watch {
+final class CatalogWatch {
   /// The `wait` parameter of the query. Consul adds up to 1/16 of it as jitter.
   static final Duration WAIT = Duration.ofSeconds(60);
 
@@ -19,42 +19,42 @@ final class Watch {
 
   /// The backoff after Consul rejects the query, for example because the token may not read the
   /// catalog.
-  static final Duration REST_WHEN_REFUSED = Duration.ofMinutes(5);
+  static final Duration BACKOFF_AFTER_REJECTION = Duration.ofMinutes(5);
 
   /// The backoff after any other failure, for example when Consul's servers have no leader.
-  static final Duration REST_WHEN_AWAY = Duration.ofSeconds(10);
+  static final Duration BACKOFF_AFTER_FAILURE = Duration.ofSeconds(10);
 
   private static final int SERVER_ERROR = 500;
 
   private final ConsulClient consul;
   private final String path;
-  private final String id;
-  private final Runnable news;
-  private @Nullable CompletableFuture<Answer> asked;
+  private final String idField;
+  private final Runnable onChange;
+  private @Nullable CompletableFuture<ConsulResponse> pending;
   private long index;
-  private Instant restsUntil = Instant.MIN;
+  private Instant backoffUntil = Instant.MIN;
 
   /// @param path the endpoint path, without the trailing host name
   /// @param idField a field that is never empty. Filtering for an empty value yields a response
   ///     with an index but no entries
   /// @param onChange called on any thread when something may have changed
-  Watch(ConsulClient consul, String path, String id, Runnable news) {
+  CatalogWatch(ConsulClient consul, String path, String idField, Runnable onChange) {
     this.consul = consul;
     this.path = path;
-    this.id = id;
-    this.news = news;
+    this.idField = idField;
+    this.onChange = onChange;
   }
 
   /// Consumes the response, if one has arrived.
   ///
   /// @return whether something may have changed. The caller must poll after this call, because the
   ///     next response reports only later changes
-  boolean takeNews(Instant now) {
-    if (asked == null || !asked.isDone()) {
+  boolean consumeChange(Instant now) {
+    if (pending == null || !pending.isDone()) {
       return false;
     }
-    take(asked, now);
-    asked = null;
+    handleResponse(pending, now);
+    pending = null;
     return true;
   }
 
@@ -62,43 +62,43 @@ final class Watch {
   ///
   /// @param host the name of this host in Consul
   /// @return whether changes will be detected
-  boolean follow(String host, Instant now) {
-    if (asked == null && !now.isBefore(restsUntil)) {
+  boolean start(String host, Instant now) {
+    if (pending == null && !now.isBefore(backoffUntil)) {
       var parameters = new LinkedHashMap<String, String>();
-      parameters.put("filter", id + " == \"\"");
+      parameters.put("filter", idField + " == \"\"");
       if (index > 0) {
         parameters.put("index", Long.toString(index));
         parameters.put("wait", WAIT.toSeconds() + "s");
       }
-      asked =
-          consul.ask(
+      pending =
+          consul.get(
               path + ConsulClient.encoded(host),
               parameters,
               WAIT.plus(WAIT.dividedBy(16)).plus(GRACE));
-      asked.whenComplete((_, _) -> news.run());
+      pending.whenComplete((_, _) -> onChange.run());
     }
-    return asked != null && index > 0;
+    return pending != null && index > 0;
   }
 
   /// Updates the index. If the index has decreased, Consul's servers were reset and the watch
   /// starts over.
-  private void take(CompletableFuture<Answer> answered, Instant now) {
-    Answer answer = answered.isCompletedExceptionally() ? null : answered.join();
-    if (answer != null && answer.status() == Answer.OK && answer.index() > 0) {
-      index = answer.index() < index ? 0 : answer.index();
+  private void handleResponse(CompletableFuture<ConsulResponse> completed, Instant now) {
+    ConsulResponse response = completed.isCompletedExceptionally() ? null : completed.join();
+    if (response != null && response.status() == ConsulResponse.OK && response.index() > 0) {
+      index = response.index() < index ? 0 : response.index();
     } else {
       index = 0;
-      restsUntil =
+      backoffUntil =
           now.plus(
-              answer == null || answer.status() >= SERVER_ERROR
-                  ? REST_WHEN_AWAY
-                  : REST_WHEN_REFUSED);
+              response == null || response.status() >= SERVER_ERROR
+                  ? BACKOFF_AFTER_FAILURE
+                  : BACKOFF_AFTER_REJECTION);
     }
   }
 
   void stop() {
-    if (asked != null) {
-      asked.cancel(true);
+    if (pending != null) {
+      pending.cancel(true);
     }
   }
 }

@@ -15,32 +15,32 @@ import java.nio.charset.StandardCharsets;
 
 /// Handles the single request of a connection. As in Corrosion, `/health` returns `OK` and every
 /// other path returns the metrics.
-final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
-  private static final System.Logger LOG = System.getLogger(Scrape.class.getName());
+final class ScrapeHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+  private static final System.Logger LOG = System.getLogger(ScrapeHandler.class.getName());
 
   private final Metrics metrics;
-  private final MetricsSnapshot.Source figures;
-  private boolean isAnswered;
+  private final MetricsSnapshot.Source source;
+  private boolean hasResponded;
 
-  Scrape(Metrics metrics, MetricsSnapshot.Source figures) {
+  ScrapeHandler(Metrics metrics, MetricsSnapshot.Source source) {
     this.metrics = metrics;
-    this.figures = figures;
+    this.source = source;
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-    if (isAnswered) {
+    if (hasResponded) {
       return;
     }
-    isAnswered = true;
+    hasResponded = true;
     boolean isRead =
         request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
     if (request.decoderResult().isFailure()) {
-      answer(ctx, HttpResponseStatus.BAD_REQUEST, "");
+      respond(ctx, HttpResponseStatus.BAD_REQUEST, "");
     } else if (!isRead) {
-      answer(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "");
+      respond(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "");
     } else if (request.uri().equals("/health")) {
-      answer(ctx, HttpResponseStatus.OK, "OK");
+      respond(ctx, HttpResponseStatus.OK, "OK");
     } else {
       // collecting may block while the node is busy
       Thread.ofVirtual().name("scrape").start(() -> scrape(ctx));
@@ -49,21 +49,21 @@ final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private void scrape(ChannelHandlerContext ctx) {
     try {
-      MetricsSnapshot now = figures.take();
-      if (now == null) {
-        answer(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is stopping\n");
+      MetricsSnapshot snapshot = source.take();
+      if (snapshot == null) {
+        respond(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is stopping\n");
       } else {
-        answer(ctx, HttpResponseStatus.OK, metrics.text(now));
+        respond(ctx, HttpResponseStatus.OK, metrics.text(snapshot));
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException failure) {
       LOG.log(Level.ERROR, "cannot collect metrics", failure);
-      answer(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error\n");
+      respond(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error\n");
     }
   }
 
-  private static void answer(ChannelHandlerContext ctx, HttpResponseStatus status, String text) {
+  private static void respond(ChannelHandlerContext ctx, HttpResponseStatus status, String text) {
     var body = Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
     var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
     response

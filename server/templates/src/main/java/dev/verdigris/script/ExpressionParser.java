@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Parses expressions. In Rhai, these include `if`, `switch`, loops and blocks.
-final class Expressions {
+final class ExpressionParser {
   /// Keywords that cannot be used as variable names.
   static final Set<String> RESERVED =
       Set.of(
@@ -37,7 +37,7 @@ final class Expressions {
           "as");
 
   /// Operator precedence. A higher number binds more tightly.
-  private static final Map<String, Integer> BINDING =
+  private static final Map<String, Integer> PRECEDENCE =
       Map.ofEntries(
           Map.entry("||", 30),
           Map.entry("|", 30),
@@ -64,54 +64,56 @@ final class Expressions {
           Map.entry("<<", 210),
           Map.entry(">>", 210));
 
-  private static final int LOOSEST = 1;
+  private static final int LOWEST_PRECEDENCE = 1;
 
   private static final Set<String> ASSIGNMENTS =
       Set.of("=", "+=", "-=", "*=", "/=", "%=", "**=", "<<=", ">>=", "&=", "|=", "^=");
 
   private final Parser parser;
 
-  Expressions(Parser parser) {
+  ExpressionParser(Parser parser) {
     this.parser = parser;
   }
 
-  Node read() {
+  Node parse() {
     parser.enter();
-    Node value = operators(LOOSEST);
+    Node value = binary(LOWEST_PRECEDENCE);
     Token token = parser.peek();
     if (token.kind() == Kind.SYMBOL && ASSIGNMENTS.contains(token.text())) {
-      boolean isPlace =
+      boolean isAssignable =
           value instanceof Node.Variable
               || value instanceof Node.Index
               || value instanceof Node.Property;
-      if (!isPlace) {
+      if (!isAssignable) {
         throw new ScriptException(
             token.at(), "the left side of '" + token.text() + "' is not assignable");
       }
       parser.take();
       String operator = token.text().substring(0, token.text().length() - 1);
-      value = new Node.Assign(token.at(), value, operator.isEmpty() ? null : operator, read());
+      value = new Node.Assign(token.at(), value, operator.isEmpty() ? null : operator, parse());
     }
     parser.leave();
     return value;
   }
 
-  private Node operators(int binding) {
+  private Node binary(int minPrecedence) {
     Node left = unary();
     while (true) {
       Token token = parser.peek();
-      boolean isNotIn = token.isSymbol("!") && parser.second().isName("in");
+      boolean isNotIn = token.isSymbol("!") && parser.peekSecond().isName("in");
       String operator = isNotIn ? "!in" : token.text();
-      int own =
-          token.kind() == Kind.SYMBOL || token.isName("in") ? BINDING.getOrDefault(operator, 0) : 0;
-      if (own < binding || token.beginsTag()) {
+      int precedence =
+          token.kind() == Kind.SYMBOL || token.isName("in")
+              ? PRECEDENCE.getOrDefault(operator, 0)
+              : 0;
+      if (precedence < minPrecedence || token.atTagBoundary()) {
         return left;
       }
       parser.take();
       if (isNotIn) {
         parser.take();
       }
-      Node right = operators(operator.equals("**") ? own : own + 1);
+      Node right = binary(operator.equals("**") ? precedence : precedence + 1);
       left = new Node.Binary(token.at(), operator, left, right);
     }
   }
@@ -126,22 +128,22 @@ final class Expressions {
               && number.at().column() == token.at().column() + 1;
       if (token.isSymbol("-") && number.kind() == Kind.INTEGER && isOneToken) {
         parser.take(); // the minimum integer has no positive counterpart
-        return parts(new Node.Literal(token.at(), integer(number, "-")));
+        return postfix(new Node.Literal(token.at(), integer(number, "-")));
       }
       parser.enter();
       var value = new Node.Unary(token.at(), token.text(), unary());
       parser.leave();
       return value;
     }
-    return parts(primary());
+    return postfix(primary());
   }
 
   /// Parses the postfix operators after a value: `.name`, `.call()` and `[index]`.
-  private Node parts(Node begin) {
-    Node value = begin;
+  private Node postfix(Node base) {
+    Node value = base;
     while (true) {
       Token token = parser.peek();
-      if (token.beginsTag()) {
+      if (token.atTagBoundary()) {
         return value;
       }
       if (parser.skip(".") || parser.skip("?.")) {
@@ -155,7 +157,7 @@ final class Expressions {
                 ? new Node.Call(name.at(), value, name.text(), list(")"), isSafe)
                 : new Node.Property(name.at(), value, name.text(), isSafe);
       } else if (parser.skip("[") || parser.skip("?[")) {
-        Node index = read();
+        Node index = parse();
         parser.expect("]");
         value = new Node.Index(token.at(), value, index, token.isSymbol("?["));
       } else {
@@ -167,7 +169,7 @@ final class Expressions {
   private List<Node> list(String end) {
     var items = new ArrayList<Node>();
     while (!parser.skip(end)) {
-      items.add(read());
+      items.add(parse());
       if (!parser.peek().isSymbol(end)) {
         parser.expect(",");
       }
@@ -183,8 +185,8 @@ final class Expressions {
       case DECIMAL ->
           new Node.Literal(at, new Value.Real(Double.parseDouble(parser.take().text())));
       case STRING -> new Node.Literal(at, new Value.Text(parser.take().text()));
-      case CHARACTER -> new Node.Literal(at, new Value.Letter(parser.take().text().codePointAt(0)));
-      case NAME -> named(token);
+      case CHARACTER -> new Node.Literal(at, new Value.Char(parser.take().text().codePointAt(0)));
+      case NAME -> keywordOrName(token);
       case SYMBOL -> bracketed(token);
       case LITERAL, OUTPUT, OUTPUT_END, END -> throw parser.unexpected("a value");
     };
@@ -217,7 +219,7 @@ final class Expressions {
         if (parser.skip(")")) {
           yield Parser.unit(at);
         }
-        Node value = read();
+        Node value = parse();
         parser.expect(")");
         yield value;
       }
@@ -231,7 +233,7 @@ final class Expressions {
       case "|", "||" -> {
         parser.take();
         List<String> names = token.isSymbol("||") ? List.of() : parser.parameters("|");
-        yield new Node.Closure(at, names, read());
+        yield new Node.Closure(at, names, parse());
       }
       default -> throw parser.unexpected("a value");
     };
@@ -244,14 +246,14 @@ final class Expressions {
     while (!parser.skip("}")) {
       Token key = parser.take();
       if (key.kind() != Kind.NAME && key.kind() != Kind.STRING) {
-        throw new ScriptException(key.at(), "expected a key but found " + key.described());
+        throw new ScriptException(key.at(), "expected a key but found " + key.describe());
       }
       if (keys.contains(key.text())) {
         throw new ScriptException(key.at(), "duplicate key " + key.text());
       }
       keys.add(key.text());
       parser.expect(":");
-      values.add(read());
+      values.add(parse());
       if (!parser.peek().isSymbol("}")) {
         parser.expect(",");
       }
@@ -273,14 +275,14 @@ final class Expressions {
     return new Node.Interpolated(at, parts);
   }
 
-  private Node named(Token token) {
+  private Node keywordOrName(Token token) {
     Position at = token.at();
     switch (token.text()) {
       case "if", "switch", "while", "loop", "do" -> {
-        return controlled(parser.take());
+        return controlFlow(parser.take());
       }
       case "for" -> {
-        return parser.loopOver();
+        return parser.forLoop();
       }
       default -> parser.take();
     }
@@ -299,22 +301,22 @@ final class Expressions {
   }
 
   /// Parses an `if`, `switch` or loop expression whose keyword has already been consumed.
-  Node controlled(Token word) {
+  Node controlFlow(Token keyword) {
     parser.enter();
-    Position at = word.at();
+    Position at = keyword.at();
     Node value =
-        switch (word.text()) {
+        switch (keyword.text()) {
           case "if" -> {
-            Node condition = read();
+            Node condition = parse();
             Node then = parser.block();
             Node otherwise =
                 !parser.skipName("else")
                     ? Parser.unit(at)
-                    : parser.peek().isName("if") ? named(parser.peek()) : parser.block();
+                    : parser.peek().isName("if") ? keywordOrName(parser.peek()) : parser.block();
             yield new Node.If(at, condition, then, otherwise);
           }
-          case "switch" -> choice(at);
-          case "while" -> new Node.Loop(at, read(), true, true, parser.block());
+          case "switch" -> switchExpression(at);
+          case "while" -> new Node.Loop(at, parse(), true, true, parser.block());
           case "loop" ->
               new Node.Loop(
                   at, new Node.Literal(at, new Value.Bool(true)), true, true, parser.block());
@@ -324,28 +326,28 @@ final class Expressions {
             if (!isWhile && !parser.skipName("until")) {
               throw parser.unexpected("'while' or 'until'");
             }
-            yield new Node.Loop(at, read(), false, isWhile, body);
+            yield new Node.Loop(at, parse(), false, isWhile, body);
           }
         };
     parser.leave();
     return value;
   }
 
-  private Node choice(Position at) {
-    Node subject = read();
+  private Node switchExpression(Position at) {
+    Node subject = parse();
     parser.expect("{");
     var cases = new ArrayList<Node.Case>();
     while (!parser.skip("}")) {
-      var choices = new ArrayList<Node>();
+      var patterns = new ArrayList<Node>();
       if (!parser.skipName("_")) {
         do {
-          choices.add(operators(BINDING.getOrDefault("|", 0) + 1));
+          patterns.add(binary(PRECEDENCE.getOrDefault("|", 0) + 1));
         } while (parser.skip("|"));
       }
-      Node condition = parser.skipName("if") ? read() : null;
+      Node condition = parser.skipName("if") ? parse() : null;
       parser.expect("=>");
       boolean isBlock = parser.peek().isSymbol("{");
-      cases.add(new Node.Case(choices, condition, read()));
+      cases.add(new Node.Case(patterns, condition, parse()));
       if (!parser.skip(",") && !isBlock && !parser.peek().isSymbol("}")) {
         throw parser.unexpected("','");
       }

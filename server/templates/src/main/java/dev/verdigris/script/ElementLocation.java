@@ -3,10 +3,10 @@ package dev.verdigris.script;
 /// The location of an element in an array, map, row, string or query result.
 ///
 /// @param index an integer, or the name of a field or column
-record Part(Place whole, Value index, Position at) implements Place {
+record ElementLocation(Location container, Value index, Position at) implements Location {
   @Override
   public Value value() {
-    return switch (whole.value()) {
+    return switch (container.value()) {
       case Value.Array(var items) -> items.get(position(items.size()));
       case Value.ObjectMap(var fields) -> fields.getOrDefault(name(), Value.Unit.UNIT);
       case Value.Row(var columns, var values) -> {
@@ -18,7 +18,7 @@ record Part(Place whole, Value index, Position at) implements Place {
       }
       case Value.Table(var columns, var rows) ->
           new Value.Row(columns, rows.get(position(rows.size())));
-      case Value.Text(String text) -> new Value.Letter(text.codePointAt(offset(text)));
+      case Value.Text(String text) -> new Value.Char(text.codePointAt(offset(text)));
       case Value.Blob(byte[] bytes) -> new Value.Int(bytes[position(bytes.length)] & 0xff);
       case Value other -> throw new ScriptException(at, other.type() + " cannot be indexed");
     };
@@ -26,15 +26,15 @@ record Part(Place whole, Value index, Position at) implements Place {
 
   @Override
   public void put(Value changed) {
-    switch (whole.value()) {
+    switch (container.value()) {
       case Value.Array(var items) -> items.set(position(items.size()), changed);
       case Value.ObjectMap(var fields) -> fields.put(name(), changed);
       case Value.Text(String text) -> {
         int offset = offset(text);
         int end = offset + Character.charCount(text.codePointAt(offset));
-        whole.put(
+        container.put(
             new Value.Text(
-                text.substring(0, offset) + Printing.plain(changed) + text.substring(end)));
+                text.substring(0, offset) + ValueFormat.plain(changed) + text.substring(end)));
       }
       case Value other ->
           throw new ScriptException(at, "elements of " + other.type() + " cannot be changed");
@@ -43,7 +43,7 @@ record Part(Place whole, Value index, Position at) implements Place {
 
   @Override
   public boolean isConstant() {
-    return whole.isConstant();
+    return container.isConstant();
   }
 
   private int offset(String text) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param status the HTTP status code
 /// @param index the value of `X-Consul-Index`, for use in a blocking query; 0 if the header is
 ///     absent
-record Answer(int status, long index, byte[] body) {
+record ConsulResponse(int status, long index, byte[] body) {
   static final int OK = 200;
 
   static final String INDEX_HEADER = "x-consul-index";
@@ -25,12 +25,12 @@ record Answer(int status, long index, byte[] body) {
   }
 
   /// Describes an error response for a log or error message.
-  String refusal() {
-    String said = new String(body, StandardCharsets.UTF_8).strip();
+  String describeError() {
+    String text = new String(body, StandardCharsets.UTF_8).strip();
     return String.format(
         Locale.ROOT,
         "HTTP status %d%s",
         status,
-        said.isEmpty() ? "" : ": " + said.substring(0, Math.min(said.length(), SHOWN_CHARS_MAX)));
+        text.isEmpty() ? "" : ": " + text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX)));
   }
 }

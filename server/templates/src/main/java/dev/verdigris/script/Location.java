@@ -1,7 +1,7 @@
 package dev.verdigris.script;
 
 /// An assignable location: a variable or one of its elements.
-interface Place {
+interface Location {
   Value value();
 
   void put(Value changed);
@@ -9,7 +9,7 @@ interface Place {
   boolean isConstant();
 
   /// A temporary value. Assignments to it are discarded.
-  record Nowhere(Value value) implements Place {
+  record Temporary(Value value) implements Location {
     @Override
     public void put(Value changed) {
       // The script has no way to read the new value.

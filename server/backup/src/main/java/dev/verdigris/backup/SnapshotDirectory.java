@@ -10,31 +10,31 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Stores snapshots in a directory, which is created if it does not exist.
-public final class SnapshotFolder implements BackupTarget {
-  private final Path folder;
+public final class SnapshotDirectory implements BackupTarget {
+  private final Path directory;
 
-  public SnapshotFolder(Path folder) {
-    this.folder = folder;
+  public SnapshotDirectory(Path directory) {
+    this.directory = directory;
   }
 
   @Override
   public List<String> names() throws IOException {
-    Files.createDirectories(folder);
-    try (Stream<Path> files = Files.list(folder)) {
+    Files.createDirectories(directory);
+    try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> String.valueOf(file.getFileName())).toList();
     }
   }
 
   @Override
   public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
-    Files.createDirectories(folder);
-    Snapshots.requireRoom(database, folder);
+    Files.createDirectories(directory);
+    Snapshots.requireFreeSpace(database, directory);
     return Backup.run(
-        database, folder.resolve(name), false, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
+        database, directory.resolve(name), false, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
   }
 
   @Override
   public void remove(String name) throws IOException {
-    Files.deleteIfExists(folder.resolve(name));
+    Files.deleteIfExists(directory.resolve(name));
   }
 }
