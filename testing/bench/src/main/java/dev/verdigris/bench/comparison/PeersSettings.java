@@ -119,7 +119,7 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
   private static Throughput writes(int callers, Duration duration) {
     return new Throughput(
         "writes-" + callers,
-        "single-row writes, " + callers + (callers == 1 ? " client" : " clients"),
+        "rows written one by one, " + callers + (callers == 1 ? " client" : " clients"),
         Throughput.Kind.WRITE,
         callers,
         duration);
