@@ -1,8 +1,8 @@
 package dev.verdigris.live;
 
-import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Statement;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -14,14 +14,14 @@ final class ResultReader implements WorkerPool.Resources {
   private final Path directory;
   private final AtomicLong bytesInFiles;
   private final Connection connection;
-  private final EngineSql sql;
+  private final PreparedStatements sql;
 
   /// @param bytesInFiles see [ResultStreamBuffer]
   ResultReader(Path directory, AtomicLong bytesInFiles) {
     this.directory = directory;
     this.bytesInFiles = bytesInFiles;
     this.connection = ResultTables.reader(directory);
-    this.sql = new EngineSql(connection);
+    this.sql = new PreparedStatements(connection);
   }
 
   /// A batch of changes, serialized as lines.

@@ -1,8 +1,8 @@
 package dev.verdigris.live;
 
-import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Statement;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class ResultWriter implements AutoCloseable {
   static final int DELETE_BATCH_ROWS = 200;
 
   private final Connection connection;
-  private final EngineSql sql;
+  private final PreparedStatements sql;
   private boolean inTransaction;
   private int walFrames;
   private int nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
@@ -28,7 +28,7 @@ final class ResultWriter implements AutoCloseable {
   ResultWriter(Path directory) {
     connection = ResultTables.writer(directory);
     connection.afterCommit(this::onCommit);
-    sql = new EngineSql(connection);
+    sql = new PreparedStatements(connection);
   }
 
   /// A query as it is loaded at startup.

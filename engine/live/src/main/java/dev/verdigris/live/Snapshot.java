@@ -1,9 +1,9 @@
 package dev.verdigris.live;
 
-import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ final class Snapshot implements AutoCloseable {
   static final int FULL_STATEMENTS_MAX = 64;
 
   private final Connection connection;
-  private final EngineSql internalSql;
+  private final PreparedStatements internalSql;
   private final int statementsMax;
   private final Map<String, Statement> statements =
       new LinkedHashMap<>(64, 0.75f, true) {
@@ -45,7 +45,7 @@ final class Snapshot implements AutoCloseable {
   Snapshot(Connection connection, int statementsMax) {
     this.statementsMax = statementsMax;
     this.connection = connection;
-    this.internalSql = new EngineSql(connection);
+    this.internalSql = new PreparedStatements(connection);
   }
 
   Connection connection() {
@@ -61,11 +61,11 @@ final class Snapshot implements AutoCloseable {
     internalSql.control("BEGIN");
     held = true;
     long version =
-        internalSql.number("PRAGMA schema_version"); // The first read establishes the snapshot.
+        internalSql.queryLong("PRAGMA schema_version"); // The first read establishes the snapshot.
     if (version != schemaVersion) {
       // Run a statement to reload the schema. SQLite checks its cached schema only when a statement
       // runs, so the next prepare would otherwise use the old one.
-      internalSql.number("SELECT count(*) FROM sqlite_schema");
+      internalSql.queryLong("SELECT count(*) FROM sqlite_schema");
       schemaVersion = version;
     }
   }

@@ -554,7 +554,7 @@ public final class Engine implements AutoCloseable {
 
   /// Returns whether any version is parked.
   public boolean hasParked() {
-    return sql.number("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
+    return sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
   }
 
   public TombstoneGcState standing() {

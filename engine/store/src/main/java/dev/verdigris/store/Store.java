@@ -1,6 +1,8 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.crr.HiddenSchemaStats;
+import dev.verdigris.crr.conflicts.ConflictTable;
 import dev.verdigris.crr.conflicts.ListedConflict;
 import dev.verdigris.crr.versions.ChunkSink;
 import dev.verdigris.model.ActorId;
@@ -322,17 +324,17 @@ public final class Store
 
   @Override
   public HiddenSchemaStats schemaStock() {
-    return reads.readInternal(reader -> HiddenSchemaStats.read(reader.sql()));
+    return reads.readInternal(reader -> HiddenSchemaReader.read(reader.sql()));
   }
 
   @Override
   public List<ListedConflict> conflicts(int limit) {
-    return reads.readInternal(reader -> ListedConflict.read(reader.sql(), limit));
+    return reads.readInternal(reader -> ConflictTable.read(reader.sql(), limit));
   }
 
   @Override
   public long conflictCount() {
-    return reads.readInternal(reader -> ListedConflict.count(reader.sql()));
+    return reads.readInternal(reader -> ConflictTable.count(reader.sql()));
   }
 
   @Override

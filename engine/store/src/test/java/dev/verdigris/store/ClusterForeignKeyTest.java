@@ -50,7 +50,7 @@ class ClusterForeignKeyTest {
   }
 
   private static long count(Replica replica, String from) {
-    return replica.sql().number("SELECT count(*) FROM " + from);
+    return replica.sql().queryLong("SELECT count(*) FROM " + from);
   }
 
   private static void assertRejected(Replica replica, String statement, String reason) {

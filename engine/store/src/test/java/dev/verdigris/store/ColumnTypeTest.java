@@ -4,6 +4,7 @@ import static dev.verdigris.store.Peers.tellWhatIsMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.crr.HiddenSchemaStats;
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
@@ -94,7 +95,7 @@ class ColumnTypeTest {
         .isEqualTo("'007' 'x'");
     assertThat(old.digest()).isEqualTo(upgraded.digest());
     try (var sql = new EngineSql(old.connection())) {
-      assertThat(HiddenSchemaStats.read(sql).altered())
+      assertThat(HiddenSchemaReader.read(sql).altered())
           .containsExactly(new HiddenSchemaStats.Altered("t", "v", 1));
     }
 

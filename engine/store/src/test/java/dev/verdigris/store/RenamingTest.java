@@ -3,6 +3,7 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.crr.HiddenSchemaStats;
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
@@ -158,7 +159,7 @@ class RenamingTest {
     run(a, "ALTER TABLE t RENAME x TO z", "ALTER TABLE t RENAME TO u");
     run(b, "INSERT INTO t VALUES (2, 2, 2)");
     assertOnBoth("SELECT * FROM u", "1,1,1");
-    assertThat(HiddenSchemaStats.read(a.sql()).absent())
+    assertThat(HiddenSchemaReader.read(a.sql()).absent())
         .contains(new HiddenSchemaStats.Absent("t", 1, false, List.of("x", "y", "z"), 1, 2));
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)");
     assertOnBoth("SELECT * FROM t", "2,2,2");

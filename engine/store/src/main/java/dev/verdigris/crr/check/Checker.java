@@ -112,7 +112,7 @@ public final class Checker {
   private boolean isCausedByPlaceholder(String message) {
     String prefix = "CHECK constraint failed in ";
     if (!message.startsWith(prefix)
-        || sql.number(
+        || sql.queryLong(
                 "SELECT EXISTS(SELECT 1 FROM sqlite_schema "
                     + "WHERE name = '"
                     + Names.CONFLICTS

@@ -1,6 +1,5 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.crr.tables.Names;
 import java.util.ArrayList;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ public record Finding(
   public String toString() {
     var about = new ArrayList<String>();
     if (table != null) {
-      about.add("table " + Names.quoted(table));
+      about.add("table \"" + table.replace("\"", "\"\"") + '"');
     }
     if (key != null) {
       about.add("key " + key);

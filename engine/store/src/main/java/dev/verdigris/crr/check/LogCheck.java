@@ -44,7 +44,7 @@ final class LogCheck {
 
   /// Returns the number of passes needed to compare logs and clocks in bounded memory.
   int passes() {
-    long bytes = sql.number("SELECT ifnull(sum(length(entries)), 0) FROM __vg_log");
+    long bytes = sql.queryLong("SELECT ifnull(sum(length(entries)), 0) FROM __vg_log");
     return (int) (bytes / ENTRY_BYTES_MIN / ENTRIES_PER_PASS) + 1;
   }
 

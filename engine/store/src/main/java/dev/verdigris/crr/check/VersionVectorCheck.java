@@ -71,7 +71,7 @@ final class VersionVectorCheck {
     // The local head is at least the last version in the local log, the only place where local
     // versions are recorded.
     long lastLocal =
-        sql.number("SELECT ifnull(max(version), 0) FROM __vg_log WHERE site = " + Sites.OWN);
+        sql.queryLong("SELECT ifnull(max(version), 0) FROM __vg_log WHERE site = " + Sites.OWN);
     versionsOf(Sites.OWN).head = Math.max(versionsOf(Sites.OWN).head, lastLocal);
   }
 

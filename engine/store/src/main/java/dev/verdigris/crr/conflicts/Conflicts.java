@@ -62,7 +62,7 @@ public final class Conflicts {
 
   /// Returns whether there are no conflicts. It runs a query only if the table exists.
   public boolean isEmpty() {
-    return !tables.haveConflicts() || sql.number("SELECT EXISTS(SELECT 1" + FROM + ")") == 0;
+    return !tables.haveConflicts() || sql.queryLong("SELECT EXISTS(SELECT 1" + FROM + ")") == 0;
   }
 
   /// Formats a constraint's columns for the `columns` column.

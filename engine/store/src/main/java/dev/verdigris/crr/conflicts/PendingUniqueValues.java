@@ -18,7 +18,7 @@ public final class PendingUniqueValues {
 
   /// Saves the values. Must be called before the engine's tables are dropped.
   public static void pack(EngineSql sql) {
-    if (ListedConflict.tableExists(sql)) {
+    if (ConflictTable.tableExists(sql)) {
       sql.connection()
           .exec(
               "CREATE TABLE "
@@ -39,7 +39,8 @@ public final class PendingUniqueValues {
   ///
   /// @return whether any values had been saved
   static boolean restore(EngineSql sql) {
-    if (sql.number("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')") == 0) {
+    if (sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')")
+        == 0) {
       return false;
     }
     sql.connection()

@@ -43,7 +43,7 @@ public final class Tables {
   ///
   /// @return whether they were reloaded
   public boolean refresh() {
-    long current = sql.number("PRAGMA schema_version");
+    long current = sql.queryLong("PRAGMA schema_version");
     if (current == schemaVersion) {
       return false;
     }
@@ -118,17 +118,17 @@ public final class Tables {
   /// Loads all tables, whether or not the schema has changed.
   public void load() {
     userTriggers =
-        sql.number(
+        sql.queryLong(
                 "SELECT EXISTS(SELECT 1 FROM (SELECT type, name "
                     + "FROM sqlite_schema UNION ALL SELECT type, name FROM sqlite_temp_schema) "
                     + "WHERE type = 'trigger' AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\')")
             != 0;
     conflicts =
-        sql.number(
+        sql.queryLong(
                 "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + Names.CONFLICTS + "')")
             != 0;
     initialCausalLength =
-        sql.number(
+        sql.queryLong(
             "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
                 + Layout.INITIAL_CAUSAL_LENGTH_KEY
                 + "'), 1)");

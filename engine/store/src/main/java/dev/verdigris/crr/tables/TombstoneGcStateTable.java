@@ -54,7 +54,7 @@ public final class TombstoneGcStateTable {
   /// Returns the stored state, or [TombstoneGcState#NEW] if there is none.
   public TombstoneGcState load() {
     long initialCausalLength =
-        sql.number(
+        sql.queryLong(
             "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
                 + Layout.INITIAL_CAUSAL_LENGTH_KEY
                 + "'), 1)");
@@ -72,7 +72,7 @@ public final class TombstoneGcStateTable {
               NodeAddress.of(HexFormat.of().parseHex(member[1]), Integer.parseInt(member[2])),
               Duration.ofSeconds(Long.parseLong(member[3]))));
     }
-    boolean parked = sql.number("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
+    boolean parked = sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
     return new TombstoneGcState(
         Long.parseLong(first[0]),
         Long.parseLong(first[1]),

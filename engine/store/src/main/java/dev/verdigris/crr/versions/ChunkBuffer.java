@@ -134,7 +134,7 @@ public final class ChunkBuffer {
   }
 
   public long parkedCount() {
-    return sql.number("SELECT count(*) FROM __vg_parked");
+    return sql.queryLong("SELECT count(*) FROM __vg_parked");
   }
 
   /// Identifies a parked version by site ordinal.

@@ -12,7 +12,7 @@ import java.util.List;
 /// Splits transactions into chunks of a size suited to the network. A row is never split.
 public final class Chunks {
   /// A chunk ends with the row that reaches this size.
-  static final int TARGET_BYTES = 8 * 1024;
+  static final int TARGET_BYTES = ChunkSink.DEFAULT_CHUNK_BYTES;
 
   private Chunks() {}
 

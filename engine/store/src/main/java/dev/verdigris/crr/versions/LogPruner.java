@@ -62,13 +62,13 @@ public final class LogPruner {
 
   /// Returns the current size of the log. This scans the whole table, except for overflow pages.
   public long storedBytes() {
-    return sql.number("SELECT ifnull(sum(length(entries)), 0) FROM __vg_log");
+    return sql.queryLong("SELECT ifnull(sum(length(entries)), 0) FROM __vg_log");
   }
 
   /// Returns the size last passed to [#saveKeptBytes], possibly before a restart, or -1 if there is
   /// none.
   public long keptBytes() {
-    return sql.number(
+    return sql.queryLong(
         "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '" + STATE_KEY + "'), -1)");
   }
 

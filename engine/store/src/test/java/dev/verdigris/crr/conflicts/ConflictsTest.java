@@ -62,7 +62,7 @@ class ConflictsTest {
     conflicts.create();
     assertThat(tables.haveConflicts()).isTrue();
     assertThat(conflicts.isEmpty()).isTrue();
-    assertThat(sql.number("SELECT value FROM __vg_state WHERE key = 'format'")).isEqualTo(9);
+    assertThat(sql.queryLong("SELECT value FROM __vg_state WHERE key = 'format'")).isEqualTo(9);
   }
 
   @Test

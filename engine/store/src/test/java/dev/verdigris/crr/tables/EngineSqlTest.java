@@ -14,7 +14,7 @@ class EngineSqlTest {
       Statement running = sql.get("VALUES (1), (2)");
       running.step();
       for (int i = 0; i <= EngineSql.STATEMENTS_MAX; i++) {
-        assertThat(sql.number("SELECT " + i)).isEqualTo(i);
+        assertThat(sql.queryLong("SELECT " + i)).isEqualTo(i);
       }
       assertThat(running.step()).isTrue();
       assertThat(running.columnLong(0)).isEqualTo(2);
