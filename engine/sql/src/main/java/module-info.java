@@ -4,5 +4,8 @@ module dev.verdigris.sql {
   requires static org.jspecify;
 
   exports dev.verdigris.sql;
+  exports dev.verdigris.sql.lexer;
+  exports dev.verdigris.sql.parser;
   exports dev.verdigris.sql.postgres;
+  exports dev.verdigris.sql.resolver;
 }

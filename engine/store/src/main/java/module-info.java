@@ -6,17 +6,8 @@ module dev.verdigris.store {
   requires dev.verdigris.sql;
   requires static org.jspecify;
 
-  // The API.
-  exports dev.verdigris.store;
-  exports dev.verdigris.schema;
   exports dev.verdigris.importer;
-
-  // Each of these is exported only for the types named, which the API accepts, returns or throws.
-  exports dev.verdigris.crr; // HiddenSchemaStats
-  exports dev.verdigris.crr.check; // CheckProgress, CheckReport, Finding
-  exports dev.verdigris.crr.conflicts; // ListedConflict
-  exports dev.verdigris.crr.merge; // ParkedVersion
-  exports dev.verdigris.crr.reap; // Reaper.Rules
-  exports dev.verdigris.crr.tables; // The exception for a file that is not a Verdigris database
-  exports dev.verdigris.crr.versions; // ChunkSink
+  exports dev.verdigris.schema;
+  exports dev.verdigris.store;
+  exports dev.verdigris.store.types;
 }

@@ -13,7 +13,7 @@ import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.crr.check.CheckReport;
+import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.templates.component.TemplatesComponent;

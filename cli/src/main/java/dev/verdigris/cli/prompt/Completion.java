@@ -1,7 +1,7 @@
 package dev.verdigris.cli.prompt;
 
 import dev.verdigris.cli.sql.Format;
-import dev.verdigris.sql.Keywords;
+import dev.verdigris.sql.lexer.Keywords;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -7,7 +7,7 @@ import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.TransactionResult;
 import dev.verdigris.client.VerdigrisClient;
-import dev.verdigris.sql.StatementText;
+import dev.verdigris.sql.lexer.StatementText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Arrays;

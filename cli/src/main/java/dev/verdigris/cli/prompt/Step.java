@@ -1,6 +1,6 @@
 package dev.verdigris.cli.prompt;
 
-import dev.verdigris.sql.StatementText;
+import dev.verdigris.sql.lexer.StatementText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

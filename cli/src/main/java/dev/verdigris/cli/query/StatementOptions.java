@@ -6,7 +6,7 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.node.files.TextFile;
-import dev.verdigris.sql.StatementText;
+import dev.verdigris.sql.lexer.StatementText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

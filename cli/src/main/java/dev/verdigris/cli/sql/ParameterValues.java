@@ -1,7 +1,7 @@
 package dev.verdigris.cli.sql;
 
 import dev.verdigris.client.Statement;
-import dev.verdigris.sql.StatementText;
+import dev.verdigris.sql.lexer.StatementText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

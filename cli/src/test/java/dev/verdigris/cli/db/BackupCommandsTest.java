@@ -9,7 +9,7 @@ import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
-import dev.verdigris.crr.check.CheckReport;
+import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.store.DatabaseCheck;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sql.MalformedSql;
 import dev.verdigris.sql.Source;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

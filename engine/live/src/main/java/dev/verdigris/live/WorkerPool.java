@@ -1,6 +1,6 @@
 package dev.verdigris.live;
 
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;

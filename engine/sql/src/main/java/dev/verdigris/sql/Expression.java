@@ -173,8 +173,8 @@ public sealed interface Expression extends Node {
     /// Extracts part of a JSON document as a SQL value.
     JSON_VALUE("->>", Precedence.CONCAT);
 
-    final String sql;
-    final int precedence;
+    public final String sql;
+    public final int precedence;
 
     BinaryOperator(String sql, int precedence) {
       this.sql = sql;

@@ -39,7 +39,7 @@ public final class GeneratedDefault {
   }
 
   /// Returns the default in PostgreSQL's form, `nextval()`.
-  static Constraint.Default nextval(Span span) {
+  public static Constraint.Default nextval(Span span) {
     return new Constraint.Default(new Expression.Call(Name.of(NEXTVAL), List.of()), span);
   }
 

@@ -1,5 +1,8 @@
 package dev.verdigris.sql;
 
+import dev.verdigris.sql.lexer.Lexer;
+import dev.verdigris.sql.lexer.TokenKind;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

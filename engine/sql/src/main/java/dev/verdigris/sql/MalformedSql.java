@@ -17,7 +17,7 @@ public final class MalformedSql extends RuntimeException {
   private final Code code;
   private final int offset;
 
-  MalformedSql(Code code, String message, int offset) {
+  public MalformedSql(Code code, String message, int offset) {
     super(message);
     this.code = code;
     this.offset = offset;

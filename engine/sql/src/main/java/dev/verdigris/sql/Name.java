@@ -1,5 +1,7 @@
 package dev.verdigris.sql;
 
+import dev.verdigris.sql.lexer.TokenKind;
+
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,7 @@ public record Name(String text, Quotes quotes, Span span) {
   }
 
   /// Parses an identifier token, including its quotes.
-  static Name read(String text, Span span) {
+  public static Name read(String text, Span span) {
     return switch (text.charAt(0)) {
       case '"' -> unquoted(text, "\"", Quotes.DOUBLE, span);
       case '`' -> unquoted(text, "`", Quotes.BACKTICK, span);
@@ -61,7 +63,7 @@ public record Name(String text, Quotes quotes, Span span) {
   }
 
   /// Case-folds `name` like [#folded()].
-  static String folded(String name) {
+  public static String folded(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
       if (c >= 0x80) {

@@ -167,7 +167,7 @@ public record Select(
     EXCEPT("EXCEPT"),
     INTERSECT("INTERSECT");
 
-    final String sql;
+    public final String sql;
 
     Combination(String sql) {
       this.sql = sql;

@@ -17,7 +17,7 @@ public final class Span {
   /// @param source the complete input
   /// @param start the start offset, inclusive
   /// @param end the end offset, exclusive
-  Span(String source, int start, int end) {
+  public Span(String source, int start, int end) {
     this.source = source;
     this.start = start;
     this.end = end;

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Objects;
 
 /// Compiles statements to SQLite bytecode. Statements with the same bytecode are equivalent.
-final class Bytecode {
+public final class Bytecode {
   private Bytecode() {}
 
   /// Opens a database with the tables that the statements in the `sql/` resources use.
-  static Connection openWithTables() {
+  public static Connection openWithTables() {
     Connection connection = Connection.openMemory();
     connection.createTableFunction("generate_series", new GenerateSeries());
     connection.exec(text("schema.sql"));
@@ -24,7 +24,7 @@ final class Bytecode {
   }
 
   /// Returns the statements of a resource file, one per line.
-  static List<String> statements(String file) {
+  public static List<String> statements(String file) {
     return text(file).lines().filter(line -> !line.startsWith("-- ")).toList();
   }
 
@@ -37,7 +37,7 @@ final class Bytecode {
   }
 
   /// Returns the result column names, followed by one line per instruction.
-  static List<String> of(Connection connection, String sql) {
+  public static List<String> of(Connection connection, String sql) {
     var program = new ArrayList<String>();
     try (Statement statement = connection.prepare(sql)) {
       for (int i = 0; i < statement.columnCount(); i++) {

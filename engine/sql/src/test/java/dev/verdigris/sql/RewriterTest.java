@@ -1,5 +1,7 @@
 package dev.verdigris.sql;
 
+import dev.verdigris.sql.parser.Sql;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sql.Expression.Literal;

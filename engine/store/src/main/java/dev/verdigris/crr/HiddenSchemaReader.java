@@ -1,5 +1,7 @@
 package dev.verdigris.crr;
 
+import dev.verdigris.store.types.HiddenSchemaStats;
+
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;

@@ -10,7 +10,7 @@ import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;

@@ -1,7 +1,7 @@
 package dev.verdigris.importer;
 
 import dev.verdigris.crr.MetadataImporter;
-import dev.verdigris.crr.check.CheckReport;
+import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;

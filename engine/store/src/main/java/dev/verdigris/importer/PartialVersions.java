@@ -1,7 +1,7 @@
 package dev.verdigris.importer;
 
-import dev.verdigris.crr.merge.ParkedVersion;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.ParkedVersion;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;

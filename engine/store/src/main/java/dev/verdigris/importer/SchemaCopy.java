@@ -1,7 +1,7 @@
 package dev.verdigris.importer;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.schema.TableRules;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;

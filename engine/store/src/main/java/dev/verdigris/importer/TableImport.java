@@ -4,7 +4,7 @@ import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.crr.MetadataImporter;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;

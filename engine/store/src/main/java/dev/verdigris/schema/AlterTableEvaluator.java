@@ -10,7 +10,7 @@ import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.Statement;

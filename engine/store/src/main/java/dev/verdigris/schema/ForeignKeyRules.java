@@ -8,7 +8,7 @@ import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.verdigris.schema;
 
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.MalformedSql;
-import dev.verdigris.sql.PostgresScript;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.PostgresScript;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.MalformedSql;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Script;
+import dev.verdigris.sql.parser.Script;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

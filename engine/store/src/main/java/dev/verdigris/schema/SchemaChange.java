@@ -9,7 +9,7 @@ import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.schema.SchemaRefused.Code;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayList;

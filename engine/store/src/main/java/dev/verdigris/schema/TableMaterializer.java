@@ -5,7 +5,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import dev.verdigris.schema.SchemaRefused.Code;
 import dev.verdigris.sql.Conflict;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;

@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.check.CheckProgress;
-import dev.verdigris.crr.check.CheckReport;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.store.connection.DatabaseFiles;
 import java.nio.file.Path;

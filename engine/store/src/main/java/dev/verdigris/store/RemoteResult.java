@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.merge.ParkedVersion;
+import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import java.util.Collections;

@@ -6,7 +6,7 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.ChangesReader;
-import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;

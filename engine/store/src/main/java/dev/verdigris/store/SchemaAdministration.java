@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.HiddenSchemaStats;
-import dev.verdigris.crr.conflicts.ListedConflict;
+import dev.verdigris.store.types.HiddenSchemaStats;
+import dev.verdigris.store.types.ListedConflict;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaRefused;

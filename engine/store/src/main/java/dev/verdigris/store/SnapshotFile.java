@@ -2,7 +2,7 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.conflicts.PendingUniqueValues;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.ForeignDatabase;
+import dev.verdigris.store.types.ForeignDatabase;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;

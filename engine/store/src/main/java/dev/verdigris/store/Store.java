@@ -1,10 +1,10 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.HiddenSchemaReader;
-import dev.verdigris.crr.HiddenSchemaStats;
+import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.crr.conflicts.ConflictTable;
-import dev.verdigris.crr.conflicts.ListedConflict;
-import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.store.types.ListedConflict;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;

@@ -1,7 +1,7 @@
 package dev.verdigris.crr;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;

@@ -3,7 +3,7 @@ package dev.verdigris.crr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportProgress;

@@ -9,7 +9,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.model.ActorId;

@@ -3,10 +3,10 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.CheckProgress;
-import dev.verdigris.crr.check.CheckReport;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.crr.check.Finding;
+import dev.verdigris.store.types.Finding;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;

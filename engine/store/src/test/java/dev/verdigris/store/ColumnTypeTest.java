@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.HiddenSchemaReader;
-import dev.verdigris.crr.HiddenSchemaStats;
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.HiddenSchemaStats;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.model.ActorId;

@@ -2,7 +2,7 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;

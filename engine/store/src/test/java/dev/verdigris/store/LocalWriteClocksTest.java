@@ -3,10 +3,10 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.crr.check.Finding;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

@@ -3,7 +3,7 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.SqliteException;

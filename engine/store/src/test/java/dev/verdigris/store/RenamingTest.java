@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.HiddenSchemaReader;
-import dev.verdigris.crr.HiddenSchemaStats;
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.HiddenSchemaStats;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.schema.Ddl;

@@ -2,7 +2,7 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import java.util.List;
 

@@ -3,8 +3,8 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.CheckProgress;
-import dev.verdigris.crr.tables.ForeignDatabase;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.ForeignDatabase;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;

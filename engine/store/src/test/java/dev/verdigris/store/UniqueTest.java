@@ -4,7 +4,7 @@ import static dev.verdigris.store.Peers.tellWhatIsMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.schema.Ddl;

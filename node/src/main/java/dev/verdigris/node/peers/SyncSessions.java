@@ -1,6 +1,6 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.NodeAddress;

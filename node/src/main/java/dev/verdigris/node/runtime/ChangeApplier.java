@@ -1,6 +1,6 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.crr.merge.ParkedVersion;
+import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Input;

@@ -1,6 +1,6 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.crr.tables.ForeignDatabase;
+import dev.verdigris.store.types.ForeignDatabase;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.ResultCode;

@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
-import dev.verdigris.crr.conflicts.ListedConflict;
+import dev.verdigris.store.types.ListedConflict;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.SchemaAdministration;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.crr.HiddenSchemaStats;
+import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.schema.SchemaView;

@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
-import dev.verdigris.crr.merge.ParkedVersion;
+import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;

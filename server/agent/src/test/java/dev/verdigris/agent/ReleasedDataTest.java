@@ -7,7 +7,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.StreamOptions;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
-import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;

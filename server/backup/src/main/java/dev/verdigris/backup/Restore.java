@@ -1,7 +1,7 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.crr.check.Finding;
-import dev.verdigris.crr.tables.ForeignDatabase;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.ForeignDatabase;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportRefused;
 import dev.verdigris.importer.ImportReport;

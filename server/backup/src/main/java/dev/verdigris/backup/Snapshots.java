@@ -1,7 +1,7 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.crr.check.CheckReport;
-import dev.verdigris.crr.check.Finding;
+import dev.verdigris.store.types.CheckReport;
+import dev.verdigris.store.types.Finding;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRefused;

@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;

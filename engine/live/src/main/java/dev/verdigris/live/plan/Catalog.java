@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of table definitions.
-public final class Catalog implements dev.verdigris.sql.Catalog {
+public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
   /// The columns of `json_each` and `json_tree`.
   private static final List<String> JSON_COLUMNS =
       List.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path");
@@ -48,7 +48,7 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
   public @Nullable Relation relation(@Nullable String schema, String name) {
     Catalog.Table table = schema == null || Name.of(schema).is("main") ? find(name) : null;
     if (table != null) {
-      return new dev.verdigris.sql.Catalog.Table(
+      return new dev.verdigris.sql.resolver.Catalog.Table(
           "main",
           table.name,
           Kind.STORED,
@@ -58,7 +58,7 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
     }
     return switch (Name.of(name).folded()) {
       case "json_each", "json_tree" ->
-          new dev.verdigris.sql.Catalog.Table(
+          new dev.verdigris.sql.resolver.Catalog.Table(
               "main", name, Kind.COMPUTED, JSON_COLUMNS, List.of("json", "root"), null);
       default -> null;
     };

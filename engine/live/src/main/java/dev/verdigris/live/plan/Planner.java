@@ -2,7 +2,7 @@ package dev.verdigris.live.plan;
 
 import dev.verdigris.live.plan.Qualifier.Qualified;
 import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

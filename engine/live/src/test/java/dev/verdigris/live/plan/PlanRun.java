@@ -1,6 +1,6 @@
 package dev.verdigris.live.plan;
 
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;

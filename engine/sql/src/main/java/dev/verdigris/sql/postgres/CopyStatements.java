@@ -3,7 +3,7 @@ package dev.verdigris.sql.postgres;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.PostgresScript;
+import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;

@@ -1,6 +1,6 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.PostgresScript;
+import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.CloseCursor;
 import dev.verdigris.sql.postgres.PostgresCommand.Declare;
 import dev.verdigris.sql.postgres.PostgresCommand.Execute;

@@ -14,7 +14,7 @@ import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import java.util.ArrayList;
 import java.util.List;

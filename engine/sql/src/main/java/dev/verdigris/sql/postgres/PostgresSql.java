@@ -7,7 +7,7 @@ import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.MalformedSql;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
-import dev.verdigris.sql.PostgresScript;
+import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Update;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;

@@ -1,6 +1,6 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.PostgresScript;
+import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.Begin;
 import dev.verdigris.sql.postgres.PostgresCommand.Commit;
 import dev.verdigris.sql.postgres.PostgresCommand.Nothing;

@@ -3,7 +3,7 @@ package dev.verdigris.sql.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sql.MalformedSql;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

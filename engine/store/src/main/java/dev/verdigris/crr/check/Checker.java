@@ -1,5 +1,9 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.CheckReport;
+import dev.verdigris.store.types.Finding;
+
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;

@@ -1,10 +1,13 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.Finding;
+
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.InvariantViolation;
 import dev.verdigris.model.PackedKey;

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.store.types.Finding;
+
 import dev.verdigris.model.SqlValue;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.store.types.Finding;
+
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;

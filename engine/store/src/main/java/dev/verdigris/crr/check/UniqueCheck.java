@@ -1,11 +1,13 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.store.types.Finding;
+
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;

@@ -6,7 +6,7 @@ import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.RowKey;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.model.PackedKey;

@@ -7,7 +7,7 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

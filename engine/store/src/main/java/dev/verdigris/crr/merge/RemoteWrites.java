@@ -1,5 +1,7 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.store.types.ParkedVersion;
+
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;

@@ -4,7 +4,7 @@ import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.PackedKey;

@@ -11,7 +11,7 @@ import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;

@@ -5,7 +5,7 @@ import dev.verdigris.crr.tables.KeyTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
-import dev.verdigris.crr.tables.SqlValues;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.store.types.SqlValues;
+
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.Locale;

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.store.types.SqlValues;
+
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
@@ -8,7 +10,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.NonDeterministicTerm;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.List;

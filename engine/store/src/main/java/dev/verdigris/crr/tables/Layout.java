@@ -1,5 +1,7 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.store.types.ForeignDatabase;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;

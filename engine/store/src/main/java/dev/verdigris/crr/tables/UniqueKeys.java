@@ -4,7 +4,7 @@ import dev.verdigris.crr.tables.UniqueKey.Resolution;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.versions;
 
+import dev.verdigris.store.types.ChunkSink;
+
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.versions;
 
+import dev.verdigris.store.types.ChunkSink;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;

@@ -1,7 +1,7 @@
 package dev.verdigris.store.reader;
 
 import dev.verdigris.crr.versions.ChangesReader;
-import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;

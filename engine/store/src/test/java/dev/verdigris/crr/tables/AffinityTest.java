@@ -1,5 +1,7 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.store.types.SqlValues;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.SqlValue;

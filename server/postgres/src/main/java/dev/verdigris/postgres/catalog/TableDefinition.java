@@ -8,7 +8,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSql;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.Sql;
+import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

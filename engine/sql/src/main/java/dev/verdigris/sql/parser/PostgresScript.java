@@ -1,0 +1,195 @@
+package dev.verdigris.sql.parser;
+
+import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.lexer.TokenKind;
+
+import java.util.Locale;
+
+/// Parses a sequence of statements from a PostgreSQL client. Statements that have a SQLite
+/// equivalent are parsed into the SQLite syntax tree. The caller reads all others token by token.
+public final class PostgresScript {
+  /// The maximum input length in characters. It is large because the input may contain long
+  /// literals.
+  public static final int CHARS_MAX = 64 << 20;
+
+  /// The maximum number of tokens in the input.
+  public static final int TOKENS_MAX = 500_000;
+
+  private final String sql;
+  private final Tokens tokens;
+  private final CommandParser parser;
+
+  /// @throws MalformedSql if the text is longer than [#CHARS_MAX] or has more than
+  ///     [#TOKENS_MAX] tokens
+  public PostgresScript(String sql) {
+    this.sql = sql;
+    this.tokens = new Tokens(sql, true);
+    this.parser = new CommandParser(tokens);
+    tokens.skipSemicolons();
+  }
+
+  public boolean hasNext() {
+    return !tokens.is(TokenKind.EOF);
+  }
+
+  /// Returns the offset of the next token, in chars.
+  public int offset() {
+    return tokens.start();
+  }
+
+  /// Parses the next statement into a tree.
+  ///
+  ///
+  /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
+  public Command command() {
+    tokens.beginStatement();
+    Command command = parser.command();
+    tokens.skipSemicolons();
+    return command;
+  }
+
+  /// Parses a statement that is embedded in another, so more tokens may follow.
+  ///
+  ///
+  /// @throws MalformedSql if it is invalid
+  public Command embeddedCommand() {
+    tokens.beginStatement();
+    return parser.embeddedCommand();
+  }
+
+  /// Parses `(1, 'a')` as a query that returns this row.
+  ///
+  ///
+  /// @throws MalformedSql if it is invalid
+  public Select row() {
+    tokens.beginStatement();
+    return parser.row();
+  }
+
+  /// Returns whether the last statement parsed used syntax that SQLite rejects or interprets
+  /// differently, so that its tree must be printed instead of running the original text.
+  public boolean usedPostgresOnlySyntax() {
+    return tokens.isPostgresOnly();
+  }
+
+  /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`. Call
+  /// [#end] next.
+  public String rest() {
+    tokens.beginStatement();
+    var text = new StringBuilder();
+    int start = tokens.start();
+    int end = start;
+    while (!atEnd()) {
+      int parameter =
+          tokens.is(TokenKind.PARAMETER) && tokens.hasNumberedParameters() ? tokens.start() : -1;
+      tokens.skip();
+      if (parameter >= 0) {
+        text.append(sql, end, parameter).append('?');
+        end = parameter + 1;
+      }
+    }
+    return text.append(sql, end, tokens.since(start).end()).toString();
+  }
+
+  // Token-level access.
+
+  /// Returns an upcoming word in uppercase, or an empty string if the token is a symbol or a
+  /// literal.
+  ///
+  ///
+  /// @param ahead the number of tokens to look past
+  public String word(int ahead) {
+    TokenKind kind = tokens.kind(ahead);
+    return kind.isKeyword() || kind == TokenKind.WORD
+        ? tokens.text(ahead).toUpperCase(Locale.ROOT)
+        : "";
+  }
+
+  /// Returns whether the next tokens are these words or symbols.
+  public boolean is(String... words) {
+    return is(0, words);
+  }
+
+  /// Returns whether these words or symbols appear further ahead.
+  ///
+  ///
+  /// @param ahead the number of tokens to look past
+  public boolean is(int ahead, String... words) {
+    for (int i = 0; i < words.length; i++) {
+      if (!tokens.is(ahead + i, words[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Consumes `count` tokens that the caller has inspected with [#word] or [#is].
+  public void skip(int count) {
+    for (int i = 0; i < count; i++) {
+      tokens.consume();
+    }
+  }
+
+  /// Consumes these words if they are next.
+  public boolean accept(String... words) {
+    return tokens.accept(words);
+  }
+
+  /// @throws MalformedSql if the next token is not `word`
+  public void expect(String word) {
+    tokens.expect(word);
+  }
+
+  /// Consumes an identifier and returns it, in lowercase unless it is quoted.
+  ///
+  ///
+  /// @throws MalformedSql if the next token is not an identifier
+  public String name() {
+    boolean quoted = tokens.is(TokenKind.QUOTED) || tokens.is(TokenKind.TEXT);
+    Name name = tokens.label();
+    return quoted ? name.text() : name.folded();
+  }
+
+  /// Consumes a word, an optionally signed number or a string, which is returned without quotes.
+  ///
+  ///
+  /// @throws MalformedSql if the next token is none of these
+  public String value() {
+    return switch (tokens.kind()) {
+      case INTEGER, REAL, PLUS, MINUS -> tokens.signedNumber();
+      case TEXT -> PostgresStrings.decode(tokens.consume());
+      default -> tokens.label().text();
+    };
+  }
+
+  /// Consumes a type name. Array types end with `[]`.
+  ///
+  ///
+  /// @throws MalformedSql if no type follows
+  public String type() {
+    return PostgresTypes.read(tokens, false);
+  }
+
+  /// Returns whether a number is next.
+  public boolean isNumber() {
+    return switch (tokens.kind()) {
+      case INTEGER, REAL, PLUS, MINUS -> true;
+      default -> false;
+    };
+  }
+
+  public boolean atEnd() {
+    return tokens.is(TokenKind.SEMICOLON) || tokens.is(TokenKind.EOF);
+  }
+
+  /// Advances to the next statement.
+  ///
+  ///
+  /// @throws MalformedSql if the current statement has unconsumed tokens
+  public void end() {
+    tokens.endStatement();
+    tokens.skipSemicolons();
+  }
+}

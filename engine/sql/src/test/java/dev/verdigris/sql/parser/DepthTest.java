@@ -1,0 +1,111 @@
+package dev.verdigris.sql.parser;
+
+import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.Node;
+import dev.verdigris.sql.Rewriter;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.resolver.Resolver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class DepthTest {
+  private static final int STACK_BYTES = 1 << 20;
+
+  /// A nesting pattern: `before` is repeated in front of `1`, and `after` is repeated after it.
+  record Nest(String before, String after) {
+    String deep(int times) {
+      return "SELECT " + before.repeat(times) + "1" + after.repeat(times);
+    }
+  }
+
+  static List<Nest> nests() {
+    return List.of(
+        new Nest("(", ")"),
+        new Nest("- ", ""),
+        new Nest("NOT ", ""),
+        new Nest("", " + 1"),
+        new Nest("1 + (", ")"),
+        new Nest("abs(", ")"),
+        new Nest("(SELECT ", ")"),
+        new Nest("* FROM (SELECT ", ")"),
+        new Nest("CASE 1 WHEN 1 THEN ", " END"),
+        new Nest("1 IN (", ")"),
+        new Nest("EXISTS (SELECT ", ")"),
+        new Nest("", " COLLATE nocase"),
+        new Nest("", " IS NULL"),
+        new Nest("", " IN (1)"),
+        new Nest("* FROM (WITH x AS (SELECT 1) SELECT ", ")"),
+        new Nest("CAST(", " AS INT)"),
+        new Nest("1 LIKE ", " ESCAPE 1"),
+        new Nest("1 BETWEEN 2 AND (", ")"),
+        new Nest("1 -> (1, ", ")"),
+        new Nest("sum(1) OVER (ORDER BY ", ")"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("nests")
+  void rejectsExcessiveNesting(Nest nest) {
+    for (int times : List.of(Sql.DEPTH_MAX + 1, 20 * Sql.DEPTH_MAX)) {
+      var failure = catchThrowableOfType(MalformedSql.class, () -> Sql.parse(nest.deep(times)));
+      assertThat(failure.code()).isEqualTo(MalformedSql.Code.TOO_LARGE);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("nests")
+  void deepestAcceptedTreeDoesNotOverflowStack(Nest nest) throws InterruptedException {
+    int times = Sql.DEPTH_MAX;
+    while (!parses(nest.deep(times))) {
+      times -= 10;
+    }
+    String sql = nest.deep(times);
+    inSmallStack(
+        () -> {
+          Select select = Sql.parseSelect(sql);
+          assertThat(new Rewriter().select(select).sql()).isEqualTo(select.sql());
+          var nodes = new ArrayList<Node>();
+          select.walk(nodes::add);
+          assertThat(nodes).hasSizeGreaterThan(1);
+          Resolver.resolve(select, (_, _) -> null);
+        });
+    inStack(
+        Sql.STACK_BYTES,
+        () -> {
+          Select select = Sql.parseSelect(sql);
+          assertThat(select.equals(Sql.parseSelect(sql))).isTrue();
+          assertThat(select.hashCode()).isEqualTo(Sql.parseSelect(sql).hashCode());
+        });
+  }
+
+  private static boolean parses(String sql) {
+    try {
+      Sql.parse(sql);
+      return true;
+    } catch (MalformedSql e) {
+      return false;
+    }
+  }
+
+  /// Runs `work` with a stack no larger than the JVM's default.
+  private static void inSmallStack(Runnable work) throws InterruptedException {
+    inStack(STACK_BYTES, work);
+  }
+
+  private static void inStack(long bytes, Runnable work) throws InterruptedException {
+    var failure = new AtomicReference<@Nullable Throwable>();
+    var thread = new Thread(null, work, "stack", bytes);
+    thread.setUncaughtExceptionHandler((_, e) -> failure.set(e));
+    thread.start();
+    thread.join();
+    assertThat(Objects.requireNonNullElse(failure.get(), "none")).isEqualTo("none");
+  }
+}

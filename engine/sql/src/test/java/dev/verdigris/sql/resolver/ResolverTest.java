@@ -1,0 +1,298 @@
+package dev.verdigris.sql.resolver;
+
+import dev.verdigris.sql.Bytecode;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.From;
+import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.Node;
+import dev.verdigris.sql.ResultColumn;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.With;
+import dev.verdigris.sql.parser.Sql;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.sql.resolver.Resolution.ColumnUse;
+import dev.verdigris.sql.resolver.Resolution.TableUse;
+import dev.verdigris.sqlite.Authorizer.Verdict;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ResolverTest {
+  private static final Connection CONNECTION = Bytecode.openWithTables();
+  private static final Catalog CATALOG = new DatabaseCatalog(CONNECTION);
+
+  @AfterAll
+  static void close() {
+    CONNECTION.close();
+  }
+
+  /// The accesses that SQLite reports to its authorizer during compilation.
+  ///
+  ///
+  /// @param reads entries of the form `table.column` or `table.`
+  private record AuthorizerCalls(Set<String> reads, Set<String> functions) {
+    static AuthorizerCalls of(String sql) {
+      var authorized = new AuthorizerCalls(new TreeSet<>(), new TreeSet<>());
+      CONNECTION.authorizer(
+          (action, first, second, _, _) -> {
+            switch (action) {
+              case READ ->
+                  authorized.reads.add(first + "." + ("ROWID".equals(second) ? "rowid" : second));
+              case FUNCTION -> authorized.functions.add(String.valueOf(second));
+              default -> {}
+            }
+            return Verdict.ALLOW;
+          });
+      try {
+        CONNECTION.prepare(sql).close();
+      } finally {
+        CONNECTION.authorizer(null);
+      }
+      return authorized;
+    }
+  }
+
+  private static Set<String> reads(Resolution resolution) {
+    var reads = new TreeSet<String>();
+    for (TableUse use : resolution.tables()) {
+      use.columns().forEach(column -> reads.add(use.table().name() + "." + column));
+      reads.add(use.table().name() + ".");
+    }
+    return reads;
+  }
+
+  static List<String> selects() {
+    return Bytecode.statements("selects.txt");
+  }
+
+  /// SQLite reports a view's columns like a table's, and does not report columns compared by `USING`
+  /// or `NATURAL`.
+  @ParameterizedTest
+  @MethodSource("selects")
+  void findsTheTablesColumnsAndFunctionsThatSqliteReads(String sql) {
+    requireSameReads(sql);
+  }
+
+  private static void requireSameReads(String sql) {
+    Select select = Sql.parseSelect(sql);
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    Set<String> reads = reads(resolution);
+    AuthorizerCalls authorized = AuthorizerCalls.of(sql);
+    // SQLite also reports views, CTEs and the function that merges columns in outer joins.
+    var others = new TreeSet<>(Set.of("adults"));
+    select.walk(
+        node -> {
+          if (node instanceof With.Table common) {
+            others.add(common.name().text());
+          }
+          return true;
+        });
+    authorized.reads().removeIf(read -> others.contains(read.substring(0, read.indexOf('.'))));
+    authorized.functions().remove("coalesce");
+    authorized
+        .reads()
+        .addAll(authorized.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
+    if (hasGroup(select)) { // SQLite reads all columns of a parenthesized join
+      authorized.reads().removeIf(read -> !read.endsWith("."));
+    }
+    assertThat(resolution.functions()).isEqualTo(authorized.functions());
+    assertThat(reads).containsAll(authorized.reads());
+    if (!sql.contains("USING") && !sql.contains("NATURAL") && !hasGroup(select)) {
+      assertThat(reads).isEqualTo(authorized.reads());
+    }
+  }
+
+  private static boolean hasGroup(Node node) {
+    return node instanceof Source.Group
+        || node.children().stream().anyMatch(ResolverTest::hasGroup);
+  }
+
+  @Test
+  void resolvesRandomQueriesLikeSqlite() {
+    int compared = 0;
+    for (long seed = 0; seed < 8_000; seed++) {
+      String sql = new RandomQueries(new Random(seed)).select(2).sql();
+      try {
+        CONNECTION.prepare(sql).close();
+      } catch (SqliteException rejected) {
+        continue;
+      }
+      compared++;
+      try {
+        requireSameReads(sql);
+      } catch (UnknownName | AssertionError e) {
+        throw new AssertionError("seed " + seed + ": " + sql, e);
+      }
+    }
+    assertThat(compared).isGreaterThan(300);
+  }
+
+  private static Resolution resolve(String sql) {
+    return Resolver.resolve(Sql.parseSelect(sql), CATALOG);
+  }
+
+  /// Returns the origin of each column reference in source order, as `alias.column`, prefixed with
+  /// `^` if it is correlated.
+  private static List<String> columns(String sql) {
+    Select select = Sql.parseSelect(sql);
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    var columns = new ArrayList<String>();
+    select.walk(
+        node -> {
+          if (node instanceof Expression.Column column) {
+            ColumnUse use = resolution.column(column);
+            columns.add(
+                use == null
+                    ? column.sql()
+                    : (use.correlated() ? "^" : "")
+                        + use.sources().stream()
+                            .map(ResolverTest::exposedName)
+                            .collect(joining("+"))
+                        + "."
+                        + use.name());
+          }
+          return true;
+        });
+    return columns;
+  }
+
+  private static String exposedName(Source source) {
+    return source instanceof Source.Table table
+        ? table.exposedName().text()
+        : Objects.requireNonNull(source.alias()).text();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      value = {
+        "SELECT NAME, U.\"Age\" FROM Users u | u.name, u.age",
+        "SELECT name, \"missing\", true FROM users | users.name, \"missing\", true",
+        "SELECT oid, u.rowid FROM users u | u.id, u.id",
+        "SELECT rowid FROM orgs JOIN kv | orgs.id",
+        "SELECT _rowid_ FROM checked | checked.rowid",
+        "SELECT age AS name FROM users WHERE name = 1 ORDER BY name | users.age, users.name, name",
+        "SELECT age AS a FROM users WHERE a = 1 GROUP BY a HAVING a > 1 | users.age, a, a, a",
+        "SELECT (SELECT total FROM orders WHERE user_id = u.id AND age = 1) FROM users u"
+            + " | orders.total, orders.user_id, ^u.id, ^u.age",
+        "SELECT id FROM users JOIN orgs USING (id) | users+orgs.id",
+        "SELECT name, email FROM users NATURAL JOIN orgs | users+orgs.name, users.email",
+        "SELECT x, y.x FROM (SELECT age AS x FROM users) y | y.x, y.x, users.age",
+        "WITH t(a) AS (SELECT id FROM ids) SELECT a FROM t | ids.id, t.a",
+        "SELECT rowid FROM (SELECT rowid FROM ids) x | x.rowid, ids.id",
+        "SELECT value, j.key FROM users, json_each(data) j | j.value, j.key, users.data",
+        "SELECT called FROM adults | adults.called",
+        "SELECT z.total, o.total FROM (orders o JOIN ids) AS z | o.total, o.total",
+        "SELECT z.id FROM (orders z JOIN ids) AS z | z.id",
+        "SELECT z.id FROM (orders JOIN ids) AS z | orders.id",
+      })
+  void columnsBelongToTheirSources(String sql, String expected) {
+    assertThat(String.join(", ", columns(sql))).isEqualTo(expected);
+  }
+
+  @Test
+  void tracksEachTableOccurrenceSeparately() {
+    Select select = Sql.parseSelect("SELECT a.name FROM users a JOIN users b ON a.id = b.age");
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    From from = Objects.requireNonNull(((Select.Plain) select.core()).from());
+    assertThat(resolution.tables())
+        .extracting(TableUse::reference)
+        .hasSize(2)
+        .allMatch(reference -> from.sources().stream().anyMatch(source -> source == reference));
+    assertThat(resolution.tables())
+        .extracting(TableUse::columns)
+        .containsExactly(Set.of("id", "name"), Set.of("age"));
+  }
+
+  @Test
+  void tableReadThroughViewsReportsOutermostView() {
+    CONNECTION.exec("CREATE TEMP VIEW named AS SELECT called FROM main.adults");
+    assertThat(resolve("SELECT * FROM named JOIN ids").tables())
+        .extracting(use -> use.view() + " " + use.table().name() + " " + use.columns().size())
+        .containsExactly("named users 3", "null ids 1");
+    CONNECTION.exec("DROP VIEW named");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SELECT * FROM ids, kv | ids.id, kv.k, kv.v, kv.n",
+        "SELECT kv.* FROM ids, kv | kv.k, kv.v, kv.n",
+        "SELECT * FROM ids JOIN checked ON 1 JOIN (SELECT 1 AS id) USING (id) | id, checked.a",
+        "SELECT * FROM generate_series(1, 2) | generate_series.value",
+      })
+  void expandsStarLikeSqlite(String sql, String expected) {
+    Select select = Sql.parseSelect(sql);
+    ResultColumn star = ((Select.Plain) select.core()).columns().getFirst();
+    assertThat(Resolver.resolve(select, CATALOG).expanded(star).stream().map(Node::sql))
+        .containsExactly(expected.split(", "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SELECT missing FROM users",
+        "SELECT [missing] FROM users",
+        "SELECT u.missing FROM users u",
+        "SELECT users.id FROM users u",
+        "SELECT id FROM users, orgs",
+        "SELECT * FROM nowhere",
+        "SELECT * FROM main.nowhere",
+        "SELECT u.* FROM users",
+        "SELECT x.* FROM users u",
+        "SELECT id FROM users LIMIT id",
+        "SELECT * FROM users JOIN orgs USING (age)",
+        "SELECT *",
+        "SELECT rowid FROM kv",
+        "SELECT id FROM (SELECT id FROM users WHERE u.age = 1), users u",
+        "WITH a AS (SELECT * FROM b), b AS (SELECT * FROM a) SELECT * FROM a",
+      })
+  void rejectsUnresolvedNamesWithSqliteMessage(String sql) {
+    String sqliteMessage =
+        org.assertj.core.api.Assertions.catchThrowable(() -> CONNECTION.prepare(sql).close())
+            .getMessage();
+    assertThatThrownBy(() -> resolve(sql))
+        .isInstanceOf(UnknownName.class)
+        .hasMessage(sqliteMessage);
+  }
+
+  @Test
+  void rejectsExponentialGrowthOfColumnsAndViews() {
+    var columns = new StringBuilder("WITH t0 AS (SELECT 1 AS a, 2 AS a)");
+    for (int i = 1; i < 40; i++) {
+      columns.append(", t%d AS (SELECT * FROM t%d, t%2$d)".formatted(i, i - 1));
+    }
+    assertThatThrownBy(() -> resolve(columns + " SELECT * FROM t39"))
+        .isInstanceOf(MalformedSql.class)
+        .hasMessage("too many columns in result set");
+
+    Catalog views =
+        (_, name) -> {
+          int depth = Integer.parseInt(name.substring(1));
+          String from = depth == 0 ? "" : " FROM v%d x, v%1$d y".formatted(depth - 1);
+          return new Catalog.View(
+              "main", name, List.of("a"), "CREATE VIEW " + name + " AS SELECT 1 AS a" + from);
+        };
+    assertThatThrownBy(() -> Resolver.resolve(Sql.parseSelect("SELECT a FROM v40"), views))
+        .isInstanceOf(MalformedSql.class)
+        .hasMessageContaining("more than 10000 tables");
+  }
+}

@@ -1,0 +1,11 @@
+package dev.verdigris.store.types;
+
+/// Thrown when a file is a valid SQLite database that this program cannot use. The file is
+/// unchanged, and the message gives the reason.
+public final class ForeignDatabase extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  public ForeignDatabase(String message) {
+    super(message);
+  }
+}
