@@ -5,7 +5,7 @@ import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.agent.SqlitePreloader;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.support.AdminOutput;
@@ -181,7 +181,7 @@ final class AotTrainingCommand implements Runnable {
               Format.LIST.printer(out, false));
         }
       }
-      Waiting.until(
+      Polling.until(
           () -> count(first) == rows && count(second) == rows, POLL_INTERVAL, REPLICATION_TIMEOUT);
     }
   }

@@ -11,7 +11,7 @@ import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
@@ -81,9 +81,9 @@ final class ErrorReporter {
           InputException _,
           TopologyException _,
           NodeFailedException _,
-          BackupRefused _ ->
+          BackupRejectedException _ ->
           printError(err, String.valueOf(failure.getMessage()));
-      case IOException ioFailure -> printError(err, FileProblem.named(ioFailure));
+      case IOException ioFailure -> printError(err, FileProblem.describeWithPath(ioFailure));
       case InterruptedException _ -> printError(err, "interrupted");
       default -> {
         printError(err, "this is a bug in verdigris: " + failure);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.nodes.Ports;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ final class DevProcess implements AutoCloseable {
             .redirectOutput(directory.resolve("log").toFile())
             .start();
     String ready = "Its data is in";
-    Waiting.until(
+    Polling.until(
         () -> log().contains(ready) || !child.isAlive(), Duration.ofMillis(20), START_TIMEOUT);
     assertThat(log()).contains(ready);
     return child;

@@ -5,7 +5,7 @@ import dev.verdigris.node.VerdigrisException.Code;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.TransactionRolledBackException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ final class Failures {
               e);
       case StoreException e -> new VerdigrisException(codeOf(e), e.getMessage(), e);
       case SubscriptionRejectedException e -> new VerdigrisException(codeOf(e), e.getMessage(), e);
-      case TransactionLost e -> new VerdigrisException(Code.SQL, e.getMessage(), e);
+      case TransactionRolledBackException e -> new VerdigrisException(Code.SQL, e.getMessage(), e);
       case NodeStoppingException e -> new VerdigrisException(Code.UNAVAILABLE, e.getMessage(), e);
       default -> failure;
     };
@@ -57,7 +57,7 @@ final class Failures {
     } else if (failure.isBusy()) {
       return Code.BUSY;
     }
-    return failure.isOfDisk() || failure.isFatal() ? Code.STORAGE : Code.SQL;
+    return failure.isDiskError() || failure.isFatal() ? Code.STORAGE : Code.SQL;
   }
 
   private static Code codeOf(StoreException failure) {

@@ -52,7 +52,7 @@ public final class Transaction {
       Statements.bind(statement, parameters);
       action.accept(statement);
     } catch (RuntimeException failure) {
-      throw Failures.translate(failure, session.refusal());
+      throw Failures.translate(failure, session.denialReason());
     }
   }
 }

@@ -115,7 +115,7 @@ public final class VerdigrisNode implements AutoCloseable {
                                   return true;
                                 });
                           } catch (RuntimeException failure) {
-                            throw Failures.translate(failure, session.refusal());
+                            throw Failures.translate(failure, session.denialReason());
                           }
                         }));
   }
@@ -150,11 +150,11 @@ public final class VerdigrisNode implements AutoCloseable {
           var versions = new StringBuilder();
           actor
               .store()
-              .books()
+              .versionVector()
               .forEach(
                   (writer, applied) -> {
                     if (applied.head().value() > 0) {
-                      versions.append(writer).append(applied.head()).append(applied.held());
+                      versions.append(writer).append(applied.head()).append(applied.completeVersions());
                     }
                   });
           ContentDigest content = actor.store().digest();

@@ -2,7 +2,7 @@ package dev.verdigris.cli.agent;
 
 import dev.verdigris.sqlite.SqliteLibrary;
 import dev.verdigris.sqlite.SqliteUnavailableException;
-import dev.verdigris.sqlite.UnpackFolder;
+import dev.verdigris.sqlite.UnpackDirectory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -27,7 +27,7 @@ public record SqlitePreloader(Thread thread, CountDownLatch loggingReady) {
                   try {
                     SqliteLibrary.prepare();
                     loggingReady.await();
-                    UnpackFolder.find(List.of(UnpackFolder.temporary()));
+                    UnpackDirectory.find(List.of(UnpackDirectory.temporary()));
                     SqliteLibrary.load();
                   } catch (IOException | SqliteUnavailableException _) {
                     // The node reports the error if loading fails again when it opens the database.

@@ -43,7 +43,7 @@ final class DbLockCommand implements Callable<Integer> {
     Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");
     try (Interruption _ = Interruption.install(); // the child receives the signal directly
-        QuiescedDatabase _ = QuiescedDatabase.hold(database, LOCK_TIMEOUT)) {
+        QuiescedDatabase _ = QuiescedDatabase.acquire(database, LOCK_TIMEOUT)) {
       return new ProcessBuilder(words()).inheritIO().start().waitFor();
     } catch (SqliteException | IllegalStateException e) {
       throw new CommandFailedException("cannot lock " + database + ": " + e.getMessage());

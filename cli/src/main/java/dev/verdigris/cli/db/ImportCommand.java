@@ -5,7 +5,7 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.importer.CorrosionImport;
-import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
@@ -73,7 +73,7 @@ public final class ImportCommand implements Callable<Integer> {
                   Timestamp.ofUnixNanos(
                       TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())),
               progress::update);
-    } catch (ImportRefused e) {
+    } catch (ImportException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     } finally {
       progress.end();
@@ -105,7 +105,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     out.print(
         "%,d rows, %,d tombstones, %,d non-replicated tables%n"
-            .formatted(report.rows(), report.tombstones(), report.plainTables()));
+            .formatted(report.rows(), report.tombstones(), report.localTables()));
     out.print(
         "%,d sites, %,d versions with current data, %,d missing, %,d partial%n"
             .formatted(report.sites(), report.versions(), report.missing(), report.partials()));

@@ -9,7 +9,7 @@ import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseLock;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -60,7 +60,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Path subscriptions = target.subscriptions();
     Restore.Report report;
     var progress = new StageProgress(spec.commandLine().getErr());
-    try (DatabaseLock lock = DatabaseLock.takeToReplace(database);
+    try (DatabaseLock lock = DatabaseLock.acquireForReplacement(database);
         Interruption interruption = Interruption.install()) {
       report = Restore.run(backup, database, identity, interruptible(interruption, progress));
       lock.databaseReplaced(subscriptions);
@@ -84,7 +84,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private static BackupProgress interruptible(Interruption interruption, StageProgress progress) {
     return (stage, done) -> {
       if (interruption.isRequested()) {
-        throw new BackupRefused("interrupted; the database is unchanged");
+        throw new BackupRejectedException("interrupted; the database is unchanged");
       }
       progress.update(stage, done);
     };

@@ -4,7 +4,7 @@ import dev.verdigris.cli.input.Table;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.NodeStatus;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -92,7 +92,7 @@ public final class Demo {
     Outage outage = killAndRecover(victim);
     Progress.Step comparing = progress.step("comparing", 0);
     awaitEqualDigests();
-    boolean isLiveCorrect = Waiting.until(live::isCorrect, POLL_INTERVAL, CONVERGENCE_TIMEOUT);
+    boolean isLiveCorrect = Polling.until(live::isCorrect, POLL_INTERVAL, CONVERGENCE_TIMEOUT);
     comparing.finish();
     var perNode = new ArrayList<Report.PerNode>();
     for (NodeProcess node : nodes) {
@@ -158,7 +158,7 @@ public final class Demo {
     Duration start = since(started);
     long ready = System.nanoTime();
     boolean caughtUp =
-        Waiting.until(() -> hasCaughtUp(victim.status(), goal), POLL_INTERVAL, CONVERGENCE_TIMEOUT);
+        Polling.until(() -> hasCaughtUp(victim.status(), goal), POLL_INTERVAL, CONVERGENCE_TIMEOUT);
     if (!caughtUp) {
       throw victim.failed("has not caught up after " + CONVERGENCE_TIMEOUT.toSeconds() + " s");
     }
@@ -174,7 +174,7 @@ public final class Demo {
   /// Waits until all of `nodes` have the same versions. A timeout is not an error here, because the
   /// report shows the difference.
   private static void awaitSameVersions(List<NodeProcess> nodes) throws InterruptedException {
-    Waiting.until(
+    Polling.until(
         () -> {
           List<NodeStatus> all = nodes.stream().map(NodeProcess::status).toList();
           return all.stream()
@@ -186,7 +186,7 @@ public final class Demo {
 
   private void awaitEqualDigests() throws InterruptedException {
     awaitSameVersions(cluster.nodes());
-    Waiting.until(
+    Polling.until(
         () -> cluster.nodes().stream().map(NodeProcess::digest).distinct().count() == 1,
         POLL_INTERVAL,
         CONVERGENCE_TIMEOUT);

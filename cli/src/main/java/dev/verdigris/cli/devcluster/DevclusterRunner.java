@@ -5,7 +5,7 @@ import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeFiles;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.Topology;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,7 +61,7 @@ public final class DevclusterRunner implements AutoCloseable {
                     cluster.nodes().stream().filter(node -> names.contains(node.name())).toList())
             .toList();
     boolean joined =
-        Waiting.until(
+        Polling.until(
             () -> cluster.isClosed() || clusters.stream().allMatch(DevclusterRunner::haveJoined),
             POLL_INTERVAL,
             JOIN_TIMEOUT);
@@ -75,7 +75,7 @@ public final class DevclusterRunner implements AutoCloseable {
   /// Waits briefly to see whether the cluster is being closed. Ctrl-C signals the nodes and this
   /// process together, and a node that exits for that reason must not be reported.
   private boolean awaitClosing() throws InterruptedException {
-    return Waiting.until(cluster::isClosed, POLL_INTERVAL, POLL_INTERVAL);
+    return Polling.until(cluster::isClosed, POLL_INTERVAL, POLL_INTERVAL);
   }
 
   private static boolean haveJoined(List<NodeProcess> members) {

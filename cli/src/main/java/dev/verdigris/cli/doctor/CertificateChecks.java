@@ -46,7 +46,7 @@ public final class CertificateChecks {
       TlsIdentity identity = TlsIdentity.load(files);
       identity.certificates().forEach(each -> checkValidity(each, "gossip.tls"));
       checkRevocationLists(identity.revocations());
-      for (String objection : CertificateValidator.ofPeers(identity, advertised)) {
+      for (String objection : CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
         findings.add(
             Finding.fault(
                 "peers will reject " + objection,
@@ -82,13 +82,13 @@ public final class CertificateChecks {
 
   private void checkRevocationLists(Revocations revocations) {
     for (RevocationList list : revocations.lists()) {
-      if (list.isLate(now)) {
+      if (list.isExpired(now)) {
         findings.add(
             Finding.fault(
                 "the revocation list in "
                     + list.file()
                     + " was due for renewal at "
-                    + list.renewal()
+                    + list.nextUpdate()
                     + ", so certificates revoked since it was issued are still accepted",
                 "replace it with the CA's latest list; a running node reloads it automatically"
                     + " (docs/operations/certificates.md)"));

@@ -56,7 +56,7 @@ public final class HostChecks {
   static Optional<Finding> checkFreeSpace(DiskSpace space, Path directory) {
     String freeText =
         (space.freeBytes() >> 20) + " MiB is free on the disk that holds " + directory;
-    if (space.isAlmostGone()) {
+    if (space.isCriticallyLow()) {
       return Optional.of(
           Finding.fault(
               freeText + "; writes fail when the disk is full",

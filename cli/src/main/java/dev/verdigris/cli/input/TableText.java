@@ -57,7 +57,7 @@ record TableText(String text, boolean isGuessed) {
               + " "
               + (Files.isDirectory(file)
                   ? "is a directory, not a file"
-                  : FileProblem.inWords(failure)));
+                  : FileProblem.describe(failure)));
     }
   }
 

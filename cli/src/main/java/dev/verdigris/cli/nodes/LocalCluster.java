@@ -259,7 +259,7 @@ public final class LocalCluster implements AutoCloseable {
   public static void awaitJoined(List<NodeProcess> members) throws InterruptedException {
     for (NodeProcess node : members) {
       boolean joined =
-          Waiting.until(
+          Polling.until(
               () -> {
                 node.requireRunning();
                 return node.peers() >= members.size() - 1;

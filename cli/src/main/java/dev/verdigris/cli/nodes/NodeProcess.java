@@ -114,7 +114,7 @@ public final class NodeProcess {
   /// @throws NodeFailedException if the node exits or the wait times out
   public void awaitReady() throws InterruptedException {
     boolean ready =
-        Waiting.until(
+        Polling.until(
             () -> {
               requireRunning();
               return respondsToPing();

@@ -263,7 +263,7 @@ public final class TlsCommand extends CommandGroup {
     Path certificate = destination.directory.resolve(name + "_cert.pem").normalize();
     Path key = destination.directory.resolve(name + "_key.pem").normalize();
     try {
-      credentials.save(certificate, key, destination.force ? Existing.REPLACE : Existing.REFUSE);
+      credentials.save(certificate, key, destination.force ? Existing.REPLACE : Existing.FAIL);
     } catch (TlsException failure) {
       if (failure.code() == TlsException.Code.EXISTS) {
         throw new CommandFailedException(failure.getMessage() + "; use --force to overwrite it");

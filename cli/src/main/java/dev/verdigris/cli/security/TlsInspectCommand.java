@@ -71,7 +71,7 @@ final class TlsInspectCommand implements Callable<Integer> {
 
   private static void print(RevocationList list, PrintWriter out) {
     Set<? extends X509CRLEntry> revoked = list.content().getRevokedCertificates();
-    Instant renewal = list.renewal();
+    Instant renewal = list.nextUpdate();
     out.print(
         list.file()
             + "\n"

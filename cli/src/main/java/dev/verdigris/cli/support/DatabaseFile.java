@@ -33,7 +33,7 @@ public final class DatabaseFile {
               + " "
               + (Files.isDirectory(file)
                   ? "is a directory, not a file"
-                  : FileProblem.inWords(failure))
+                  : FileProblem.describe(failure))
               + advice);
     }
   }

@@ -123,7 +123,7 @@ public final class TemplateCommand implements Callable<Integer> {
                   line -> reporter.printed(template, line))
               .render();
       reporter.rendered(template, rendering);
-      return rendering.command().isWell();
+      return rendering.command().isSuccess();
     } catch (TemplateException failure) {
       reporter.printError(String.valueOf(failure.getMessage()));
       return false;

@@ -31,8 +31,8 @@ final class TemplateReporter implements TemplateListener {
                 : " is unchanged"));
     out.flush();
     CommandEnd command = rendering.command();
-    if (!command.isWell()) {
-      printError("the command for " + template.target() + " " + command.described());
+    if (!command.isSuccess()) {
+      printError("the command for " + template.target() + " " + command.describe());
     }
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.Cli;
 import dev.verdigris.cli.nodes.JavaCommand;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class DevclusterCommandTest {
   private static void awaitSlowPeer(String config) throws InterruptedException {
     Pattern slow = Pattern.compile("\"rtts\": \\[\\s+(1[2-9]\\d|[2-9]\\d\\d|\\d{4,})\\b");
     assertThat(
-            Waiting.until(
+            Polling.until(
                 () -> {
                   var members = new Cli();
                   members.execute("cluster", "members", "--config", config);
@@ -87,7 +87,7 @@ class DevclusterCommandTest {
 
   private static void awaitNote(String api) throws InterruptedException {
     assertThat(
-            Waiting.until(
+            Polling.until(
                 () -> {
                   var reader = new Cli();
                   reader.execute("query", "--api-addr", api, "SELECT text FROM note");
@@ -164,7 +164,7 @@ class DevclusterCommandTest {
     }
 
     void await(String text) throws InterruptedException {
-      Waiting.until(() -> output().contains(text) || !process.isAlive(), POLL_INTERVAL, TIMEOUT);
+      Polling.until(() -> output().contains(text) || !process.isAlive(), POLL_INTERVAL, TIMEOUT);
       assertThat(output()).contains(text);
     }
 

@@ -43,13 +43,13 @@ class HostChecksTest {
         .save(
             directory.resolve("ca.pem"),
             directory.resolve("ca.key"),
-            CertificateFiles.Existing.REFUSE);
+            CertificateFiles.Existing.FAIL);
     authority
         .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), NOW)
         .save(
             directory.resolve("cert.pem"),
             directory.resolve("key.pem"),
-            CertificateFiles.Existing.REFUSE);
+            CertificateFiles.Existing.FAIL);
   }
 
   private List<Finding> examine(Instant now, String toml) {

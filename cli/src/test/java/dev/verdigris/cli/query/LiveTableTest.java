@@ -2,7 +2,7 @@ package dev.verdigris.cli.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.LiveEvent.Change;
@@ -44,7 +44,7 @@ class LiveTableTest {
 
   private void awaitOutput(String expected) throws InterruptedException {
     assertThat(
-            Waiting.until(
+            Polling.until(
                 () -> terminal.toString().contains(expected),
                 Duration.ofMillis(5),
                 Duration.ofSeconds(60)))
@@ -77,7 +77,7 @@ class LiveTableTest {
     int before = terminal.toString().lastIndexOf("not connected");
     table.onReconnect();
     assertThat(
-            Waiting.until(
+            Polling.until(
                 () -> terminal.toString().indexOf("2 rows at ", before) > 0,
                 Duration.ofMillis(5),
                 Duration.ofSeconds(60)))

@@ -126,7 +126,7 @@ class LiveTemplateTest implements TemplateListener {
     write("INSERT INTO apps VALUES ('api', 8080)");
     awaitOutput("2 apps");
 
-    assertThat(live.followed()).as("the subscription to the first query is closed").isEqualTo(1);
+    assertThat(live.subscriptionCount()).as("the subscription to the first query is closed").isEqualTo(1);
     assertThat(failures).isEmpty();
   }
 
@@ -200,7 +200,7 @@ class LiveTemplateTest implements TemplateListener {
     }
 
     awaitOutput(renderFromScratch());
-    assertThat(live.followed()).isEqualTo(1);
+    assertThat(live.subscriptionCount()).isEqualTo(1);
     await()
         .atMost(TIMEOUT)
         .untilAsserted(

@@ -1,6 +1,6 @@
 package dev.verdigris.broadcast;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.time.Moment;
 import java.util.Comparator;
 import java.util.Set;
@@ -46,7 +46,7 @@ final class Backlog {
   }
 
   private void add(Set<BroadcastState> queue, BroadcastState state) {
-    InvariantViolation.check(
+    InvariantViolationError.check(
         all.add(state) && queue.add(state), "a changeset must not be in the backlog twice");
     bytes += state.bytes;
   }
@@ -75,7 +75,7 @@ final class Backlog {
   void dropOne() {
     BroadcastState state = all.removeFirst();
     bytes -= state.bytes;
-    InvariantViolation.check(
+    InvariantViolationError.check(
         ready.remove(state) || paused.remove(state),
         "a changeset in the backlog must be ready or paused");
   }

@@ -117,13 +117,13 @@ public final class Broadcast {
     if (active != peers || zone != ClusterMap.zoneOf(position)) {
       mapBuiltAt = now;
       peers = active;
-      map(new ClusterMap(active), zone);
+      useMap(new ClusterMap(active), zone);
     }
   }
 
   /// Uses the given map until the roster's peer list changes. Simulations call this so that
   /// thousands of nodes with the same membership can share one map.
-  public void map(ClusterMap shared, int zone) {
+  public void useMap(ClusterMap shared, int zone) {
     map = shared;
     timeouts.setZone(zone);
     position = ClusterMap.positionOf(self, zone);
@@ -179,7 +179,7 @@ public final class Broadcast {
             .forEach(peer -> sendQueues.advertise(peer, id, false, now));
       }
     }
-    switch (rumor.duty()) {
+    switch (rumor.instruction()) {
       case RelayInstruction.Hops(int hopsRemaining) -> {
         if (hopsRemaining > 0) {
           // The local hop limit caps the count that a peer specifies.
@@ -214,7 +214,7 @@ public final class Broadcast {
   private void cacheAndAdvertise(Changeset.Full chunk, @Nullable Peer from, Moment now) {
     RumorId id = RumorId.of(chunk);
     cache.put(id, chunk, now);
-    if (idsToReadvertise.size() < config.limits().namesMax()) {
+    if (idsToReadvertise.size() < config.limits().pendingIdsMax()) {
       idsToReadvertise.add(id);
     }
     if (readvertiseAt == null) {
@@ -260,13 +260,13 @@ public final class Broadcast {
   }
 
   /// Records that a peer pushed a changeset that this node already had.
-  public void duplicate(Changeset.Full chunk) {
+  public void onDuplicate(Changeset.Full chunk) {
     missing.onReceived(RumorId.of(chunk));
     duplicates++;
   }
 
   /// Records that a peer advertised a rumor that this node has not seen.
-  public void heard(RumorId id, ActorId advertiser, Moment now) {
+  public void onAdvertised(RumorId id, ActorId advertiser, Moment now) {
     refreshMap(now);
     Peer peer = find(advertiser);
     if (peer != null) {
@@ -281,7 +281,7 @@ public final class Broadcast {
   }
 
   /// Handles a peer's request for a rumor. If the rumor is cached, [#flush] sends it.
-  public void wanted(RumorId id, ActorId requester, Moment now) {
+  public void onRequested(RumorId id, ActorId requester, Moment now) {
     refreshMap(now);
     Peer peer = find(requester);
     Changeset.Full chunk = peer == null ? null : cache.serve(id, requester);
@@ -312,7 +312,7 @@ public final class Broadcast {
   }
 
   /// Ends a step: sends what the rate limits allow, batched per peer.
-  public void settle(Moment now, Consumer<? super Effect> out) {
+  public void flush(Moment now, Consumer<? super Effect> out) {
     backlog.releaseDue(now);
     TokenBucket bucket = budget(now);
     if (backlog.hasReady()) {
@@ -409,7 +409,7 @@ public final class Broadcast {
     unreportedDrops = 0;
     if (count > 0) {
       dropped += count;
-      out.accept(new Effect.Announce(new Event.ChangesDropped(Event.Queue.BROADCAST, count)));
+      out.accept(new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.BROADCAST, count)));
     }
   }
 

@@ -36,13 +36,13 @@ public record BroadcastLimits(
     long peerBurstBytes,
     long peerWaitingBytesMax,
     long pushBytesMax,
-    Duration keptFor,
-    int keptMax,
-    long keptBytesMax,
-    int answersMax,
+    Duration cacheTtl,
+    int cacheEntriesMax,
+    long cacheBytesMax,
+    int responsesMax,
     int missingMax,
     int missingPerPeerMax,
-    int namesMax) {
+    int pendingIdsMax) {
   public static final BroadcastLimits DEFAULT =
       new BroadcastLimits(
           64L << 20,
@@ -70,14 +70,14 @@ public record BroadcastLimits(
         || peerBurstBytes < 1
         || peerWaitingBytesMax < 1
         || pushBytesMax < 1
-        || !keptFor.isPositive()
-        || keptMax < 1
-        || keptBytesMax < 1
-        || answersMax < 1
+        || !cacheTtl.isPositive()
+        || cacheEntriesMax < 1
+        || cacheBytesMax < 1
+        || responsesMax < 1
         || missingMax < 1
         || missingPerPeerMax < 1
-        || namesMax < 1
-        || namesMax > IDS_PER_MESSAGE_MAX) {
+        || pendingIdsMax < 1
+        || pendingIdsMax > IDS_PER_MESSAGE_MAX) {
       throw new IllegalArgumentException("a broadcast limit is out of range: " + this);
     }
   }

@@ -28,10 +28,10 @@ public record BroadcastStats(
     long dropped,
     int pending,
     long pendingBytes,
-    long asked,
-    long answered,
-    long refused,
+    long requested,
+    long served,
+    long rejected,
     int missing,
-    long missingRefused,
-    int kept,
-    long keptBytes) {}
+    long missingRejected,
+    int cached,
+    long cachedBytes) {}

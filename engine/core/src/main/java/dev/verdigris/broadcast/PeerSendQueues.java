@@ -113,7 +113,7 @@ final class PeerSendQueues {
     Link link = link(to, now);
     link.advertised.add(id);
     Moment due =
-        link.advertised.size() >= limits.namesMax()
+        link.advertised.size() >= limits.pendingIdsMax()
             ? now
             : now.plus(timeouts.advertiseDelay(to, lowPriority));
     link.idsDue = earlier(link.idsDue, due);
@@ -123,7 +123,7 @@ final class PeerSendQueues {
   /// Requests a rumor from a peer.
   void request(Peer advertiser, RumorId id, Moment now) {
     Link link = link(advertiser, now);
-    if (link.requested.size() < limits.namesMax()) {
+    if (link.requested.size() < limits.pendingIdsMax()) {
       link.requested.add(id);
       link.idsDue = now;
       earliest = earlier(earliest, now);

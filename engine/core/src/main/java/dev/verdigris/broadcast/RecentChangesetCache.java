@@ -76,9 +76,9 @@ final class RecentChangesetCache {
   }
 
   private boolean isOverLimit(Duration oldest) {
-    return items.size() > limits.keptMax()
-        || bytes > limits.keptBytesMax()
-        || oldest.compareTo(limits.keptFor()) > 0
+    return items.size() > limits.cacheEntriesMax()
+        || bytes > limits.cacheBytesMax()
+        || oldest.compareTo(limits.cacheTtl()) > 0
         || isSmallCluster && (items.size() > capacity || bytes > capacity * BYTES_PER_ENTRY);
   }
 
@@ -88,10 +88,10 @@ final class RecentChangesetCache {
   Changeset.@Nullable Full serve(RumorId id, ActorId requester) {
     capacity =
         Math.min(
-            capacity + CAPACITY_PER_REQUEST, Math.max(limits.keptMax(), SMALL_CLUSTER_CAPACITY));
+            capacity + CAPACITY_PER_REQUEST, Math.max(limits.cacheEntriesMax(), SMALL_CLUSTER_CAPACITY));
     Item item = items.get(id);
     if (item == null
-        || item.servedTo.size() >= limits.answersMax()
+        || item.servedTo.size() >= limits.responsesMax()
         || Collections.frequency(item.servedTo, requester) >= RESPONSES_PER_PEER_MAX) {
       return null;
     }

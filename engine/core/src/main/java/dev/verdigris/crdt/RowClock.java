@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///     needs none or only cells have arrived so far
 /// @param cells one entry per column, null if the column was not written at this causal length; all
 ///     null unless the row exists
-public record RowClock(long causalLength, @Nullable Stamp record, List<@Nullable Cell> cells) {
+public record RowClock(long causalLength, @Nullable Stamp sentinel, List<@Nullable Cell> cells) {
   public RowClock {
     cells = Collections.unmodifiableList(Arrays.asList(cells.toArray(new Cell[0])));
   }

@@ -64,9 +64,9 @@ public final class RowMerge {
   private int columns;
   private long causalLengthBefore;
   private long causalLength;
-  private boolean hasRecord;
-  private long recordActor;
-  private long recordVersion;
+  private boolean hasSentinel;
+  private long sentinelActor;
+  private long sentinelVersion;
 
   /// Indexed by column; 0 if the column was not written at the current causal length.
   private long[] columnVersions = new long[16];
@@ -95,7 +95,7 @@ public final class RowMerge {
     }
     causalLengthBefore = 0;
     causalLength = 0;
-    hasRecord = false;
+    hasSentinel = false;
     clockChanged = false;
     rowChanged = false;
   }
@@ -103,7 +103,7 @@ public final class RowMerge {
   /// Starts merging a row for which the replica has metadata. Load its sentinel and cells next.
   ///
   /// @param causalLength at least 1: odd if the row exists, even if it is deleted
-  public void beginKnown(int columnCount, long causalLength) {
+  public void beginExisting(int columnCount, long causalLength) {
     begin(columnCount);
     this.causalLengthBefore = causalLength;
     this.causalLength = causalLength;
@@ -111,16 +111,16 @@ public final class RowMerge {
 
   /// Loads the row's stored sentinel. A row has none if it is at its initial causal length, where
   /// its cells prove that it exists, or if only cells of a later causal length have arrived.
-  public void knowRecord(long actor, long version) {
-    hasRecord = true;
-    recordActor = actor;
-    recordVersion = version;
+  public void loadSentinel(long actor, long version) {
+    hasSentinel = true;
+    sentinelActor = actor;
+    sentinelVersion = version;
   }
 
   /// Loads a stored cell of the row, which must exist.
   ///
   /// @param columnVersion how many times the column was written at this causal length; at least 1
-  public void knowCell(int column, long columnVersion, long actor, long version) {
+  public void loadCell(int column, long columnVersion, long actor, long version) {
     columnVersions[column] = columnVersion;
     actors[column] = actor;
     versions[column] = version;
@@ -150,7 +150,7 @@ public final class RowMerge {
 
   private void mergeCell(long actor, long version, int column, SqlValue value, long columnVersion) {
     if (columnVersions[column] == 0 || winsConflict(actor, version, column, value, columnVersion)) {
-      knowCell(column, columnVersion, actor, version);
+      loadCell(column, columnVersion, actor, version);
       written[column] = value;
       clockChanged = true;
       rowChanged = true;
@@ -159,7 +159,7 @@ public final class RowMerge {
 
   private void advanceCausalLength(long length) {
     causalLength = length;
-    hasRecord = false;
+    hasSentinel = false;
     Arrays.fill(columnVersions, 0, columns, 0);
     Arrays.fill(written, 0, columns, null);
     clockChanged = true;
@@ -167,8 +167,8 @@ public final class RowMerge {
   }
 
   private void mergeSentinel(long actor, long version) {
-    if (!hasRecord || compareStamps(actor, version, recordActor, recordVersion) > 0) {
-      knowRecord(actor, version);
+    if (!hasSentinel || compareStamps(actor, version, sentinelActor, sentinelVersion) > 0) {
+      loadSentinel(actor, version);
       clockChanged = true;
     }
   }
@@ -191,7 +191,7 @@ public final class RowMerge {
       return byValue > 0;
     }
     if (byStamp > 0 && value.equals(current)) {
-      knowCell(column, columnVersion, actor, version);
+      loadCell(column, columnVersion, actor, version);
       clockChanged = true;
       return false;
     }
@@ -246,17 +246,17 @@ public final class RowMerge {
     return length % 2 == 1;
   }
 
-  public boolean hasRecord() {
-    return hasRecord;
+  public boolean hasSentinel() {
+    return hasSentinel;
   }
 
   /// Valid only if the row [has a sentinel][#hasSentinel].
-  public long recordActor() {
-    return recordActor;
+  public long sentinelActor() {
+    return sentinelActor;
   }
 
-  public long recordVersion() {
-    return recordVersion;
+  public long sentinelVersion() {
+    return sentinelVersion;
   }
 
   /// Returns how many times the column was written at the current causal length.

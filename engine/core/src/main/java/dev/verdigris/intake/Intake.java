@@ -55,7 +55,7 @@ public final class Intake {
   private long actorsRejected;
 
   /// The outcome of offering a pushed changeset.
-  public enum Sighting {
+  public enum PushResult {
     /// At least part of the changeset was never seen before, so it should be relayed.
     FIRST_SEEN,
     /// The changeset was seen before but still has to be applied. It must not be relayed.
@@ -82,32 +82,32 @@ public final class Intake {
   }
 
   /// Offers a changeset that a peer pushed. A new changeset is queued until [#flush].
-  public Sighting pushed(Changeset.Full changeset) {
+  public PushResult offerPushed(Changeset.Full changeset) {
     if (changeset.actor().equals(self)) {
       // After a restore from backup, peers may have local versions that this node has lost.
       // Accepting them while this node reuses the same numbers would mix two histories.
       duplicates++;
-      return Sighting.DUPLICATE;
+      return PushResult.DUPLICATE;
     }
     if (exceedsActorLimit(changeset.actor())) {
-      return Sighting.DUPLICATE;
+      return PushResult.DUPLICATE;
     }
     boolean first = seenSet.add(changeset);
     if (!isNew(changeset)) {
       duplicates++;
-      return Sighting.DUPLICATE;
+      return PushResult.DUPLICATE;
     }
     queue.add(changeset, null);
     queued++;
     enforceLimits();
-    return first ? Sighting.FIRST_SEEN : Sighting.REQUEUED;
+    return first ? PushResult.FIRST_SEEN : PushResult.REQUEUED;
   }
 
   /// Returns whether a rumor was never seen and is therefore worth requesting.
   public boolean isUnseen(RumorId id) {
     return !id.actor().equals(self)
         && !seenSet.contains(id)
-        && !versions.get(id.actor()).holds(id.version(), id.seqs());
+        && !versions.get(id.actor()).contains(id.version(), id.seqs());
   }
 
   /// Offers a changeset received through sync. It is never dropped, because flow control limits
@@ -143,7 +143,7 @@ public final class Intake {
   }
 
   private boolean isNew(Changeset changeset) {
-    return !versions.get(changeset.actor()).holds(changeset) && !queue.covers(changeset);
+    return !versions.get(changeset.actor()).contains(changeset) && !queue.covers(changeset);
   }
 
   private void enforceLimits() {
@@ -160,7 +160,7 @@ public final class Intake {
   ///
   /// @param failed whether the whole batch failed, in which case its changesets can be received
   ///     again
-  /// @return the [credit][Effect.GrantSync#costOf] to return to each sync session. Credit is
+  /// @return the [credit][Effect.GrantSyncCredit#costOf] to return to each sync session. Credit is
   ///     returned even after a failure, so that no session is blocked forever
   public SortedMap<SyncId, Integer> onBatchFinished(boolean failed) {
     batchesFailed += failed ? 1 : 0;
@@ -169,7 +169,7 @@ public final class Intake {
       queue.uncover(item);
       if (item.session() != null) {
         unapplied.computeIfPresent(item.session(), (_, count) -> count == 1 ? null : count - 1);
-        credits.merge(item.session(), Effect.GrantSync.costOf(item.changeset()), Integer::sum);
+        credits.merge(item.session(), Effect.GrantSyncCredit.costOf(item.changeset()), Integer::sum);
       }
     }
     applying = List.of();
@@ -181,7 +181,7 @@ public final class Intake {
     if (unreportedDrops > 0) {
       dropped += unreportedDrops;
       out.accept(
-          new Effect.Announce(new Event.ChangesDropped(Event.Queue.INTAKE, unreportedDrops)));
+          new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.INTAKE, unreportedDrops)));
       unreportedDrops = 0;
     }
     if (applying.isEmpty() && !queue.isEmpty()) {

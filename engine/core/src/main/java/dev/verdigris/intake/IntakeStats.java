@@ -16,4 +16,4 @@ public record IntakeStats(
     long batchesFailed,
     int waiting,
     long waitingBytes,
-    long actorsRefused) {}
+    long actorsRejected) {}

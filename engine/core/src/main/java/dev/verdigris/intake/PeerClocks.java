@@ -32,8 +32,8 @@ public final class PeerClocks {
   /// How far each peer's clock was behind the local clock; negative if it was ahead.
   private final LinkedHashMap<ActorId, Duration> offsets = new LinkedHashMap<>();
 
-  private boolean oursIsWrong;
-  private boolean oursIsUnset;
+  private boolean localIsSkewed;
+  private boolean localIsUnset;
 
   public PeerClocks(HybridClock clock) {
     this.clock = clock;
@@ -50,15 +50,15 @@ public final class PeerClocks {
   /// @return the new time if the hybrid clock was reset, otherwise null
   public @Nullable Timestamp checkLocalClock(Consumer<? super Effect> out) {
     boolean unset = clock.isUnset();
-    if (unset && !oursIsUnset) {
-      out.accept(new Effect.Announce(new Event.ClockUnset(clock.wallTime())));
+    if (unset && !localIsUnset) {
+      out.accept(new Effect.EmitEvent(new Event.ClockUnset(clock.wallTime())));
     }
-    oursIsUnset = unset;
-    HybridClock.SetBack reset = clock.followBack();
+    localIsUnset = unset;
+    HybridClock.SetBack reset = clock.resetIfFarAhead();
     if (reset == null) {
       return null;
     }
-    out.accept(new Effect.Announce(new Event.ClockSetBack(reset.from(), reset.to())));
+    out.accept(new Effect.EmitEvent(new Event.ClockSetBack(reset.from(), reset.to())));
     return reset.to();
   }
 
@@ -68,15 +68,15 @@ public final class PeerClocks {
     if (clock.observe(peerTime)) {
       drifting.remove(actor);
     } else if (drifting.size() < DRIFTING_MAX && drifting.add(actor)) {
-      out.accept(new Effect.Announce(new Event.ClockDrift(actor, peerTime)));
+      out.accept(new Effect.EmitEvent(new Event.ClockDrift(actor, peerTime)));
     }
     Duration offset = clock.wallTimeSince(peerTime);
     if (offset.compareTo(BEHIND_MIN) <= 0) {
       if (behind.remove(actor)) {
-        out.accept(new Effect.Announce(new Event.ClockBehind(actor, Duration.ZERO)));
+        out.accept(new Effect.EmitEvent(new Event.ClockBehind(actor, Duration.ZERO)));
       }
     } else if (behind.size() < DRIFTING_MAX && behind.add(actor)) {
-      out.accept(new Effect.Announce(new Event.ClockBehind(actor, offset)));
+      out.accept(new Effect.EmitEvent(new Event.ClockBehind(actor, offset)));
     }
     offsets.remove(actor);
     offsets.put(actor, offset);
@@ -95,19 +95,19 @@ public final class PeerClocks {
         sorted.size() > 1
             && median.abs().compareTo(BEHIND_MIN) > 0
             && sorted.get((sorted.size() - 1) / 2).minus(median).abs().compareTo(BEHIND_MIN) <= 0;
-    if (skewed && !oursIsWrong) {
-      out.accept(new Effect.Announce(new Event.OwnClockWrong(median)));
+    if (skewed && !localIsSkewed) {
+      out.accept(new Effect.EmitEvent(new Event.LocalClockSkewed(median)));
     }
-    oursIsWrong = skewed;
+    localIsSkewed = skewed;
   }
 
   /// @param ahead the number of actors whose clocks are ahead by more than the maximum drift
   /// @param behind the number of actors whose clocks are behind
   /// @param localIsSkewed whether most peers agree on a time that differs from the local clock
   /// @param localIsUnset whether the local clock shows a time before this software existed
-  public record View(int ahead, int behind, boolean oursIsWrong, boolean oursIsUnset) {}
+  public record View(int ahead, int behind, boolean localIsSkewed, boolean localIsUnset) {}
 
   public View view() {
-    return new View(drifting.size(), behind.size(), oursIsWrong, oursIsUnset);
+    return new View(drifting.size(), behind.size(), localIsSkewed, localIsUnset);
   }
 }

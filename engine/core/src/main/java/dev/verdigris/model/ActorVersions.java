@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /// @param partials the versions up to `head` of which only some chunks have been received; disjoint
 ///     from `gaps`
 public record ActorVersions(
-    DbVersion head, RangeSet gaps, NavigableMap<DbVersion, Partial> partials) {
+    DbVersion head, RangeSet gaps, NavigableMap<DbVersion, PartialVersion> partials) {
   public static final ActorVersions EMPTY =
       new ActorVersions(DbVersion.ZERO, RangeSet.EMPTY, Collections.emptyNavigableMap());
 
@@ -29,7 +29,7 @@ public record ActorVersions(
   }
 
   /// Returns whether the version is complete.
-  public boolean holds(DbVersion version) {
+  public boolean contains(DbVersion version) {
     return !version.isAfter(head)
         && !gaps.contains(version.value())
         && !partials.containsKey(version);
@@ -37,20 +37,20 @@ public record ActorVersions(
 
   /// Returns whether these sequence numbers of the version are stored, even if the version is
   /// partial.
-  public boolean holds(DbVersion version, SeqRange seqs) {
+  public boolean contains(DbVersion version, SeqRange seqs) {
     var partial = partials.get(version);
     return partial == null
-        ? holds(version)
-        : partial.held().containsAll(seqs.first().value(), seqs.last().value());
+        ? contains(version)
+        : partial.received().containsAll(seqs.first().value(), seqs.last().value());
   }
 
   /// Returns whether `changeset` adds no information. A last sequence number below the known one is
   /// new information, because it shows that no rows survive above it.
-  public boolean holds(Changeset changeset) {
+  public boolean contains(Changeset changeset) {
     return switch (changeset) {
       case Changeset.Full full -> {
         var partial = partials.get(full.version());
-        yield holds(full.version(), full.seqs())
+        yield contains(full.version(), full.seqs())
             && (partial == null || !partial.lastSeq().isAfter(full.lastSeq()));
       }
       case Changeset.Cleared(_, var versions) ->
@@ -61,7 +61,7 @@ public record ActorVersions(
   }
 
   /// Returns the versions that are completely stored.
-  public RangeSet held() {
+  public RangeSet completeVersions() {
     if (head.value() == 0) {
       return RangeSet.EMPTY;
     }

@@ -115,17 +115,17 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
   ///
   /// Bytes after the last value are ignored, as in cr-sqlite.
   ///
-  /// @throws MalformedMessage if the bytes are not a packed key; earlier values have already been
+  /// @throws MalformedMessageException if the bytes are not a packed key; earlier values have already been
   ///     visited
-  public void visit(Visitor visitor) throws MalformedMessage {
+  public void visit(Visitor visitor) throws MalformedMessageException {
     visit(bytes, 0, bytes.length, visitor);
   }
 
   /// Visits a key that occupies a range of a larger array.
   public static void visit(byte[] bytes, int from, int to, Visitor visitor)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     if (from == to) {
-      throw new MalformedMessage("empty key");
+      throw new MalformedMessageException("empty key");
     }
     int values = bytes[from] & 0xff;
     int at = from + 1;
@@ -135,7 +135,7 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
       int numberBytes = (bytes[at] & 0xff) >>> 3;
       at++;
       if (numberBytes > Long.BYTES) {
-        throw new MalformedMessage("number width in key", numberBytes);
+        throw new MalformedMessageException("number width in key", numberBytes);
       }
       switch (type) {
         case NULL -> visitor.isNull(i);
@@ -158,15 +158,15 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
           }
           at += (int) length;
         }
-        default -> throw new MalformedMessage("value type in key", type);
+        default -> throw new MalformedMessageException("value type in key", type);
       }
     }
   }
 
   /// Returns the key's values in PRIMARY KEY order.
   ///
-  /// @throws MalformedMessage if the bytes are not a packed key
-  public List<SqlValue> unpack() throws MalformedMessage {
+  /// @throws MalformedMessageException if the bytes are not a packed key
+  public List<SqlValue> unpack() throws MalformedMessageException {
     var values = new ArrayList<SqlValue>(valueCount());
     visit(
         new Visitor() {
@@ -200,8 +200,8 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
 
   /// Checks that [#unpack] would succeed, without allocating the values.
   ///
-  /// @throws MalformedMessage if the bytes are not a packed key
-  public void requireWellFormed() throws MalformedMessage {
+  /// @throws MalformedMessageException if the bytes are not a packed key
+  public void requireWellFormed() throws MalformedMessageException {
     visit(NO_OP_VISITOR);
   }
 
@@ -223,7 +223,7 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
         public void blob(int index, byte[] bytes, int from, int length) {}
       };
 
-  private static long number(byte[] bytes, int at, int count, int end) throws MalformedMessage {
+  private static long number(byte[] bytes, int at, int count, int end) throws MalformedMessageException {
     requireBytes(at, count, end);
     long number = 0;
     for (int i = at; i < at + count; i++) {
@@ -232,9 +232,9 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
     return number;
   }
 
-  private static void requireBytes(int at, long count, int end) throws MalformedMessage {
+  private static void requireBytes(int at, long count, int end) throws MalformedMessageException {
     if (count < 0 || count > end - at) {
-      throw new MalformedMessage("key is truncated at byte " + end);
+      throw new MalformedMessageException("key is truncated at byte " + end);
     }
   }
 

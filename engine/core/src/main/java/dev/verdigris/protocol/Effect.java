@@ -34,35 +34,35 @@ public sealed interface Effect {
   /// Reads the requested versions from the database and sends them as [SyncMessage.Changes],
   /// followed by one [SyncMessage.RequestDone]. The result is [Input.SyncServed] or
   /// [Input.SyncClosed]. The data does not pass through the state machine.
-  record Serve(SyncId session, List<Need> needs) implements Effect {
-    public Serve {
+  record ServeChanges(SyncId session, List<Need> needs) implements Effect {
+    public ServeChanges {
       needs = List.copyOf(needs);
     }
   }
 
   /// Sends a database snapshot to the peer, or reports to the peer that none is available. The
   /// result is [Input.SyncServed] or [Input.SyncClosed]. The state machine applies no timeout.
-  record GiveSnapshot(SyncId session) implements Effect {}
+  record SendSnapshot(SyncId session) implements Effect {}
 
   /// Downloads the snapshot that the session's peer offered and restarts from it as a new actor. If
   /// no snapshot is installed, the result is a [SyncMessage.SnapshotDone] of zero bytes or
   /// [Input.SyncClosed]. The state machine applies no timeout.
   ///
   /// @param bytes the approximate size of the snapshot
-  record TakeSnapshot(SyncId session, long bytes) implements Effect {}
+  record ReceiveSnapshot(SyncId session, long bytes) implements Effect {}
 
   /// Grants flow-control credit for more [SyncMessage.Changes] on the session's stream. Each such
   /// message consumes its [cost][#costOf] and waits until enough credit is available; other
   /// messages need no credit. An outgoing session starts with [#INITIAL_CREDIT_BYTES].
-  record GrantSync(SyncId session, int bytes) implements Effect {
+  record GrantSyncCredit(SyncId session, int bytes) implements Effect {
     /// The credit that [OpenSync] grants implicitly. It limits the memory that one session can
     /// occupy to this many bytes, or to one larger changeset.
-    public static final int BYTES_AT_START = 1 << 20;
+    public static final int INITIAL_CREDIT_BYTES = 1 << 20;
 
     /// Returns the credit that a changeset consumes. The cost is capped at the initial credit, so a
     /// changeset of any size can pass once nothing else from its session is queued.
     public static int costOf(Changeset changeset) {
-      return (int) Math.min(changeset.estimatedBytes(), BYTES_AT_START);
+      return (int) Math.min(changeset.estimatedBytes(), INITIAL_CREDIT_BYTES);
     }
 
     public static int costOf(SyncMessage.Changes frame) {
@@ -75,36 +75,36 @@ public sealed interface Effect {
 
   /// Reads the last chunk of a local version so that it can be broadcast again. The result is
   /// [Input.LocalChunkRead]; there is no result if the version was completely overwritten.
-  record ProduceAgain(DbVersion version) implements Effect {}
+  record Rebroadcast(DbVersion version) implements Effect {}
 
   /// Resolves the addresses of the configured bootstrap peers. The result is
   /// [Input.BootstrapResolved].
   record ResolveBootstrap() implements Effect {}
 
   /// Persists the member list, replacing the previous one.
-  record Remember(List<RememberedMember> members) implements Effect {
-    public Remember {
+  record SaveMembers(List<PersistedMember> members) implements Effect {
+    public SaveMembers {
       members = List.copyOf(members);
     }
   }
 
   /// Persists the tombstone GC state, replacing the previous one.
-  record KeepStanding(TombstoneGcState gcState) implements Effect {}
+  record SaveGcState(TombstoneGcState gcState) implements Effect {}
 
   /// Allows the store to garbage-collect the tombstones of deletions older than `before`. The value
   /// only increases.
   ///
   /// @param before seconds since 1970, by the clock of the node that deleted the row
-  record Forget(long before) implements Effect {}
+  record AllowTombstoneGc(long before) implements Effect {}
 
   /// Sets the causal length given to rows that have no CRDT metadata, because peers may have
   /// garbage-collected the tombstones of such rows. The store also applies it, in local
   /// transactions, to rows that only this node has written. The result is
   /// [Input.InitialCausalLengthRaised] once the change is durable.
-  record BeginLives(long causalLength) implements Effect {}
+  record RaiseInitialCausalLength(long causalLength) implements Effect {}
 
   /// Signals that this joining node has caught up with the members, which now accept its changes.
-  record Joined() implements Effect {}
+  record JoinCompleted() implements Effect {}
 
-  record Announce(Event event) implements Effect {}
+  record EmitEvent(Event event) implements Effect {}
 }

@@ -27,7 +27,7 @@ public sealed interface Event {
     /// The member notified this node that it was leaving.
     LEFT,
     /// This node failed to reach the member, and the suspicion was not refuted in time.
-    SILENT,
+    UNRESPONSIVE,
     /// Another member reported it as down, because it left or failed.
     REPORTED,
     /// This node moved to a different cluster.
@@ -42,9 +42,9 @@ public sealed interface Event {
 
   /// Another node runs with the same actor ID, on a copy of this node's database. The two nodes
   /// assign the same version numbers to different transactions.
-  record ActorShared(Identity other) implements Event {}
+  record DuplicateActorId(Identity other) implements Event {}
 
-  record Left() implements Event {}
+  record LeftCluster() implements Event {}
 
   /// Changesets were dropped because a queue was full. Sync will fetch them again.
   record ChangesDropped(Queue queue, int count) implements Event {}
@@ -72,7 +72,7 @@ public sealed interface Event {
 
   /// Most peers' clocks agree with each other, and the local clock differs from them. `ahead` is
   /// negative if the local clock is behind.
-  record OwnClockWrong(Duration ahead) implements Event {}
+  record LocalClockSkewed(Duration ahead) implements Event {}
 
   /// The wall clock was more than a year ahead and has been corrected, so the hybrid clock was
   /// reset to it.
@@ -91,28 +91,28 @@ public sealed interface Event {
   ///
   /// @param unsent the number of local transactions that the peer is missing
   /// @param gcWatermark the peer's [GcWatermarks#gcWatermark]
-  record LeftBehind(ActorId peer, long unsent, long gcWatermark) implements Event {}
+  record NodeStale(ActorId peer, long unsent, long gcWatermark) implements Event {}
 
   /// One peer reports that this node is stale. This node accepts no changes from that peer, and
   /// takes no further action until a second peer confirms the report.
-  record SaidLeftBehind(ActorId peer) implements Event {}
+  record StalenessReported(ActorId peer) implements Event {}
 
   /// A node that is expected to be running cannot be reached.
   ///
   /// @param target an address, or a configured name that does not resolve
   /// @param duration how long the target has been unreachable
   /// @param reason a human-readable cause
-  record Unreachable(String whom, Duration duration, String reason) implements Event {}
+  record Unreachable(String target, Duration duration, String reason) implements Event {}
 
   /// A target that was reported as [Unreachable] can be reached again.
-  record ReachedAgain(String whom, Duration downtime) implements Event {}
+  record ReachableAgain(String target, Duration downtime) implements Event {}
 
   /// This node has no peers although it is trying to find some.
   ///
   /// @param duration how long it has been isolated
   /// @param attempts the results for some of the targets that it tried
-  record Alone(Duration duration, List<Attempt> attempts) implements Event {
-    public Alone {
+  record Isolated(Duration duration, List<ConnectionAttempt> attempts) implements Event {
+    public Isolated {
       attempts = List.copyOf(attempts);
     }
   }
@@ -122,5 +122,5 @@ public sealed interface Event {
   /// @param connected whether a node at the target accepted the connection
   /// @param failureReason a human-readable cause; null if the target is reachable or the result is
   ///     not known yet
-  record Attempt(String whom, boolean answers, @Nullable String why) {}
+  record ConnectionAttempt(String target, boolean connected, @Nullable String failureReason) {}
 }

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// at every start and when it learns that it was declared down.
 ///
 /// @param generation the hybrid time at which this identity was created
-public record Identity(ActorId actor, NodeAddress address, Timestamp birth, ClusterId cluster) {
+public record Identity(ActorId actor, NodeAddress address, Timestamp generation, ClusterId cluster) {
   public boolean supersedes(Identity other) {
-    return actor.equals(other.actor) && birth.isAfter(other.birth);
+    return actor.equals(other.actor) && generation.isAfter(other.generation);
   }
 
   /// Equivalent to the generated method, but compares the most selective field first because it
@@ -23,7 +23,7 @@ public record Identity(ActorId actor, NodeAddress address, Timestamp birth, Clus
   public boolean equals(@Nullable Object other) {
     return this == other
         || other instanceof Identity that
-            && birth.ntp64() == that.birth.ntp64()
+            && generation.ntp64() == that.generation.ntp64()
             && actor.equals(that.actor)
             && address.equals(that.address)
             && cluster.equals(that.cluster);
@@ -31,7 +31,7 @@ public record Identity(ActorId actor, NodeAddress address, Timestamp birth, Clus
 
   @Override
   public int hashCode() {
-    return 31 * actor.hashCode() + birth.hashCode();
+    return 31 * actor.hashCode() + generation.hashCode();
   }
 
   public Identity withGeneration(Timestamp newGeneration, ClusterId newCluster) {

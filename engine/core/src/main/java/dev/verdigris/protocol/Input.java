@@ -32,20 +32,20 @@ public sealed interface Input {
   }
 
   /// A chunk of a local transaction was read back after its commit and is ready to broadcast.
-  record Produced(Changeset.Full chunk) implements Input {}
+  record LocalChunkRead(Changeset.Full chunk) implements Input {}
 
   /// The last [Effect.Apply] is durable.
   ///
   /// @param versions the new state of every actor that the batch changed; empty if the whole batch
   ///     had already been applied
   /// @param parked whether the database contains parked versions
-  record Applied(SortedMap<ActorId, ActorVersions> books, boolean parked) implements Input {
+  record Applied(SortedMap<ActorId, ActorVersions> versions, boolean parked) implements Input {
     public Applied {
-      books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
+      versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
     }
 
-    public Applied(SortedMap<ActorId, ActorVersions> books) {
-      this(books, false);
+    public Applied(SortedMap<ActorId, ActorVersions> versions) {
+      this(versions, false);
     }
   }
 
@@ -57,14 +57,14 @@ public sealed interface Input {
   /// ordered with [Applied].
   ///
   /// @param versions the state of every actor except the local one
-  record BooksRead(SortedMap<ActorId, ActorVersions> versions) implements Input {
-    public BooksRead {
+  record VersionsReloaded(SortedMap<ActorId, ActorVersions> versions) implements Input {
+    public VersionsReloaded {
       versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
     }
   }
 
   /// The store now gives this causal length to rows that have no CRDT metadata.
-  record LivesBegin(long causalLength) implements Input {}
+  record InitialCausalLengthRaised(long causalLength) implements Input {}
 
   /// A peer opened a sync session with this node.
   ///
@@ -98,18 +98,18 @@ public sealed interface Input {
   }
 
   /// A connection to the address was established.
-  record Reached(NodeAddress address) implements Input {}
+  record Connected(NodeAddress address) implements Input {}
 
   /// A connection attempt failed or a connection was lost.
   ///
   /// @param reason a human-readable cause
-  record NotReached(NodeAddress address, String reason) implements Input {}
+  record ConnectionFailed(NodeAddress address, String reason) implements Input {}
 
   /// An operator requested that this node rejoin with a new identity.
   record Rejoin() implements Input {}
 
   /// An operator moved this node to another cluster. The node also takes a new identity.
-  record MoveTo(ClusterId cluster) implements Input {}
+  record ChangeCluster(ClusterId cluster) implements Input {}
 
   /// This node is about to stop and should notify its peers.
   record Leave() implements Input {}

@@ -54,23 +54,23 @@ public sealed interface Message {
       ActorId sender,
       ClusterId cluster,
       List<Rumor> rumors,
-      List<RumorId> held,
-      List<RumorId> wanted,
+      List<RumorId> advertised,
+      List<RumorId> requested,
       long appliedWatermark)
       implements Message {
     public Push {
       rumors = List.copyOf(rumors);
-      held = List.copyOf(held);
-      wanted = List.copyOf(wanted);
+      advertised = List.copyOf(advertised);
+      requested = List.copyOf(requested);
     }
 
     public Push(
         ActorId sender,
         ClusterId cluster,
         List<Rumor> rumors,
-        List<RumorId> held,
-        List<RumorId> wanted) {
-      this(sender, cluster, rumors, held, wanted, 0);
+        List<RumorId> advertised,
+        List<RumorId> requested) {
+      this(sender, cluster, rumors, advertised, requested, 0);
     }
 
     public Push(ActorId sender, ClusterId cluster, List<Rumor> rumors) {
@@ -78,10 +78,10 @@ public sealed interface Message {
     }
 
     public Push withAppliedWatermark(long seconds) {
-      return new Push(sender, cluster, rumors, held, wanted, seconds);
+      return new Push(sender, cluster, rumors, advertised, requested, seconds);
     }
   }
 
   /// A changeset that is being broadcast, with instructions for relaying it.
-  record Rumor(Changeset.Full changeset, RelayInstruction duty) {}
+  record Rumor(Changeset.Full changeset, RelayInstruction instruction) {}
 }

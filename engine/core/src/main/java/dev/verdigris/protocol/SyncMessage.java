@@ -31,7 +31,7 @@ public sealed interface SyncMessage {
   }
 
   /// The server's tombstone GC watermarks.
-  record Holds(GcWatermarks watermarks) implements SyncMessage {}
+  record Watermarks(GcWatermarks watermarks) implements SyncMessage {}
 
   /// The two digests are equal, so there is nothing to sync.
   record Equal(Timestamp clock) implements SyncMessage {}

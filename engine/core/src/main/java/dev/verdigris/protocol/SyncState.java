@@ -3,7 +3,7 @@ package dev.verdigris.protocol;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import java.util.Collections;
 import java.util.Map;
@@ -11,21 +11,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The versions that a node has stored for every actor that it knows, including its own.
-public record SyncState(SortedMap<ActorId, ActorVersions> books) {
+public record SyncState(SortedMap<ActorId, ActorVersions> actors) {
   public SyncState {
-    books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
+    actors = Collections.unmodifiableSortedMap(new TreeMap<>(actors));
   }
 
   /// Returns a hash of the state. Nodes compare digests before they exchange full states; a
   /// collision only delays repair until either state changes.
   public long digest() {
     long digest = 0;
-    for (Map.Entry<ActorId, ActorVersions> entry : books.entrySet()) {
+    for (Map.Entry<ActorId, ActorVersions> entry : actors.entrySet()) {
       ActorVersions actorVersions = entry.getValue();
       digest = mix(mix(digest, entry.getKey().high()), entry.getKey().low());
       digest = mix(mix(digest, actorVersions.head().value()), of(actorVersions.gaps()));
-      for (Map.Entry<DbVersion, Partial> partial : actorVersions.partials().entrySet()) {
-        digest = mix(mix(digest, partial.getKey().value()), of(partial.getValue().held()));
+      for (Map.Entry<DbVersion, PartialVersion> partial : actorVersions.partials().entrySet()) {
+        digest = mix(mix(digest, partial.getKey().value()), of(partial.getValue().received()));
       }
     }
     return digest;

@@ -19,12 +19,12 @@ import java.util.TreeMap;
 /// @param observedFor how long this node has been tracking the absence of members
 /// @param members every known member except this node
 public record TombstoneGcState(
-    long held,
-    long fence,
-    long door,
+    long appliedWatermark,
+    long gcWatermark,
+    long joinWatermark,
     long initialCausalLength,
     boolean parked,
-    Duration watched,
+    Duration observedFor,
     SortedMap<ActorId, Absence> members) {
   public static final TombstoneGcState NEW =
       new TombstoneGcState(0, 0, 0, 1, false, Duration.ZERO, Collections.emptySortedMap());
@@ -37,24 +37,24 @@ public record TombstoneGcState(
   /// tombstones. Such a node accepts no changes from stale nodes.
   ///
   /// @param now the current time in seconds since 1970
-  public static TombstoneGcState joining(long fence, long now) {
+  public static TombstoneGcState joining(long gcWatermark, long now) {
     return new TombstoneGcState(
-        now, 0, fence, 1, false, Duration.ZERO, Collections.emptySortedMap());
+        now, 0, gcWatermark, 1, false, Duration.ZERO, Collections.emptySortedMap());
   }
 
   /// Returns whether this node has caught up with the members.
   public boolean hasJoined() {
-    return held > 0 && door == 0;
+    return appliedWatermark > 0 && joinWatermark == 0;
   }
 
   /// @param duration how long the member has been offline, counting only time during which this
   ///     node was running; zero if the member is active
-  public record Absence(NodeAddress address, Duration lasting) {
+  public record Absence(NodeAddress address, Duration duration) {
     /// The duration that marks a member for which tombstone GC no longer waits.
     public static final Duration EXPIRED = Duration.ofDays(1_000_000);
 
     public boolean isExpired() {
-      return lasting.equals(EXPIRED);
+      return duration.equals(EXPIRED);
     }
   }
 }

@@ -8,7 +8,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.TombstoneGcState.Absence;
@@ -66,7 +66,7 @@ public final class Stability {
   /// The GC watermark that this node encountered when it was new; 0 unless it is joining.
   private long joinWatermark;
 
-  private long forgettable;
+  private long collectibleBefore;
   private long initialCausalLength;
   private long peerInitialCausalLength;
 
@@ -100,11 +100,11 @@ public final class Stability {
     this.self = self;
     this.clock = clock;
     members = new TreeMap<>(before.members());
-    observedFor = before.watched();
-    appliedWatermark = before.held();
-    gcWatermark = before.fence();
+    observedFor = before.observedFor();
+    appliedWatermark = before.appliedWatermark();
+    gcWatermark = before.gcWatermark();
     advertisedGcWatermark = gcWatermark;
-    joinWatermark = before.door();
+    joinWatermark = before.joinWatermark();
     initialCausalLength = before.initialCausalLength();
     peerInitialCausalLength = initialCausalLength;
     parked = before.parked();
@@ -171,7 +171,7 @@ public final class Stability {
         && gcWatermark == 0
         && !isJoining()
         && !hasUncheckedChanges
-        && local.books().keySet().stream().allMatch(self.actor()::equals)) {
+        && local.actors().keySet().stream().allMatch(self.actor()::equals)) {
       joinWatermark = peerWatermarks.gcWatermark();
       appliedWatermark = seconds(clock.now());
       saveState(now, out);
@@ -185,7 +185,7 @@ public final class Stability {
     if (peerHasNewVersions
         && (hasUnrelatedHistory || appliedWatermark < peerWatermarks.gcWatermark())) {
       if (staleReporters.add(peer) && staleReporters.size() < STALE_REPORTS_MIN) {
-        out.accept(new Effect.Announce(new Event.SaidLeftBehind(peer)));
+        out.accept(new Effect.EmitEvent(new Event.StalenessReported(peer)));
       }
       return staleReporters.size() < STALE_REPORTS_MIN ? SyncVerdict.REJECT : SyncVerdict.STALE;
     }
@@ -200,10 +200,10 @@ public final class Stability {
   }
 
   private static boolean shareNoVersions(SyncState local, SyncState remote) {
-    for (Map.Entry<ActorId, ActorVersions> entry : local.books().entrySet()) {
-      ActorVersions peerVersions = remote.books().get(entry.getKey());
+    for (Map.Entry<ActorId, ActorVersions> entry : local.actors().entrySet()) {
+      ActorVersions peerVersions = remote.actors().get(entry.getKey());
       if (peerVersions != null
-          && !peerVersions.held().intersect(entry.getValue().held()).isEmpty()) {
+          && !peerVersions.completeVersions().intersect(entry.getValue().completeVersions()).isEmpty()) {
         return false;
       }
     }
@@ -226,7 +226,7 @@ public final class Stability {
     } else if (peerWatermarks.appliedWatermark() >= joinWatermark) {
       appliedWatermarkAfterJoin = peerWatermarks.appliedWatermark();
       if (peerInitialCausalLength > initialCausalLength) {
-        out.accept(new Effect.BeginLives(peerInitialCausalLength));
+        out.accept(new Effect.RaiseInitialCausalLength(peerInitialCausalLength));
       } else {
         completeJoin(now, out);
       }
@@ -250,12 +250,12 @@ public final class Stability {
     appliedWatermarkAfterJoin = 0;
     joinWatermark = 0;
     saveState(now, out);
-    out.accept(new Effect.Joined());
+    out.accept(new Effect.JoinCompleted());
   }
 
   /// Updates absences and advances the watermarks. Call this periodically with all known members
   /// except this node.
-  public void tick(List<RememberedMember> known, Moment now, Consumer<? super Effect> out) {
+  public void tick(List<PersistedMember> known, Moment now, Consumer<? super Effect> out) {
     Duration elapsed = lastTickAt == null ? Duration.ZERO : now.since(lastTickAt);
     lastTickAt = now;
     observedFor = observedFor.plus(elapsed);
@@ -293,9 +293,9 @@ public final class Stability {
     long margin = config.slack().toSeconds() / 2;
     advertisedGcWatermark = gcWatermark;
     long stable = Math.min(advertisedGcWatermark, minGcWatermark) - margin;
-    if (config.collectsTombstones() && stable > forgettable) {
-      forgettable = stable;
-      out.accept(new Effect.Forget(stable));
+    if (config.collectsTombstones() && stable > collectibleBefore) {
+      collectibleBefore = stable;
+      out.accept(new Effect.AllowTombstoneGc(stable));
     }
     if (anyPeerHasGcWatermark
         || config.collectsTombstones() && observedFor.compareTo(config.maxAbsence()) >= 0) {
@@ -305,12 +305,12 @@ public final class Stability {
 
   /// Adds the elapsed time to each offline member's absence, and marks the members that tombstone
   /// GC no longer waits for.
-  private void updateAbsences(List<RememberedMember> known, Duration elapsed) {
+  private void updateAbsences(List<PersistedMember> known, Duration elapsed) {
     var active = new TreeSet<ActorId>();
     var knownActors = new TreeSet<ActorId>();
     var addressesInUse = new TreeSet<NodeAddress>();
     addressesInUse.add(self.address());
-    for (RememberedMember member : known) {
+    for (PersistedMember member : known) {
       ActorId actor = member.update().member().actor();
       NodeAddress address = member.update().member().address();
       knownActors.add(actor);
@@ -326,7 +326,7 @@ public final class Stability {
         (actor, absence) ->
             active.contains(actor) || absence.isExpired()
                 ? absence
-                : new Absence(absence.address(), absence.lasting().plus(elapsed)));
+                : new Absence(absence.address(), absence.duration().plus(elapsed)));
     // Only the majority side of a network partition may stop waiting. Otherwise each side would
     // make
     // the other stale.
@@ -336,7 +336,7 @@ public final class Stability {
         (actor, absence) ->
             !active.contains(actor)
                     && (addressesInUse.contains(absence.address())
-                        || majorityActive && absence.lasting().compareTo(config.maxAbsence()) >= 0)
+                        || majorityActive && absence.duration().compareTo(config.maxAbsence()) >= 0)
                 ? new Absence(absence.address(), Absence.EXPIRED)
                 : absence);
     members
@@ -359,7 +359,7 @@ public final class Stability {
   private void saveState(Moment now, Consumer<? super Effect> out) {
     savedAt = now;
     out.accept(
-        new Effect.KeepStanding(
+        new Effect.SaveGcState(
             new TombstoneGcState(
                 appliedWatermark,
                 gcWatermark,
@@ -384,37 +384,37 @@ public final class Stability {
   }
 
   /// Returns the time before which tombstones may be collected, in seconds since 1970.
-  public long forgettable() {
-    return forgettable;
+  public long collectibleBefore() {
+    return collectibleBefore;
   }
 
   /// Returns the member that holds back tombstone GC the most, or null if there is none.
-  public @Nullable Blocker blocker() {
+  public @Nullable GcBlocker blocker() {
     if (parked) {
-      return new Blocker(self.actor(), Blocker.Reason.PARKED, appliedWatermark, Duration.ZERO);
+      return new GcBlocker(self.actor(), GcBlocker.Reason.PARKED, appliedWatermark, Duration.ZERO);
     }
-    Blocker worst = null;
+    GcBlocker worst = null;
     for (ActorId member : awaitedMembers()) {
       LastSync lastSync = lastSyncs.getOrDefault(member, LastSync.NEVER);
       if (worst == null || lastSync.until() < worst.until()) {
-        Duration offlineFor = Objects.requireNonNull(members.get(member)).lasting();
+        Duration offlineFor = Objects.requireNonNull(members.get(member)).duration();
         worst =
-            new Blocker(member, blockReason(lastSync, offlineFor), lastSync.until(), offlineFor);
+            new GcBlocker(member, blockReason(lastSync, offlineFor), lastSync.until(), offlineFor);
       }
     }
     return worst;
   }
 
-  private static Blocker.Reason blockReason(LastSync lastSync, Duration offlineFor) {
+  private static GcBlocker.Reason blockReason(LastSync lastSync, Duration offlineFor) {
     if (offlineFor.isPositive()) {
-      return Blocker.Reason.AWAY;
+      return GcBlocker.Reason.AWAY;
     }
     if (lastSync.clock() == 0) {
-      return Blocker.Reason.NOT_SYNCED;
+      return GcBlocker.Reason.NOT_SYNCED;
     }
     return lastSync.peerWatermarks().appliedWatermark() == 0
-        ? Blocker.Reason.SILENT
-        : Blocker.Reason.BEHIND;
+        ? GcBlocker.Reason.SILENT
+        : GcBlocker.Reason.BEHIND;
   }
 
   private static long seconds(Timestamp time) {

@@ -2,7 +2,7 @@ package dev.verdigris.statemachine;
 
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TimerKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class Bootstrap {
   private final List<NodeAddress> persistedMembers;
   private int attempts;
 
-  Bootstrap(List<RememberedMember> persistedMembers, RandomGenerator random) {
+  Bootstrap(List<PersistedMember> persistedMembers, RandomGenerator random) {
     this.random = random;
     this.persistedMembers =
         persistedMembers.stream().map(member -> member.update().member().address()).toList();

@@ -1,7 +1,7 @@
 package dev.verdigris.statemachine;
 
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TimerKey;
 import java.time.Duration;
 import java.util.List;
@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 final class MemberPersistence {
   static final Duration PERIOD = Duration.ofMinutes(1);
 
-  private List<RememberedMember> saved;
+  private List<PersistedMember> saved;
 
-  MemberPersistence(List<RememberedMember> saved) {
+  MemberPersistence(List<PersistedMember> saved) {
     this.saved = List.copyOf(saved);
   }
 
@@ -21,10 +21,10 @@ final class MemberPersistence {
     out.accept(new Effect.StartTimer(new TimerKey.SaveMembers(), PERIOD));
   }
 
-  void saveIfChanged(List<RememberedMember> members, Consumer<? super Effect> out) {
+  void saveIfChanged(List<PersistedMember> members, Consumer<? super Effect> out) {
     if (!members.equals(saved)) {
       saved = List.copyOf(members);
-      out.accept(new Effect.Remember(saved));
+      out.accept(new Effect.SaveMembers(saved));
     }
   }
 }

@@ -8,14 +8,14 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncEnd;
@@ -63,7 +63,7 @@ public final class NodeStateMachine {
   private final Bootstrap bootstrap;
   private final ReachabilityTracker reachability = new ReachabilityTracker();
   private final MemberPersistence memberPersistence;
-  private final List<RememberedMember> persistedMembers;
+  private final List<PersistedMember> persistedMembers;
 
   /// The identity under which this node last rebroadcast its latest version.
   private @Nullable Identity rebroadcastIdentity;
@@ -76,7 +76,7 @@ public final class NodeStateMachine {
       ProtocolConfig config,
       Identity self,
       SortedMap<ActorId, ActorVersions> versionsByActor,
-      List<RememberedMember> persistedMembers,
+      List<PersistedMember> persistedMembers,
       HybridClock clock,
       RandomGenerator random) {
     this(config, self, versionsByActor, persistedMembers, TombstoneGcState.NEW, clock, random);
@@ -90,7 +90,7 @@ public final class NodeStateMachine {
       ProtocolConfig config,
       Identity self,
       SortedMap<ActorId, ActorVersions> versionsByActor,
-      List<RememberedMember> persistedMembers,
+      List<PersistedMember> persistedMembers,
       TombstoneGcState gcState,
       HybridClock clock,
       RandomGenerator random) {
@@ -129,7 +129,7 @@ public final class NodeStateMachine {
 
   /// Applies the settings that can change at runtime: the broadcast mode and the tombstone GC
   /// settings.
-  public void tune(ProtocolConfig config) {
+  public void reconfigure(ProtocolConfig config) {
     broadcast.setMode(config.broadcast().mode());
     stability.reconfigure(config.stability());
   }
@@ -144,16 +144,16 @@ public final class NodeStateMachine {
         updateVersions(swim.self().actor(), localVersions, now, out);
         changes.forEach(chunk -> originate(chunk, now));
       }
-      case Input.Produced(var chunk) -> originate(chunk, now);
+      case Input.LocalChunkRead(var chunk) -> originate(chunk, now);
       case Input.Applied(var changed, var parked) -> {
         stability.setParked(parked);
         onApplied(changed, now, out);
       }
-      case Input.BooksRead(var versionsByActor) ->
+      case Input.VersionsReloaded(var versionsByActor) ->
           versionsByActor.forEach(
               (actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
       case Input.ApplyFailed _ -> grantCredits(intake.onBatchFinished(true), now, out);
-      case Input.LivesBegin(var causalLength) ->
+      case Input.InitialCausalLengthRaised(var causalLength) ->
           stability.onInitialCausalLengthRaised(causalLength, now, out);
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
@@ -169,17 +169,17 @@ public final class NodeStateMachine {
         reachability.onBootstrapResolved(targets, unresolved, now, out);
         swim.announceTo(targets, now, out);
       }
-      case Input.Reached(var address) -> reachability.onConnected(address, now, out);
-      case Input.NotReached(var address, var reason) ->
+      case Input.Connected(var address) -> reachability.onConnected(address, now, out);
+      case Input.ConnectionFailed(var address, var reason) ->
           reachability.onConnectionFailed(address, reason, swim::isExpectedAt, now, out);
       case Input.Rejoin _ -> swim.rejoin(now, out);
-      case Input.MoveTo(var cluster) -> moveTo(cluster, now, out);
+      case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);
       case Input.Leave _ -> leave(now, out);
     }
     // Each protocol ends the step by flushing its accumulated output as a batch.
     if (!isMembershipInput(input)) {
       intake.flush(out);
-      broadcast.settle(now, effect -> out.accept(withWatermark(effect)));
+      broadcast.flush(now, effect -> out.accept(withWatermark(effect)));
     }
     flushSync(now, out);
     rebroadcastLatestVersion(out);
@@ -216,7 +216,7 @@ public final class NodeStateMachine {
   }
 
   private void originate(Changeset.Full chunk, Moment now) {
-    InvariantViolation.check(
+    InvariantViolationError.check(
         chunk.actor().equals(swim.self().actor()),
         "only local transactions may originate a broadcast");
     broadcast.originate(chunk, now);
@@ -234,19 +234,19 @@ public final class NodeStateMachine {
     for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
-      switch (intake.pushed(rumor.changeset())) {
+      switch (intake.offerPushed(rumor.changeset())) {
         case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), now);
         case REQUEUED -> broadcast.onSeen(rumor.changeset());
-        case DUPLICATE -> broadcast.duplicate(rumor.changeset());
+        case DUPLICATE -> broadcast.onDuplicate(rumor.changeset());
       }
     }
-    for (RumorId id : push.held()) {
+    for (RumorId id : push.advertised()) {
       if (intake.isUnseen(id)) {
-        broadcast.heard(id, push.sender(), now);
+        broadcast.onAdvertised(id, push.sender(), now);
       }
     }
-    for (RumorId id : push.wanted()) {
-      broadcast.wanted(id, push.sender(), now);
+    for (RumorId id : push.requested()) {
+      broadcast.onRequested(id, push.sender(), now);
     }
   }
 
@@ -260,7 +260,7 @@ public final class NodeStateMachine {
       }
       case TimerKey.Bootstrap _ -> runBootstrap(now, out);
       case TimerKey.SaveMembers _ -> {
-        List<RememberedMember> members = swim.membersToPersist();
+        List<PersistedMember> members = swim.membersToPersist();
         memberPersistence.saveIfChanged(members, out);
         stability.tick(members, now, out);
         MemberPersistence.startTimer(out);
@@ -319,7 +319,7 @@ public final class NodeStateMachine {
           }
           if (syncClient.acceptChangeset(id, changeset, now, out)
               && !intake.offerSynced(id, changeset)) {
-            syncClient.grantCredit(id, Effect.GrantSync.costOf(changeset), now, out);
+            syncClient.grantCredit(id, Effect.GrantSyncCredit.costOf(changeset), now, out);
           }
         } else {
           syncClient.onMessage(id, message, now, out);
@@ -345,7 +345,7 @@ public final class NodeStateMachine {
       case SyncMessage.Changes(Changeset.Full full) -> clocks.observeChange(full.timestamp());
       case SyncMessage.Changes(Changeset.Cleared _),
           SyncMessage.Start _,
-          SyncMessage.Holds _,
+          SyncMessage.Watermarks _,
           SyncMessage.Rejected _,
           SyncMessage.Request _,
           SyncMessage.RequestDone _,
@@ -389,7 +389,7 @@ public final class NodeStateMachine {
       DbVersion latest = versionVector.get(self.actor()).head();
       if (latest.isAfter(rebroadcastVersion)) {
         rebroadcastVersion = latest;
-        out.accept(new Effect.ProduceAgain(latest));
+        out.accept(new Effect.Rebroadcast(latest));
       }
     }
   }
@@ -410,7 +410,7 @@ public final class NodeStateMachine {
   }
 
   /// Returns an actor's stored versions, as last published.
-  public ActorVersions book(ActorId actor) {
+  public ActorVersions versionsOf(ActorId actor) {
     return versionVector.get(actor);
   }
 
@@ -426,12 +426,12 @@ public final class NodeStateMachine {
 
   /// Returns how far the peer was behind this node at the start of the last outgoing sync with it,
   /// if there was one.
-  public Optional<PeerLag.Behind> behind(ActorId peer, Moment now) {
+  public Optional<PeerLag.Behind> peerLag(ActorId peer, Moment now) {
     return peerLag.of(peer, now);
   }
 
   /// Returns the nodes that this node tries to reach but cannot.
-  public List<Unreached> unreached(Moment now) {
+  public List<UnreachableTarget> unreachableTargets(Moment now) {
     return reachability.unreachableTargets(swim::isExpectedAt, now);
   }
 
@@ -452,7 +452,7 @@ public final class NodeStateMachine {
 
   /// Returns whether changesets are waiting to be sent or applied. This is much cheaper than
   /// [#stats].
-  public boolean hasChangesWaiting() {
+  public boolean hasPendingChanges() {
     return broadcast.hasPending() || intake.hasPending();
   }
 

@@ -17,5 +17,5 @@ public record ProtocolStats(
     IntakeStats intake,
     SyncStats sync,
     long otherClusterPushes,
-    long pushesBehind,
+    long stalePushes,
     SwimStats swim) {}

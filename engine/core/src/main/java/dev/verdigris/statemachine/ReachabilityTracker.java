@@ -2,7 +2,7 @@ package dev.verdigris.statemachine;
 
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.Effect.Announce;
+import dev.verdigris.protocol.Effect.EmitEvent;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -89,7 +89,7 @@ final class ReachabilityTracker {
     }
     Failure failure = failures.remove(target);
     if (failure != null && failure.reportedAt != null) {
-      out.accept(new Announce(new Event.ReachedAgain(target, now.since(failure.since))));
+      out.accept(new EmitEvent(new Event.ReachableAgain(target, now.since(failure.since))));
     }
   }
 
@@ -137,8 +137,8 @@ final class ReachabilityTracker {
     if (isReportDue && !(unresolvedNames.isEmpty() && bootstrapTargets.isEmpty())) {
       isolationReportedAt = now;
       out.accept(
-          new Announce(
-              new Event.Alone(
+          new EmitEvent(
+              new Event.Isolated(
                   since,
                   Stream.concat(unresolvedNames.stream(), bootstrapTargets.stream())
                       .limit(LISTED_ATTEMPTS_MAX)
@@ -147,23 +147,23 @@ final class ReachabilityTracker {
     }
   }
 
-  private Event.Attempt attempt(String target) {
+  private Event.ConnectionAttempt attempt(String target) {
     Failure failure = failures.get(target);
-    return new Event.Attempt(
+    return new Event.ConnectionAttempt(
         target, connected.contains(target), failure == null ? null : failure.reason);
   }
 
   /// Returns the expected targets that are currently unreachable, longest outage first.
   ///
   /// @param isExpected see [#onConnectionFailed]
-  List<Unreached> unreachableTargets(Predicate<NodeAddress> isExpected, Moment now) {
-    var view = new ArrayList<Unreached>();
+  List<UnreachableTarget> unreachableTargets(Predicate<NodeAddress> isExpected, Moment now) {
+    var view = new ArrayList<UnreachableTarget>();
     failures.forEach(
         (target, failure) -> {
           if (failure.address == null
               || bootstrapTargets.contains(target)
               || isExpected.test(failure.address)) {
-            view.add(new Unreached(target, failure.reason, now.since(failure.since)));
+            view.add(new UnreachableTarget(target, failure.reason, now.since(failure.since)));
           }
         });
     return view;
@@ -196,6 +196,6 @@ final class ReachabilityTracker {
       String target, Failure failure, Moment now, Consumer<? super Effect> out) {
     failure.reportedAt = now;
     out.accept(
-        new Announce(new Event.Unreachable(target, now.since(failure.since), failure.reason)));
+        new EmitEvent(new Event.Unreachable(target, now.since(failure.since), failure.reason)));
   }
 }

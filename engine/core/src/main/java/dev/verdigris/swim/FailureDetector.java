@@ -137,7 +137,7 @@ final class FailureDetector {
       return;
     }
     counters.verdicts++;
-    updater.apply(member.toDownUpdate(), false, DownReason.SILENT, now, out);
+    updater.apply(member.toDownUpdate(), false, DownReason.UNRESPONSIVE, now, out);
     sender.send(member, new SwimBody.YouAreDown(), out);
   }
 
@@ -169,7 +169,7 @@ final class FailureDetector {
             pinged.incarnation(),
             Liveness.SUSPECT,
             List.of(self.identity().actor()));
-    updater.apply(suspicion, false, DownReason.SILENT, now, out);
+    updater.apply(suspicion, false, DownReason.UNRESPONSIVE, now, out);
     if (Member.isSameSuspicion(member.state(), suspicion) && member.accuse(now)) {
       counters.accusations++;
       suspicionTimer.schedule(member, now, out);

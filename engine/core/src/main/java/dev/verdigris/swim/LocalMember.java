@@ -2,7 +2,7 @@ package dev.verdigris.swim;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
@@ -42,7 +42,7 @@ final class LocalMember {
   LocalMember(Identity identity, HybridClock clock) {
     this.identity = identity;
     this.clock = clock;
-    this.latestGeneration = identity.birth();
+    this.latestGeneration = identity.generation();
   }
 
   Identity identity() {
@@ -82,7 +82,7 @@ final class LocalMember {
   /// Returns whether this node's generation was created while its clock was far ahead, so that
   /// peers with correct clocks ignore it.
   boolean hasFutureGeneration() {
-    return !clock.isUnset() && !isPlausibleGeneration(identity.birth());
+    return !clock.isUnset() && !isPlausibleGeneration(identity.generation());
   }
 
   /// Returns a rejection that carries the local wall time.
@@ -98,7 +98,7 @@ final class LocalMember {
     return renewedAt != null
         && update.liveness().isActive()
         && !update.member().address().equals(identity.address())
-        && update.member().birth().isAfter(latestGeneration);
+        && update.member().generation().isAfter(latestGeneration);
   }
 
   void observeGeneration(Timestamp generation) {
@@ -106,7 +106,7 @@ final class LocalMember {
   }
 
   boolean isSuperseded() {
-    return latestGeneration.isAfter(identity.birth());
+    return latestGeneration.isAfter(identity.generation());
   }
 
   boolean wasRenewedWithin(Duration pause, Moment now) {
@@ -130,14 +130,14 @@ final class LocalMember {
     identity = before.withGeneration(latestGeneration, cluster);
     incarnation = 0;
     renewedAt = now;
-    InvariantViolation.check(
-        identity.supersedes(before) || !isPlausibleGeneration(before.birth()),
+    InvariantViolationError.check(
+        identity.supersedes(before) || !isPlausibleGeneration(before.generation()),
         "a new generation must supersede the previous one");
   }
 
   /// Raises the incarnation above the suspected one.
   void refute(long suspected) {
-    InvariantViolation.check(
+    InvariantViolationError.check(
         suspected >= incarnation && suspected < INCARNATION_MAX,
         "a refutation must raise the incarnation and keep it in range");
     incarnation = suspected + 1;

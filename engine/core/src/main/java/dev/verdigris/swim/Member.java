@@ -1,7 +1,7 @@
 package dev.verdigris.swim;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
@@ -144,7 +144,7 @@ final class Member {
 
   void transitionTo(MemberUpdate update) {
     boolean sameGeneration = update.member().equals(state.member());
-    InvariantViolation.check(
+    InvariantViolationError.check(
         sameGeneration
             ? update.incarnation() >= state.incarnation()
             : update.member().supersedes(state.member()),

@@ -62,18 +62,18 @@ record MemberChange(Member member, @Nullable MemberUpdate before, @Nullable Acto
       }
     }
     if (isUp()) {
-      out.accept(new Effect.Announce(new Event.MemberUp(member.identity())));
+      out.accept(new Effect.EmitEvent(new Event.MemberUp(member.identity())));
     }
     switch (member.liveness()) {
       case ALIVE -> {}
       case SUSPECT ->
           out.accept(
-              new Effect.Announce(
+              new Effect.EmitEvent(
                   new Event.MemberSuspected(member.identity(), member.state().accusers())));
       case DOWN -> {
         out.accept(new StartTimer(new TimerKey.RemoveMember(actor), removeDownAfter));
         if (isDown()) {
-          out.accept(new Effect.Announce(new Event.MemberDown(member.identity(), reason)));
+          out.accept(new Effect.EmitEvent(new Event.MemberDown(member.identity(), reason)));
         }
       }
     }

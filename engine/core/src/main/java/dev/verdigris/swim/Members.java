@@ -1,7 +1,7 @@
 package dev.verdigris.swim;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
@@ -69,7 +69,7 @@ final class Members {
     return !update.member().actor().isNil()
         && update.incarnation() >= 0
         && update.incarnation() <= LocalMember.INCARNATION_MAX
-        && update.member().birth().compareTo(GENERATION_END) < 0;
+        && update.member().generation().compareTo(GENERATION_END) < 0;
   }
 
   /// Applies an update.
@@ -77,7 +77,7 @@ final class Members {
   /// @param direct whether the update comes from the member itself
   /// @return null if the update changed nothing or the member list is full
   @Nullable MemberChange apply(MemberUpdate update, boolean direct) {
-    InvariantViolation.check(
+    InvariantViolationError.check(
         !update.member().actor().equals(self), "the member list must not contain the local node");
     Member member = byActor.get(update.member().actor());
     if (member == null) {

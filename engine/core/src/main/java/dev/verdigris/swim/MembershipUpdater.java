@@ -6,7 +6,7 @@ import dev.verdigris.protocol.Event.DownReason;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -48,14 +48,14 @@ final class MembershipUpdater {
 
   /// Restores a member from an earlier run. A member that was active counts as alive until a probe
   /// fails.
-  void restore(RememberedMember persisted, Consumer<? super Effect> out) {
+  void restore(PersistedMember persisted, Consumer<? super Effect> out) {
     MemberUpdate update = persisted.update();
     if (!Members.isPlausible(update)) {
       return;
     }
     if (self.hasActorId(update.member().actor())) {
-      if (self.isPlausibleGeneration(update.member().birth())) {
-        self.observeGeneration(update.member().birth());
+      if (self.isPlausibleGeneration(update.member().generation())) {
+        self.observeGeneration(update.member().generation());
       }
       return;
     }
@@ -134,7 +134,7 @@ final class MembershipUpdater {
     Member member = members.find(incoming.actor());
     if (member == null
         || !member.identity().supersedes(incoming)
-        || self.isPlausibleGeneration(member.identity().birth())) {
+        || self.isPlausibleGeneration(member.identity().generation())) {
       return;
     }
     markDownWithoutGossip(member, DownReason.REPORTED, out);

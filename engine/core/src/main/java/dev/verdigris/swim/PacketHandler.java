@@ -139,7 +139,7 @@ final class PacketHandler {
   /// Returns whether the update is plausible, and counts it if not.
   private boolean checkPlausible(MemberUpdate update) {
     boolean plausible =
-        Members.isPlausible(update) && self.isPlausibleGeneration(update.member().birth());
+        Members.isPlausible(update) && self.isPlausibleGeneration(update.member().generation());
     counters.implausible += plausible ? 0 : 1;
     return plausible;
   }

@@ -37,7 +37,7 @@ public final class PacketSize {
 
   private PacketSize() {}
 
-  public static int atMost(SwimPacket packet) {
+  public static int upperBound(SwimPacket packet) {
     int size = header(packet.sender(), packet.toAddress(), packet.body());
     for (MemberUpdate update : packet.updates()) {
       size += of(update);

@@ -44,9 +44,9 @@ final class Refuter {
       return;
     }
     if (self.isDuplicateActor(update)) {
-      out.accept(new Effect.Announce(new Event.ActorShared(update.member())));
+      out.accept(new Effect.EmitEvent(new Event.DuplicateActorId(update.member())));
     }
-    self.observeGeneration(update.member().birth());
+    self.observeGeneration(update.member().generation());
     if (!self.identity().equals(update.member()) || update.liveness() == Liveness.DOWN) {
       rejoinUnlessRecentlyDone(now, out);
     } else if (update.liveness() == Liveness.SUSPECT) {
@@ -59,7 +59,7 @@ final class Refuter {
     self.renewIdentity(now);
     counters.rejoins++;
     dissemination.add(self.toUpdate(Liveness.ALIVE));
-    out.accept(new Effect.Announce(new Event.Rejoined(self.identity())));
+    out.accept(new Effect.EmitEvent(new Event.Rejoined(self.identity())));
     sender.gossipIfDue(out);
   }
 
@@ -67,7 +67,7 @@ final class Refuter {
   void rejoinIn(ClusterId cluster, Moment now, Consumer<? super Effect> out) {
     self.renewIdentityIn(cluster, now);
     counters.rejoins++;
-    out.accept(new Effect.Announce(new Event.Rejoined(self.identity())));
+    out.accept(new Effect.EmitEvent(new Event.Rejoined(self.identity())));
   }
 
   private void refute(long suspectedIncarnation, Moment now, Consumer<? super Effect> out) {
@@ -80,7 +80,7 @@ final class Refuter {
       counters.refutations++;
       health.worsen(1);
       dissemination.add(self.toUpdate(Liveness.ALIVE));
-      out.accept(new Effect.Announce(new Event.SuspicionRefuted(self.incarnation())));
+      out.accept(new Effect.EmitEvent(new Event.SuspicionRefuted(self.incarnation())));
     }
   }
 

@@ -31,7 +31,7 @@ final class SkewedPeers {
   /// @param hasLeft whether this node has left the cluster and so sends no notification
   void reject(SwimPacket packet, boolean hasLeft, Moment now, Consumer<? super Effect> out) {
     Identity sender = packet.sender();
-    if (self.isPlausibleGeneration(sender.birth()) || sender.actor().isNil()) {
+    if (self.isPlausibleGeneration(sender.generation()) || sender.actor().isNil()) {
       return;
     }
     if (!hasLeft && !(packet.body() instanceof SwimBody.TooFarAhead)) {
@@ -42,7 +42,7 @@ final class SkewedPeers {
     }
     if (reportedAt == null || now.since(reportedAt).compareTo(REPORT_PERIOD) >= 0) {
       reportedAt = now;
-      out.accept(new Effect.Announce(new Event.ClockDrift(sender.actor(), sender.birth())));
+      out.accept(new Effect.EmitEvent(new Event.ClockDrift(sender.actor(), sender.generation())));
     }
   }
 }

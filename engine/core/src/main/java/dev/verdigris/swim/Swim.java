@@ -2,7 +2,7 @@ package dev.verdigris.swim;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -13,7 +13,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -64,7 +64,7 @@ public final class Swim {
   /// @param identity a new identity whose generation is, by the clock, later than any earlier one
   /// @param clock supplies new generations; it is never advanced by generations that peers report
   public Swim(SwimConfig config, Identity identity, HybridClock clock, RandomGenerator random) {
-    InvariantViolation.check(!identity.actor().isNil(), "a node's actor ID must not be nil");
+    InvariantViolationError.check(!identity.actor().isNil(), "a node's actor ID must not be nil");
     this.config = config;
     this.random = random;
     self = new LocalMember(identity, clock);
@@ -105,8 +105,8 @@ public final class Swim {
 
   /// Restores the members of an earlier run, announces this node to some of them and starts the
   /// timers. Members that were active count as alive until a probe fails.
-  public void start(List<RememberedMember> persisted, Moment now, Consumer<? super Effect> out) {
-    for (RememberedMember member : persisted) {
+  public void start(List<PersistedMember> persisted, Moment now, Consumer<? super Effect> out) {
+    for (PersistedMember member : persisted) {
       updater.restore(member, out);
     }
     if (self.isSuperseded() || self.hasFutureGeneration()) {
@@ -211,7 +211,7 @@ public final class Swim {
             new TimerKey.GossipNext())) {
       out.accept(new StopTimer(key));
     }
-    out.accept(new Effect.Announce(new Event.Left()));
+    out.accept(new Effect.EmitEvent(new Event.LeftCluster()));
   }
 
   public Identity self() {
@@ -241,7 +241,7 @@ public final class Swim {
     Member member = members.find(actor);
     return member != null
         && member.liveness() == Liveness.ALIVE
-        && !member.identity().birth().isAfter(since);
+        && !member.identity().generation().isAfter(since);
   }
 
   /// Returns whether a node should be running at an address, which is true unless all members at
@@ -274,9 +274,9 @@ public final class Swim {
   }
 
   /// Returns the member list to persist and pass to [#start] after a restart.
-  public List<RememberedMember> membersToPersist() {
+  public List<PersistedMember> membersToPersist() {
     return members.all().stream()
-        .map(member -> new RememberedMember(member.state(), member.rtt().min()))
+        .map(member -> new PersistedMember(member.state(), member.rtt().min()))
         .toList();
   }
 

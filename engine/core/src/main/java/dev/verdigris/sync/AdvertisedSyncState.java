@@ -3,7 +3,7 @@ package dev.verdigris.sync;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
 import java.util.List;
@@ -45,8 +45,8 @@ final class AdvertisedSyncState {
   static SyncState of(
       SyncState stored, ActorId self, int actorsMax, int partialsMax, int rangesMax) {
     var builder = new AdvertisedSyncState(actorsMax, partialsMax, rangesMax);
-    stored.books().tailMap(self).forEach(builder::add);
-    stored.books().headMap(self).forEach(builder::add);
+    stored.actors().tailMap(self).forEach(builder::add);
+    stored.actors().headMap(self).forEach(builder::add);
     return new SyncState(builder.advertised);
   }
 
@@ -61,8 +61,8 @@ final class AdvertisedSyncState {
     actorsLeft--;
     partialsLeft -= actorVersions.partials().size();
     rangesLeft -= actorVersions.gaps().rangeCount();
-    for (Partial partial : actorVersions.partials().values()) {
-      rangesLeft -= partial.held().rangeCount();
+    for (PartialVersion partial : actorVersions.partials().values()) {
+      rangesLeft -= partial.received().rangeCount();
     }
     advertised.put(actor, actorVersions);
   }
@@ -75,9 +75,9 @@ final class AdvertisedSyncState {
         gaps.size() > rangesLeft ? gaps.get(rangesLeft).first() - 1 : actorVersions.head().value();
     int partialsFree = partialsLeft;
     int rangesFree = Math.max(0, rangesLeft - gaps.size());
-    for (Map.Entry<DbVersion, Partial> entry : actorVersions.partials().entrySet()) {
+    for (Map.Entry<DbVersion, PartialVersion> entry : actorVersions.partials().entrySet()) {
       partialsFree--;
-      rangesFree -= entry.getValue().held().rangeCount();
+      rangesFree -= entry.getValue().received().rangeCount();
       if (partialsFree < 0 || rangesFree < 0) {
         return Math.min(head, entry.getKey().value() - 1);
       }

@@ -77,7 +77,7 @@ public final class LagTracker {
   /// Records the versions in a peer's state.
   public void onPeerState(SyncState remote, Moment now) {
     remote
-        .books()
+        .actors()
         .forEach((actor, actorVersions) -> onVersionReported(actor, actorVersions.head(), now));
   }
 

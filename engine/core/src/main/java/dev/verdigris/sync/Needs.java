@@ -3,7 +3,7 @@ package dev.verdigris.sync;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
@@ -24,10 +24,10 @@ public final class Needs {
   /// for the whole cluster. Versions of `self` are never requested, except through [#evidenceFor].
   public static List<Need> between(SyncState local, SyncState remote, ActorId self) {
     var needs = new ArrayList<Need>();
-    for (Map.Entry<ActorId, ActorVersions> entry : remote.books().entrySet()) {
+    for (Map.Entry<ActorId, ActorVersions> entry : remote.actors().entrySet()) {
       if (!entry.getKey().equals(self)) {
         ActorVersions localVersions =
-            local.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
+            local.actors().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
         addWholeVersions(entry.getKey(), localVersions, entry.getValue(), needs);
         addPartialVersions(entry.getKey(), localVersions, entry.getValue(), needs);
       }
@@ -38,13 +38,13 @@ public final class Needs {
   /// Returns the smallest request that reveals what a peer has stored under a version that it
   /// claims.
   static Need evidenceFor(ActorId actor, DbVersion version, ActorVersions remote) {
-    Partial partial = remote.partials().get(version);
-    return new Need.Part(actor, version, partial == null ? RangeSet.of(0, 0) : partial.held());
+    PartialVersion partial = remote.partials().get(version);
+    return new Need.Part(actor, version, partial == null ? RangeSet.of(0, 0) : partial.received());
   }
 
   private static void addWholeVersions(
       ActorId actor, ActorVersions local, ActorVersions remote, List<Need> needs) {
-    RangeSet missing = remote.held().minus(local.held()).minus(local.partialVersions());
+    RangeSet missing = remote.completeVersions().minus(local.completeVersions()).minus(local.partialVersions());
     for (RangeSet.Range range : missing.ranges()) {
       needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
     }
@@ -56,7 +56,7 @@ public final class Needs {
         .partials()
         .forEach(
             (version, partial) -> {
-              if (remote.holds(version)) {
+              if (remote.contains(version)) {
                 needs.add(new Need.Part(actor, version, partial.missing()));
               }
             });
@@ -64,10 +64,10 @@ public final class Needs {
         .partials()
         .forEach(
             (version, partial) -> {
-              if (!local.holds(version)) {
-                Partial known = local.partials().get(version);
+              if (!local.contains(version)) {
+                PartialVersion known = local.partials().get(version);
                 RangeSet useful =
-                    known == null ? partial.held() : partial.held().intersect(known.missing());
+                    known == null ? partial.received() : partial.received().intersect(known.missing());
                 if (!useful.isEmpty()) {
                   needs.add(new Need.Part(actor, version, useful));
                 }
@@ -106,14 +106,14 @@ public final class Needs {
   static List<Need> clip(Need need, ActorVersions stored) {
     return switch (need) {
       case Need.Whole(var actor, var versions) ->
-          RangeSet.of(versions).intersect(stored.held()).ranges().stream()
+          RangeSet.of(versions).intersect(stored.completeVersions()).ranges().stream()
               .<Need>map(
                   range -> new Need.Whole(actor, VersionRange.of(range.first(), range.last())))
               .toList();
       case Need.Part(var actor, var version, var seqs) -> {
-        Partial partial = stored.partials().get(version);
-        RangeSet served = partial == null ? seqs : seqs.intersect(partial.held());
-        boolean has = partial != null || version.value() > 0 && stored.holds(version);
+        PartialVersion partial = stored.partials().get(version);
+        RangeSet served = partial == null ? seqs : seqs.intersect(partial.received());
+        boolean has = partial != null || version.value() > 0 && stored.contains(version);
         yield has && !served.isEmpty() ? List.of(new Need.Part(actor, version, served)) : List.of();
       }
     };

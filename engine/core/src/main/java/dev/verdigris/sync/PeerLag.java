@@ -27,7 +27,7 @@ public final class PeerLag {
   /// @param versions the number of versions that were complete on this node but not on the peer
   /// @param age how long the peer has been continuously behind; zero if it was not behind
   /// @param reportAge the time since the peer sent its state
-  public record Behind(long versions, Duration age, Duration told) {}
+  public record Behind(long versions, Duration age, Duration reportAge) {}
 
   public PeerLag(CachedSyncState localState) {
     this.localState = localState;
@@ -36,8 +36,8 @@ public final class PeerLag {
   /// Records a peer's state that differs from the local one.
   public void onPeerState(ActorId peer, SyncState remote, Moment now) {
     long versions = 0;
-    for (Map.Entry<ActorId, ActorVersions> local : localState.state().books().entrySet()) {
-      ActorVersions peerVersions = remote.books().getOrDefault(local.getKey(), ActorVersions.EMPTY);
+    for (Map.Entry<ActorId, ActorVersions> local : localState.state().actors().entrySet()) {
+      ActorVersions peerVersions = remote.actors().getOrDefault(local.getKey(), ActorVersions.EMPTY);
       versions += missing(local.getValue(), peerVersions);
     }
     record(peer, versions, now);
@@ -47,7 +47,7 @@ public final class PeerLag {
     if (local.isComplete() && remote.isComplete()) {
       return Math.max(0, local.head().value() - remote.head().value());
     }
-    RangeSet missing = local.held().minus(remote.held());
+    RangeSet missing = local.completeVersions().minus(remote.completeVersions());
     return missing.count();
   }
 

@@ -107,7 +107,7 @@ public final class SyncClient {
       RandomGenerator random) {
     this.config = config;
     this.self = self.actor();
-    this.startTime = self.birth();
+    this.startTime = self.generation();
     this.cluster = self.cluster();
     this.headAtStart = localState.get(self.actor()).head();
     this.localState = localState;
@@ -236,7 +236,7 @@ public final class SyncClient {
     peerSelector.recordAttempt(peer.actor(), now);
     Timestamp startedAt = clock.now();
     sessions.put(id, new ClientSession(peer.actor(), progress, startedAt, now));
-    out.accept(new Effect.Announce(new Event.SyncStarted(id, peer.actor())));
+    out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
     out.accept(
         new Effect.OpenSync(
             id,
@@ -259,7 +259,7 @@ public final class SyncClient {
     }
     session.lastActivityAt = now;
     switch (message) {
-      case SyncMessage.Holds(var watermarks) when !session.hasState ->
+      case SyncMessage.Watermarks(var watermarks) when !session.hasState ->
           session.peerWatermarks = watermarks;
       case SyncMessage.State state when !session.hasState ->
           planRequests(id, session, state, now, out);
@@ -279,7 +279,7 @@ public final class SyncClient {
         sendNextRequests(id, session, out);
       }
       case SyncMessage.State _,
-          SyncMessage.Holds _,
+          SyncMessage.Watermarks _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.RequestDone _,
@@ -326,7 +326,7 @@ public final class SyncClient {
     ClientSession session = sessions.get(id);
     if (session != null) {
       session.lastActivityAt = now;
-      out.accept(new Effect.GrantSync(id, bytes));
+      out.accept(new Effect.GrantSyncCredit(id, bytes));
     }
   }
 
@@ -342,7 +342,7 @@ public final class SyncClient {
       close(id, SyncEnd.REJECTED, out);
       return;
     }
-    ActorVersions peerViewOfSelf = remote.books().getOrDefault(self, ActorVersions.EMPTY);
+    ActorVersions peerViewOfSelf = remote.actors().getOrDefault(self, ActorVersions.EMPTY);
     checkForLostHistory(id, session, peerViewOfSelf, out);
     List<Need> needs = Needs.between(localState.state(), remote, self);
     switch (stability.evaluatePeer(
@@ -366,10 +366,10 @@ public final class SyncClient {
       case REJECT -> {}
       case STALE ->
           out.accept(
-              new Effect.Announce(
-                  new Event.LeftBehind(
+              new Effect.EmitEvent(
+                  new Event.NodeStale(
                       session.peer,
-                      localState.get(self).held().minus(peerViewOfSelf.held()).count(),
+                      localState.get(self).completeVersions().minus(peerViewOfSelf.completeVersions()).count(),
                       session.peerWatermarks.gcWatermark())));
     }
     sendNextRequests(id, session, out);
@@ -384,8 +384,8 @@ public final class SyncClient {
             case Need.Part _ -> 1;
           };
     }
-    for (Map.Entry<ActorId, ActorVersions> entry : localState.state().books().entrySet()) {
-      balance -= entry.getKey().equals(self) ? 0 : entry.getValue().held().count();
+    for (Map.Entry<ActorId, ActorVersions> entry : localState.state().actors().entrySet()) {
+      balance -= entry.getKey().equals(self) ? 0 : entry.getValue().completeVersions().count();
     }
     return balance >= 0;
   }
@@ -400,7 +400,7 @@ public final class SyncClient {
         close(other, SyncEnd.REJECTED, out);
       }
     }
-    out.accept(new Effect.TakeSnapshot(id, bytes));
+    out.accept(new Effect.ReceiveSnapshot(id, bytes));
   }
 
   private boolean isReceivingSnapshot() {
@@ -421,7 +421,7 @@ public final class SyncClient {
     boolean isLater = last.isAfter(localState.get(self).head());
     boolean isFirstSync = !peerSelector.completedAt().containsKey(session.peer);
     if (last.isAfter(lostVersionReported)
-        && (isLater || isFirstSync && peerViewOfSelf.holds(first))) {
+        && (isLater || isFirstSync && peerViewOfSelf.contains(first))) {
       Need evidence = Needs.evidenceFor(self, isLater ? last : first, peerViewOfSelf);
       session.requested.add(evidence);
       // Requested from every peer, even if another request for it is in flight.
@@ -455,7 +455,7 @@ public final class SyncClient {
           case Changeset.Cleared(_, var versions) -> versions.last();
         };
     out.accept(
-        new Effect.Announce(
+        new Effect.EmitEvent(
             new Event.HistoryLost(peer, lostVersionReported, localState.get(self).head())));
   }
 
@@ -583,7 +583,7 @@ public final class SyncClient {
       peerSelector.recordCompletion(session.peer, clock.now());
     }
     out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
-    out.accept(new Effect.Announce(new Event.SyncEnded(id, session.peer, end, session.changesets)));
+    out.accept(new Effect.EmitEvent(new Event.SyncEnded(id, session.peer, end, session.changesets)));
   }
 
   /// Returns when a sync with each current peer last completed.

@@ -112,7 +112,7 @@ public final class SyncServer {
     var session = new Session(first.from(), now);
     session.offersSnapshot = snapshotBytes > 0;
     sessions.put(id, session);
-    out.accept(new Effect.Announce(new Event.SyncStarted(id, first.from())));
+    out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, first.from())));
     SyncState advertised = AdvertisedSyncState.of(localState.state(), self);
     // A client that gets a truncated state must not conclude that it has caught up.
     if (advertised.equals(localState.state())) {
@@ -126,7 +126,7 @@ public final class SyncServer {
   private void sendWatermarks(SyncId id, Consumer<? super Effect> out) {
     GcWatermarks watermarks = stability.watermarks();
     if (!watermarks.equals(GcWatermarks.NONE)) {
-      out.accept(new Effect.SendSync(id, new SyncMessage.Holds(watermarks)));
+      out.accept(new Effect.SendSync(id, new SyncMessage.Watermarks(watermarks)));
     }
   }
 
@@ -168,7 +168,7 @@ public final class SyncServer {
       }
       case SyncMessage.Start _,
           SyncMessage.State _,
-          SyncMessage.Holds _,
+          SyncMessage.Watermarks _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.Changes _,
@@ -206,18 +206,18 @@ public final class SyncServer {
       } else {
         session.serving = true;
         session.lastActivityAt = now;
-        out.accept(new Effect.Serve(id, servable));
+        out.accept(new Effect.ServeChanges(id, servable));
       }
     }
     if (!session.serving && session.snapshotRequested) {
       session.snapshotRequested = false;
       session.serving = true;
       session.isSendingSnapshot = true;
-      out.accept(new Effect.GiveSnapshot(id));
+      out.accept(new Effect.SendSnapshot(id));
     }
   }
 
-  /// Handles the completion of the session's last [Effect.Serve] or [Effect.GiveSnapshot].
+  /// Handles the completion of the session's last [Effect.ServeChanges] or [Effect.SendSnapshot].
   public void onServed(SyncId id, Moment now, Consumer<? super Effect> out) {
     Session session = sessions.get(id);
     if (session != null) {
@@ -273,7 +273,7 @@ public final class SyncServer {
     Session session = sessions.remove(id);
     if (session != null) {
       out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
-      out.accept(new Effect.Announce(new Event.SyncEnded(id, session.peer, end, 0)));
+      out.accept(new Effect.EmitEvent(new Event.SyncEnded(id, session.peer, end, 0)));
     }
   }
 

@@ -15,7 +15,7 @@ public record SyncStats(
     long clientSessions,
     long changesetsReceived,
     long served,
-    long turnedAway,
+    long rejected,
     long malformed,
     int clientOpen,
     int serverOpen) {}

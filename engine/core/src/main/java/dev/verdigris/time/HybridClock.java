@@ -66,7 +66,7 @@ public final class HybridClock {
   /// else moves the clock backwards.
   ///
   /// @return null if the hybrid time is within the limit or the physical clock is not set
-  public @Nullable SetBack followBack() {
+  public @Nullable SetBack resetIfFarAhead() {
     long physical = physical();
     long before = last.getAndUpdate(hybrid -> isFarAhead(hybrid, physical) ? physical : hybrid);
     return isFarAhead(before, physical)

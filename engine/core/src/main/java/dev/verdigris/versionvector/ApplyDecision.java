@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
 /// version.
 public sealed interface ApplyDecision {
   /// The changeset contains nothing new, so there is nothing to store or record.
-  record AlreadyHeld() implements ApplyDecision {}
+  record AlreadyStored() implements ApplyDecision {}
 
   /// A decision that requires a write.
   ///
@@ -36,18 +36,18 @@ public sealed interface ApplyDecision {
   ///
   /// @param supersedesBuffered whether buffered chunks of the version exist and must be discarded
   record Merge(
-      Changeset.Full whole, boolean supersedesBuffered, ActorVersions before, ActorVersions after)
+      Changeset.Full changeset, boolean supersedesBuffered, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override
     public ActorId actor() {
-      return whole.actor();
+      return changeset.actor();
     }
   }
 
   /// Buffer the chunk, because other chunks are still missing.
   ///
   /// @param progress the state of the version including this chunk
-  record Buffer(Changeset.Full chunk, Partial progress, ActorVersions before, ActorVersions after)
+  record Buffer(Changeset.Full chunk, PartialVersion progress, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override
     public ActorId actor() {
@@ -57,11 +57,11 @@ public sealed interface ApplyDecision {
 
   /// The chunk completes its version. Merge it with the version's buffered chunks in sequence
   /// order, then delete those chunks from the buffer.
-  record Complete(Changeset.Full lastPiece, ActorVersions before, ActorVersions after)
+  record Complete(Changeset.Full lastChunk, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override
     public ActorId actor() {
-      return lastPiece.actor();
+      return lastChunk.actor();
     }
   }
 

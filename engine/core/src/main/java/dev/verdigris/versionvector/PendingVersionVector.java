@@ -4,8 +4,8 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -39,20 +39,20 @@ public final class PendingVersionVector {
   }
 
   /// Decides what the store must do with the changeset, without recording anything.
-  public ApplyDecision place(Changeset changeset) {
+  public ApplyDecision decide(Changeset changeset) {
     ActorVersions before = get(changeset.actor());
-    if (before.holds(changeset)) {
-      return new ApplyDecision.AlreadyHeld();
+    if (before.contains(changeset)) {
+      return new ApplyDecision.AlreadyStored();
     }
     return switch (changeset) {
-      case Changeset.Full full -> place(full, before);
-      case Changeset.Cleared cleared -> place(cleared, before);
+      case Changeset.Full full -> decide(full, before);
+      case Changeset.Cleared cleared -> decide(cleared, before);
     };
   }
 
-  private static ApplyDecision place(Changeset.Full chunk, ActorVersions before) {
+  private static ApplyDecision decide(Changeset.Full chunk, ActorVersions before) {
     DbVersion version = chunk.version();
-    Partial known = before.partials().get(version);
+    PartialVersion known = before.partials().get(version);
     RangeSet received = RangeSet.of(chunk.seqs());
     Seq last = chunk.lastSeq();
     if (known != null) {
@@ -60,12 +60,12 @@ public final class PendingVersionVector {
       // the
       // end of the transaction reports a lower one. No rows survive above the lowest.
       last = last.isAfter(known.lastSeq()) ? known.lastSeq() : last;
-      received = known.held().plus(received).intersect(RangeSet.of(SeqRange.upTo(last)));
+      received = known.received().plus(received).intersect(RangeSet.of(SeqRange.upTo(last)));
     }
     if (!received.containsAll(0, last.value())) {
-      var progress = new Partial(received, last);
+      var progress = new PartialVersion(received, last);
       return progress.equals(known)
-          ? new ApplyDecision.AlreadyHeld()
+          ? new ApplyDecision.AlreadyStored()
           : new ApplyDecision.Buffer(
               chunk, progress, before, Transitions.withPartialVersion(before, version, progress));
     }
@@ -75,8 +75,8 @@ public final class PendingVersionVector {
         : new ApplyDecision.Complete(chunk, before, after);
   }
 
-  private static ApplyDecision place(Changeset.Cleared cleared, ActorVersions before) {
-    RangeSet versions = RangeSet.of(cleared.versions()).minus(before.held());
+  private static ApplyDecision decide(Changeset.Cleared cleared, ActorVersions before) {
+    RangeSet versions = RangeSet.of(cleared.versions()).minus(before.completeVersions());
     var buffered =
         new TreeSet<DbVersion>(
             before
@@ -93,9 +93,9 @@ public final class PendingVersionVector {
 
   /// Records that a decision was carried out in the current transaction.
   ///
-  /// @throws InvariantViolation if the actor's versions have changed since the decision was made
-  public void stored(ApplyDecision.ToStore decision) {
-    InvariantViolation.check(
+  /// @throws InvariantViolationError if the actor's versions have changed since the decision was made
+  public void recordStored(ApplyDecision.ToStore decision) {
+    InvariantViolationError.check(
         get(decision.actor()).equals(decision.before()),
         "the version vector must not change between an apply decision and its recording");
     changed.put(decision.actor(), decision.after());
@@ -103,10 +103,10 @@ public final class PendingVersionVector {
 
   /// Records a local version whose rows are in the current transaction.
   ///
-  /// @throws InvariantViolation if the version does not directly follow the local head
-  public void ownStored(ActorId self, DbVersion version) {
+  /// @throws InvariantViolationError if the version does not directly follow the local head
+  public void recordLocalCommit(ActorId self, DbVersion version) {
     ActorVersions before = get(self);
-    InvariantViolation.check(
+    InvariantViolationError.check(
         version.equals(before.head().next()), "local versions must be consecutive");
     changed.put(self, Transitions.withCompleteVersion(before, version));
   }

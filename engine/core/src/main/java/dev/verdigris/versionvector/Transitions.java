@@ -2,7 +2,7 @@ package dev.verdigris.versionvector;
 
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import java.util.TreeMap;
 
@@ -33,7 +33,7 @@ final class Transitions {
 
   /// Records the progress of a partially received version.
   static ActorVersions withPartialVersion(
-      ActorVersions before, DbVersion version, Partial progress) {
+      ActorVersions before, DbVersion version, PartialVersion progress) {
     var partials = new TreeMap<>(before.partials());
     partials.put(version, progress);
     RangeSet gaps =

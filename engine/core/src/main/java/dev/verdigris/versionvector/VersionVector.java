@@ -2,7 +2,7 @@ package dev.verdigris.versionvector;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,16 +35,16 @@ public final class VersionVector {
 
   /// Starts recording a transaction. Of the pending vectors started from the same state, at most
   /// one can be published; the others must be discarded.
-  public PendingVersionVector draft() {
+  public PendingVersionVector beginTransaction() {
     return new PendingVersionVector(this, generation);
   }
 
   /// Applies a pending vector whose transaction is durable.
   ///
   /// @return an immutable map of the changed actors' new versions
-  /// @throws InvariantViolation if another pending vector was published since this one was started
+  /// @throws InvariantViolationError if another pending vector was published since this one was started
   public SortedMap<ActorId, ActorVersions> publish(PendingVersionVector durable) {
-    InvariantViolation.check(
+    InvariantViolationError.check(
         durable.generation() == generation,
         "pending version vectors must be published in transaction order");
     generation++;

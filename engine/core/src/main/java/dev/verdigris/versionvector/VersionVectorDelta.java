@@ -3,7 +3,7 @@ package dev.verdigris.versionvector;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,13 +24,13 @@ import java.util.TreeSet;
 public record VersionVectorDelta(
     ActorId actor,
     DbVersion head,
-    List<RangeSet.Range> gapsGone,
-    List<RangeSet.Range> gapsNew,
-    NavigableMap<DbVersion, Partial> updatedPartials,
+    List<RangeSet.Range> removedGaps,
+    List<RangeSet.Range> addedGaps,
+    NavigableMap<DbVersion, PartialVersion> updatedPartials,
     SortedSet<DbVersion> removedPartials) {
   public VersionVectorDelta {
-    gapsGone = List.copyOf(gapsGone);
-    gapsNew = List.copyOf(gapsNew);
+    removedGaps = List.copyOf(removedGaps);
+    addedGaps = List.copyOf(addedGaps);
     updatedPartials =
         updatedPartials.isEmpty()
             ? Collections.emptyNavigableMap()

@@ -2,7 +2,7 @@ package dev.verdigris.versionvector;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import java.util.HashMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,10 +46,10 @@ public final class VersionVectorView {
   /// Updates an actor's entry to what the writer published.
   ///
   /// @return whether more of the actor's versions are missing than before
-  /// @throws InvariantViolation if the head decreases
+  /// @throws InvariantViolationError if the head decreases
   public boolean update(ActorId actor, ActorVersions published) {
     ActorVersions before = get(actor);
-    InvariantViolation.check(
+    InvariantViolationError.check(
         !before.head().isAfter(published.head()), "an actor's head version must not decrease");
     if (published.equals(before)) {
       return false;

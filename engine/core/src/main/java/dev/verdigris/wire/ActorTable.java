@@ -1,7 +1,7 @@
 package dev.verdigris.wire;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ final class ActorTable {
   }
 
   /// @param max the most entries allowed, which is the most references that the message can contain
-  static ActorId[] read(WireReader in, int max, ActorId... known) throws MalformedMessage {
+  static ActorId[] read(WireReader in, int max, ActorId... known) throws MalformedMessageException {
     int count = in.count(max, ActorId.BYTES, "actors");
     ActorId[] actors = Arrays.copyOf(known, known.length + count);
     for (int i = known.length; i < actors.length; i++) {
@@ -56,10 +56,10 @@ final class ActorTable {
     return actors;
   }
 
-  static ActorId readReference(WireReader in, ActorId[] actors) throws MalformedMessage {
+  static ActorId readReference(WireReader in, ActorId[] actors) throws MalformedMessageException {
     long number = in.varint("actor index");
     if (number < 0 || number >= actors.length) {
-      throw new MalformedMessage("actor index", number);
+      throw new MalformedMessageException("actor index", number);
     }
     return actors[(int) number];
   }

@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
@@ -41,13 +41,13 @@ public final class ChangesetCodec {
   }
 
   /// @param stored the result of [#encode] in this or an earlier release
-  /// @throws MalformedMessage if the bytes are not a valid encoding
-  public static List<Change> decode(byte[] stored) throws MalformedMessage {
+  /// @throws MalformedMessageException if the bytes are not a valid encoding
+  public static List<Change> decode(byte[] stored) throws MalformedMessageException {
     MessageCodec.checkFrameSize(stored, WireFormat.PUSH_BYTES_MAX);
     var in = new WireReader(stored);
     int version = in.u8("stored version");
     if (version != STORED_VERSION) {
-      throw new MalformedMessage("stored version", version);
+      throw new MalformedMessageException("stored version", version);
     }
     return RowCodec.read(in, NameTable.read(in), 0);
   }
@@ -80,19 +80,19 @@ public final class ChangesetCodec {
   }
 
   static Changeset.Full readFull(WireReader in, String[] names, ActorId actor)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     DbVersion version = readVersion(in);
     long first = in.counter("first sequence number");
     long last = first + in.counter("sequence numbers");
     long lastSeq = in.counter("last sequence number");
     if (last > lastSeq) {
-      throw new MalformedMessage("end of the chunk's sequence range", last);
+      throw new MalformedMessageException("end of the chunk's sequence range", last);
     }
     var timestamp = new Timestamp(in.fixed64("timestamp"));
     List<Change> changes = RowCodec.read(in, names, first);
     for (Change change : changes) {
       if (change.seq().value() < first || change.seq().value() > last) {
-        throw new MalformedMessage("sequence number for this chunk", change.seq().value());
+        throw new MalformedMessageException("sequence number for this chunk", change.seq().value());
       }
     }
     return new Changeset.Full(
@@ -101,7 +101,7 @@ public final class ChangesetCodec {
 
   /// @return null if the changeset kind is unknown, in which case the section is skipped
   static @Nullable Changeset readSection(WireReader in, String[] names, ActorId actor)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     int kind = in.u8("changeset kind");
     int outer = in.enterSection("changeset");
     Changeset changeset =
@@ -136,19 +136,19 @@ public final class ChangesetCodec {
     out.counter(versions.last().value() - versions.first().value(), "versions");
   }
 
-  static VersionRange readVersions(WireReader in) throws MalformedMessage {
+  static VersionRange readVersions(WireReader in) throws MalformedMessageException {
     DbVersion first = readVersion(in);
     long last = first.value() + in.counter("versions");
     if (last > WireFormat.COUNTER_MAX) {
-      throw new MalformedMessage("version", last);
+      throw new MalformedMessageException("version", last);
     }
     return new VersionRange(first, new DbVersion(last));
   }
 
-  static DbVersion readVersion(WireReader in) throws MalformedMessage {
+  static DbVersion readVersion(WireReader in) throws MalformedMessageException {
     long version = in.counter("version");
     if (version < 1) {
-      throw new MalformedMessage("version", version);
+      throw new MalformedMessageException("version", version);
     }
     return new DbVersion(version);
   }

@@ -3,7 +3,7 @@ package dev.verdigris.wire;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
@@ -40,8 +40,8 @@ public final class MessageCodec {
   }
 
   /// @param frame one datagram, or one stream frame without the transport's prefix
-  /// @throws MalformedMessage if the frame is not valid in any version of the format
-  public static Decoded<Message> decode(byte[] frame) throws MalformedMessage {
+  /// @throws MalformedMessageException if the frame is not valid in any version of the format
+  public static Decoded<Message> decode(byte[] frame) throws MalformedMessageException {
     var in = new WireReader(frame);
     int kind = in.u8("kind");
     return switch (kind) {
@@ -69,9 +69,9 @@ public final class MessageCodec {
     return SwimCodec.sizeOf(packet);
   }
 
-  static void checkFrameSize(byte[] frame, int bytesMax) throws MalformedMessage {
+  static void checkFrameSize(byte[] frame, int bytesMax) throws MalformedMessageException {
     if (frame.length > bytesMax) {
-      throw new MalformedMessage("frame size", frame.length);
+      throw new MalformedMessageException("frame size", frame.length);
     }
   }
 
@@ -100,8 +100,8 @@ public final class MessageCodec {
               + ": "
               + changes);
     }
-    writeIds(rumors, actors, push.held());
-    writeIds(rumors, actors, push.wanted());
+    writeIds(rumors, actors, push.advertised());
+    writeIds(rumors, actors, push.requested());
     if (push.appliedWatermark() > 0) {
       rumors.counter(push.appliedWatermark(), "applied watermark");
     }
@@ -117,12 +117,12 @@ public final class MessageCodec {
 
   private static void writeRumor(WireWriter out, ActorTable actors, NameTable names, Rumor rumor) {
     out.u8(
-        switch (rumor.duty()) {
+        switch (rumor.instruction()) {
           case RelayInstruction.Hops _ -> RUMOR_WITH_HOPS;
           case RelayInstruction.Slice _ -> RUMOR_WITH_SLICE;
         });
     int section = out.beginSection();
-    switch (rumor.duty()) {
+    switch (rumor.instruction()) {
       case RelayInstruction.Hops(int hopsRemaining) -> out.counter(hopsRemaining, "remaining hops");
       case RelayInstruction.Slice(long first, long last, int siblings) -> {
         out.counter(first, "slice start");
@@ -146,7 +146,7 @@ public final class MessageCodec {
     }
   }
 
-  private static Push readPush(WireReader in) throws MalformedMessage {
+  private static Push readPush(WireReader in) throws MalformedMessageException {
     ActorId sender = SwimCodec.readActor(in);
     ClusterId cluster = SwimCodec.readCluster(in);
     ActorId[] actors = ActorTable.read(in, ACTORS_PER_PUSH_MAX, sender);
@@ -163,7 +163,7 @@ public final class MessageCodec {
       changes += rumor.changeset().changes().size();
       rumors.add(rumor);
       if (changes > WireFormat.CHANGES_PER_PUSH_MAX) {
-        throw new MalformedMessage("number of changes in one push", changes);
+        throw new MalformedMessageException("number of changes in one push", changes);
       }
     }
     List<RumorId> advertised = readIds(in, actors);
@@ -175,7 +175,7 @@ public final class MessageCodec {
 
   /// @return null if the rumor kind is unknown
   private static @Nullable Rumor readRumor(WireReader in, ActorId[] actors, String[] names)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     int kind = in.u8("rumor kind");
     int outer = in.enterSection("rumor");
     RelayInstruction instruction =
@@ -193,27 +193,27 @@ public final class MessageCodec {
     return rumor;
   }
 
-  private static RelayInstruction readHops(WireReader in) throws MalformedMessage {
+  private static RelayInstruction readHops(WireReader in) throws MalformedMessageException {
     long hopsRemaining = in.counter("remaining hops");
     if (hopsRemaining > Integer.MAX_VALUE) {
-      throw new MalformedMessage("remaining hops", hopsRemaining);
+      throw new MalformedMessageException("remaining hops", hopsRemaining);
     }
     return new RelayInstruction.Hops((int) hopsRemaining);
   }
 
-  private static RelayInstruction readSlice(WireReader in) throws MalformedMessage {
+  private static RelayInstruction readSlice(WireReader in) throws MalformedMessageException {
     long first = in.counter("slice start");
     long last = first + in.counter("slice length");
     long siblings = in.varint("siblings");
     if (last > RelayInstruction.Slice.POSITION_MAX
         || siblings < 0
         || siblings > RelayInstruction.Slice.SIBLINGS_MAX) {
-      throw new MalformedMessage("invalid relay slice: last=" + last + " siblings=" + siblings);
+      throw new MalformedMessageException("invalid relay slice: last=" + last + " siblings=" + siblings);
     }
     return new RelayInstruction.Slice(first, last, (int) siblings);
   }
 
-  private static List<RumorId> readIds(WireReader in, ActorId[] actors) throws MalformedMessage {
+  private static List<RumorId> readIds(WireReader in, ActorId[] actors) throws MalformedMessageException {
     int count = in.count(WireFormat.RUMOR_IDS_PER_PUSH_MAX, RUMOR_ID_BYTES_MIN, "rumor IDs");
     var ids = new ArrayList<RumorId>(count);
     for (int i = 0; i < count; i++) {
@@ -222,7 +222,7 @@ public final class MessageCodec {
       long first = in.counter("first sequence number");
       long last = first + in.counter("sequence numbers");
       if (version == 0 || last > WireFormat.COUNTER_MAX) {
-        throw new MalformedMessage("rumor ID with version", version);
+        throw new MalformedMessageException("rumor ID with version", version);
       }
       ids.add(new RumorId(actor, new DbVersion(version), SeqRange.of(first, last)));
     }

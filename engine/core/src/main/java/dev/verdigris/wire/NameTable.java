@@ -2,7 +2,7 @@ package dev.verdigris.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,14 +41,14 @@ final class NameTable {
     }
   }
 
-  static String[] read(WireReader in) throws MalformedMessage {
+  static String[] read(WireReader in) throws MalformedMessageException {
     var names = new String[in.count(WireFormat.NAMES_PER_MESSAGE_MAX, 1, "names")];
     for (int i = 0; i < names.length; i++) {
       byte[] utf8 = in.lengthAndBytes(WireFormat.NAME_BYTES_MAX, "name bytes");
       String name = new String(utf8, UTF_8);
       // SQLite would truncate the name at a NUL and so use a different table or column.
       if (name.indexOf('\0') >= 0 || !Arrays.equals(name.getBytes(UTF_8), utf8)) {
-        throw new MalformedMessage("name " + i + " is not valid UTF-8 or contains NUL");
+        throw new MalformedMessageException("name " + i + " is not valid UTF-8 or contains NUL");
       }
       names[i] = name;
     }

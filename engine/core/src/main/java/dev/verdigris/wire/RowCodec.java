@@ -1,7 +1,7 @@
 package dev.verdigris.wire;
 
 import dev.verdigris.model.Change;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
@@ -104,7 +104,7 @@ final class RowCodec {
         + ValueCodec.sizeOf(change.value());
   }
 
-  static List<Change> read(WireReader in, String[] names, long seqBase) throws MalformedMessage {
+  static List<Change> read(WireReader in, String[] names, long seqBase) throws MalformedMessageException {
     int start = in.remaining();
     int count = in.count(WireFormat.CHANGES_PER_CHANGESET_MAX, CELL_BYTES_MIN, "changes");
     var changes = new Change[count];
@@ -115,13 +115,13 @@ final class RowCodec {
       key.requireWellFormed();
       long seq = seqExpected + in.signed("sequence number");
       if (seq < 0 || seq > WireFormat.COUNTER_MAX) {
-        throw new MalformedMessage("sequence number", seq);
+        throw new MalformedMessageException("sequence number", seq);
       }
       seqExpected = seq + 1;
       long causalLength = in.counter("causal length");
       int cells = in.count(count - i, CELL_BYTES_MIN, "cells");
       if (cells == 0) {
-        throw new MalformedMessage("row without cells");
+        throw new MalformedMessageException("row without cells");
       }
       var position = new Seq(seq);
       for (int end = i + cells; i < end; i++) {
@@ -129,14 +129,14 @@ final class RowCodec {
       }
     }
     if (start - in.remaining() > WireFormat.CHANGES_BYTES_MAX) {
-      throw new MalformedMessage("size of changes", start - in.remaining());
+      throw new MalformedMessageException("size of changes", start - in.remaining());
     }
     return List.of(changes);
   }
 
   private static Change readCell(
       WireReader in, String[] names, String table, PackedKey key, long causalLength, Seq seq)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     long column = in.varint("column");
     if (column == PLAIN_SENTINEL) {
       return new Change(table, key, Change.ROW, SqlValue.NULL, causalLength, causalLength, seq);
@@ -146,9 +146,9 @@ final class RowCodec {
     return new Change(table, key, name, ValueCodec.read(in), columnVersion, causalLength, seq);
   }
 
-  private static String name(long number, String[] names) throws MalformedMessage {
+  private static String name(long number, String[] names) throws MalformedMessageException {
     if (number < 0 || number >= names.length) {
-      throw new MalformedMessage("name index", number);
+      throw new MalformedMessageException("name index", number);
     }
     return names[(int) number];
   }

@@ -2,7 +2,7 @@ package dev.verdigris.wire;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
@@ -59,7 +59,7 @@ final class SwimCodec {
     }
   }
 
-  static SwimPacket readPacket(WireReader in) throws MalformedMessage {
+  static SwimPacket readPacket(WireReader in) throws MalformedMessageException {
     Identity sender = readIdentity(in);
     long incarnation = in.counter("incarnation");
     ActorId to = readActor(in);
@@ -79,7 +79,7 @@ final class SwimCodec {
         sender, incarnation, to, toAddress, body, updates, readLocalityUpdates(in));
   }
 
-  private static List<LocalityUpdate> readLocalityUpdates(WireReader in) throws MalformedMessage {
+  private static List<LocalityUpdate> readLocalityUpdates(WireReader in) throws MalformedMessageException {
     int count =
         in.count(WireFormat.LOCALITY_UPDATES_PER_PACKET_MAX, ActorId.BYTES + 1, "locality updates");
     var localityUpdates = new ArrayList<LocalityUpdate>(count);
@@ -87,7 +87,7 @@ final class SwimCodec {
       ActorId member = readActor(in);
       int zone = readZone(in);
       if (zone == 0) {
-        throw new MalformedMessage("latency zone", zone);
+        throw new MalformedMessageException("latency zone", zone);
       }
       localityUpdates.add(new LocalityUpdate(member, zone));
     }
@@ -137,7 +137,7 @@ final class SwimCodec {
 
   /// Decodes a body of unknown kind as [SwimBody.Gossip], so that the packet's updates are still
   /// applied.
-  private static SwimBody readBody(WireReader in) throws MalformedMessage {
+  private static SwimBody readBody(WireReader in) throws MalformedMessageException {
     int kind = in.u8("body kind");
     int outer = in.enterSection("body");
     SwimBody body =
@@ -191,7 +191,7 @@ final class SwimCodec {
   }
 
   /// @return null if the liveness value is unknown, in which case the update is skipped
-  private static @Nullable MemberUpdate readUpdate(WireReader in) throws MalformedMessage {
+  private static @Nullable MemberUpdate readUpdate(WireReader in) throws MalformedMessageException {
     int outer = in.enterSection("update");
     Identity member = readIdentity(in);
     long incarnation = in.counter("incarnation");
@@ -210,21 +210,21 @@ final class SwimCodec {
         : new MemberUpdate(member, incarnation, liveness, accusers, zone);
   }
 
-  private static int readZone(WireReader in) throws MalformedMessage {
+  private static int readZone(WireReader in) throws MalformedMessageException {
     long number = in.varint("latency zone");
     if (number < 0 || number > MemberUpdate.ZONE_MAX) {
-      throw new MalformedMessage("latency zone", number);
+      throw new MalformedMessageException("latency zone", number);
     }
     return (int) number;
   }
 
-  private static List<ActorId> readAccusers(WireReader in) throws MalformedMessage {
+  private static List<ActorId> readAccusers(WireReader in) throws MalformedMessageException {
     int count = in.count(MemberUpdate.ACCUSERS_MAX, ActorId.BYTES, "accusers");
     var accusers = new ArrayList<ActorId>(count);
     for (int i = 0; i < count; i++) {
       ActorId accuser = readActor(in);
       if (accusers.contains(accuser)) {
-        throw new MalformedMessage("duplicate accuser in a membership update");
+        throw new MalformedMessageException("duplicate accuser in a membership update");
       }
       accusers.add(accuser);
     }
@@ -298,11 +298,11 @@ final class SwimCodec {
   private static void writeIdentity(WireWriter out, Identity identity) {
     writeActor(out, identity.actor());
     writeAddress(out, identity.address());
-    out.fixed64(identity.birth().ntp64());
+    out.fixed64(identity.generation().ntp64());
     out.varint(identity.cluster().packed());
   }
 
-  private static Identity readIdentity(WireReader in) throws MalformedMessage {
+  private static Identity readIdentity(WireReader in) throws MalformedMessageException {
     ActorId actor = readActor(in);
     NodeAddress address = readAddress(in);
     var generation = new Timestamp(in.fixed64("generation"));
@@ -316,15 +316,15 @@ final class SwimCodec {
     out.u16(address.port());
   }
 
-  private static NodeAddress readAddress(WireReader in) throws MalformedMessage {
+  private static NodeAddress readAddress(WireReader in) throws MalformedMessageException {
     int length = in.u8("address length");
     if (length != IPV4_BYTES && length != IPV6_BYTES) {
-      throw new MalformedMessage("address length", length);
+      throw new MalformedMessageException("address length", length);
     }
     byte[] ip = in.raw(length, "address");
     var address = NodeAddress.of(ip, in.u16("port"));
     if (address.isIpv4() != (length == IPV4_BYTES)) {
-      throw new MalformedMessage("an IPv4 address must be encoded in 4 bytes, not in mapped form");
+      throw new MalformedMessageException("an IPv4 address must be encoded in 4 bytes, not in mapped form");
     }
     return address;
   }
@@ -334,17 +334,17 @@ final class SwimCodec {
     out.fixed64(actor.low());
   }
 
-  static ActorId readActor(WireReader in) throws MalformedMessage {
+  static ActorId readActor(WireReader in) throws MalformedMessageException {
     long high = in.fixed64("actor");
     return new ActorId(high, in.fixed64("actor"));
   }
 
-  static ClusterId readCluster(WireReader in) throws MalformedMessage {
+  static ClusterId readCluster(WireReader in) throws MalformedMessageException {
     long cluster = in.varint("cluster");
     try {
       return ClusterId.ofPacked(cluster);
     } catch (IllegalArgumentException _) {
-      throw new MalformedMessage("cluster", cluster);
+      throw new MalformedMessageException("cluster", cluster);
     }
   }
 }

@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
@@ -68,7 +68,7 @@ public final class SyncCodec {
         writeChanges(out, changeset);
       }
       case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
-      case SyncMessage.Holds(
+      case SyncMessage.Watermarks(
               GcWatermarks(var appliedWatermark, var gcWatermark, var initialCausalLength)) -> {
         out.u8(WireFormat.SYNC_WATERMARKS);
         out.counter(appliedWatermark, "applied watermark");
@@ -89,8 +89,8 @@ public final class SyncCodec {
   }
 
   /// @param frame one stream frame without the transport's prefix
-  /// @throws MalformedMessage if the frame is not valid in any version of the format
-  public static Decoded<SyncMessage> decode(byte[] frame) throws MalformedMessage {
+  /// @throws MalformedMessageException if the frame is not valid in any version of the format
+  public static Decoded<SyncMessage> decode(byte[] frame) throws MalformedMessageException {
     MessageCodec.checkFrameSize(frame, WireFormat.SYNC_BYTES_MAX);
     var in = new WireReader(frame);
     int kind = in.u8("kind");
@@ -112,7 +112,7 @@ public final class SyncCodec {
             : known(new SyncMessage.Changes(changeset), in);
       }
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
-      case WireFormat.SYNC_WATERMARKS -> known(new SyncMessage.Holds(readWatermarks(in)), in);
+      case WireFormat.SYNC_WATERMARKS -> known(new SyncMessage.Watermarks(readWatermarks(in)), in);
       case WireFormat.SYNC_WANT_SNAPSHOT -> known(new SyncMessage.WantSnapshot(), in);
       case WireFormat.SYNC_SNAPSHOT_PART ->
           known(
@@ -125,12 +125,12 @@ public final class SyncCodec {
     };
   }
 
-  private static GcWatermarks readWatermarks(WireReader in) throws MalformedMessage {
+  private static GcWatermarks readWatermarks(WireReader in) throws MalformedMessageException {
     long appliedWatermark = in.counter("applied watermark");
     long gcWatermark = in.counter("GC watermark");
     long initialCausalLength = in.counter("initial causal length");
     if (initialCausalLength % 2 == 0) {
-      throw new MalformedMessage("initial causal length", initialCausalLength);
+      throw new MalformedMessageException("initial causal length", initialCausalLength);
     }
     return new GcWatermarks(appliedWatermark, gcWatermark, initialCausalLength);
   }
@@ -139,20 +139,20 @@ public final class SyncCodec {
     return new Decoded.Known<>(message, in.skipped());
   }
 
-  private static SyncMessage.Start readStart(WireReader in) throws MalformedMessage {
+  private static SyncMessage.Start readStart(WireReader in) throws MalformedMessageException {
     ActorId from = SwimCodec.readActor(in);
     ClusterId cluster = SwimCodec.readCluster(in);
     Timestamp clock = readClock(in);
     return new SyncMessage.Start(from, cluster, clock, in.fixed64("digest"));
   }
 
-  private static Timestamp readClock(WireReader in) throws MalformedMessage {
+  private static Timestamp readClock(WireReader in) throws MalformedMessageException {
     return new Timestamp(in.fixed64("clock"));
   }
 
   /// Decodes an unknown reason as [Reason#BUSY], because in any case the client must try another
   /// peer.
-  private static Reason readReason(WireReader in) throws MalformedMessage {
+  private static Reason readReason(WireReader in) throws MalformedMessageException {
     return switch (in.u8("reason")) {
       case BUSY -> Reason.BUSY;
       case OTHER_CLUSTER -> Reason.OTHER_CLUSTER;
@@ -189,7 +189,7 @@ public final class SyncCodec {
     out.append(needs);
   }
 
-  private static SyncMessage.Request readRequest(WireReader in) throws MalformedMessage {
+  private static SyncMessage.Request readRequest(WireReader in) throws MalformedMessageException {
     ActorId[] actors = ActorTable.read(in, WireFormat.NEEDS_PER_REQUEST_MAX);
     int count = in.count(WireFormat.NEEDS_PER_REQUEST_MAX, 2, "needs");
     var needs = new ArrayList<Need>(count);
@@ -223,7 +223,7 @@ public final class SyncCodec {
     out.append(section);
   }
 
-  private static @Nullable Changeset readChanges(WireReader in) throws MalformedMessage {
+  private static @Nullable Changeset readChanges(WireReader in) throws MalformedMessageException {
     ActorId actor = SwimCodec.readActor(in);
     return ChangesetCodec.readSection(in, NameTable.read(in), actor);
   }

@@ -3,8 +3,8 @@ package dev.verdigris.wire;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.protocol.SyncState;
@@ -25,9 +25,9 @@ final class SyncStateCodec {
   private SyncStateCodec() {}
 
   static void write(WireWriter out, SyncState state) {
-    out.count(state.books().size(), WireFormat.ACTORS_PER_STATE_MAX, "actors");
+    out.count(state.actors().size(), WireFormat.ACTORS_PER_STATE_MAX, "actors");
     long partials = 0;
-    for (ActorVersions actorVersions : state.books().values()) {
+    for (ActorVersions actorVersions : state.actors().values()) {
       partials += actorVersions.partials().size();
     }
     if (partials > WireFormat.PARTIALS_PER_STATE_MAX) {
@@ -37,7 +37,7 @@ final class SyncStateCodec {
               + ": "
               + partials);
     }
-    for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
+    for (Map.Entry<ActorId, ActorVersions> entry : state.actors().entrySet()) {
       SwimCodec.writeActor(out, entry.getKey());
       int section = out.beginSection();
       writeActorVersions(out, entry.getValue());
@@ -48,23 +48,23 @@ final class SyncStateCodec {
   private static void writeActorVersions(WireWriter out, ActorVersions actorVersions) {
     out.counter(actorVersions.head().value(), "head");
     writeRanges(out, actorVersions.gaps());
-    NavigableMap<DbVersion, Partial> partials = actorVersions.partials();
+    NavigableMap<DbVersion, PartialVersion> partials = actorVersions.partials();
     out.varint(partials.size());
-    for (Map.Entry<DbVersion, Partial> entry : partials.entrySet()) {
+    for (Map.Entry<DbVersion, PartialVersion> entry : partials.entrySet()) {
       out.counter(entry.getKey().value(), "partial version");
       out.counter(entry.getValue().lastSeq().value(), "last sequence number");
-      writeRanges(out, entry.getValue().held());
+      writeRanges(out, entry.getValue().received());
     }
   }
 
-  static SyncState read(WireReader in) throws MalformedMessage {
+  static SyncState read(WireReader in) throws MalformedMessageException {
     int count = in.count(WireFormat.ACTORS_PER_STATE_MAX, ENTRY_BYTES_MIN, "actors");
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     int partialsLeft = WireFormat.PARTIALS_PER_STATE_MAX;
     for (int i = 0; i < count; i++) {
       ActorId actor = SwimCodec.readActor(in);
       if (!versionsByActor.isEmpty() && versionsByActor.lastKey().compareTo(actor) >= 0) {
-        throw new MalformedMessage("actors are out of order at index " + i);
+        throw new MalformedMessageException("actors are out of order at index " + i);
       }
       int outer = in.enterSection("actor versions");
       ActorVersions actorVersions = readActorVersions(in, partialsLeft);
@@ -78,19 +78,19 @@ final class SyncStateCodec {
   /// Rejects inconsistent states, which would make the client request versions that do not exist or
   /// skip ones that do.
   private static ActorVersions readActorVersions(WireReader in, int partialsMax)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     long head = in.counter("head");
     RangeSet gaps = readRanges(in, "gaps");
     if (!within(gaps, 1, head - 1)) {
-      throw new MalformedMessage("gaps must be between version 1 and the head " + head);
+      throw new MalformedMessageException("gaps must be between version 1 and the head " + head);
     }
     int count = in.count(partialsMax, PARTIAL_BYTES_MIN, "partials");
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     long previous = 0;
     for (int i = 0; i < count; i++) {
       long version = in.counter("partial version");
       if (version <= previous || version > head || gaps.contains(version)) {
-        throw new MalformedMessage("partial version", version);
+        throw new MalformedMessageException("partial version", version);
       }
       previous = version;
       partials.put(new DbVersion(version), readPartial(in));
@@ -98,13 +98,13 @@ final class SyncStateCodec {
     return new ActorVersions(new DbVersion(head), gaps, partials);
   }
 
-  private static Partial readPartial(WireReader in) throws MalformedMessage {
+  private static PartialVersion readPartial(WireReader in) throws MalformedMessageException {
     long lastSeq = in.counter("last sequence number");
     RangeSet received = readRanges(in, "sequence numbers");
     if (!within(received, 0, lastSeq)) {
-      throw new MalformedMessage("sequence numbers exceed the last one, " + lastSeq);
+      throw new MalformedMessageException("sequence numbers exceed the last one, " + lastSeq);
     }
-    return new Partial(received, new Seq(lastSeq));
+    return new PartialVersion(received, new Seq(lastSeq));
   }
 
   private static boolean within(RangeSet set, long first, long last) {
@@ -127,7 +127,7 @@ final class SyncStateCodec {
     }
   }
 
-  static RangeSet readRanges(WireReader in, String field) throws MalformedMessage {
+  static RangeSet readRanges(WireReader in, String field) throws MalformedMessageException {
     int count = in.count(WireFormat.RANGES_PER_MESSAGE_MAX, RANGE_BYTES_MIN, field);
     in.countRanges(count);
     var bounds = new long[2 * count];
@@ -137,11 +137,11 @@ final class SyncStateCodec {
       // Checked after each addition: the sum of two numbers below 2⁶² cannot overflow, but that of
       // three can.
       if (first > WireFormat.COUNTER_MAX) {
-        throw new MalformedMessage(field, first);
+        throw new MalformedMessageException(field, first);
       }
       long last = first + in.counter(field);
       if (last > WireFormat.COUNTER_MAX) {
-        throw new MalformedMessage(field, last);
+        throw new MalformedMessageException(field, last);
       }
       bounds[i] = first;
       bounds[i + 1] = last;

@@ -1,6 +1,6 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.SqlValue;
 
 /// Encodes and decodes SQL values. Each starts with a varint whose low three bits select the form.
@@ -80,7 +80,7 @@ final class ValueCodec {
     return WireWriter.sizeOf((long) bytes.length << FORM_BITS) + bytes.length;
   }
 
-  static SqlValue read(WireReader in) throws MalformedMessage {
+  static SqlValue read(WireReader in) throws MalformedMessageException {
     long head = in.varint("value");
     long rest = head >>> FORM_BITS;
     return switch ((int) head & FORM_MASK) {
@@ -93,37 +93,37 @@ final class ValueCodec {
   }
 
   /// Reads the forms whose remaining header bits must be zero.
-  private static SqlValue readFixedForm(WireReader in, long head) throws MalformedMessage {
+  private static SqlValue readFixedForm(WireReader in, long head) throws MalformedMessageException {
     if (head == NULL) {
       return SqlValue.NULL;
     }
     if (head == REAL) {
       double real = Double.longBitsToDouble(in.fixed64("REAL"));
       if (Double.isNaN(real)) {
-        throw new MalformedMessage("a REAL value must not be NaN");
+        throw new MalformedMessageException("a REAL value must not be NaN");
       }
       return SqlValue.of(real);
     }
     if (head == WIDE_INTEGER) {
       long number = in.fixed64("INTEGER");
       if ((number < 0 ? ~number : number) <= SMALL_MAX) {
-        throw new MalformedMessage("eight-byte encoding of a small INTEGER", number);
+        throw new MalformedMessageException("eight-byte encoding of a small INTEGER", number);
       }
       return SqlValue.of(number);
     }
-    throw new MalformedMessage("value form", head);
+    throw new MalformedMessageException("value form", head);
   }
 
-  private static long checkInlineInteger(long rest) throws MalformedMessage {
+  private static long checkInlineInteger(long rest) throws MalformedMessageException {
     if (rest > SMALL_MAX) {
-      throw new MalformedMessage("inline INTEGER", rest);
+      throw new MalformedMessageException("inline INTEGER", rest);
     }
     return rest;
   }
 
-  private static byte[] bytes(WireReader in, long length) throws MalformedMessage {
+  private static byte[] bytes(WireReader in, long length) throws MalformedMessageException {
     if (length > WireFormat.VALUE_BYTES_MAX) {
-      throw new MalformedMessage("value size", length);
+      throw new MalformedMessageException("value size", length);
     }
     return in.raw((int) length, "value");
   }

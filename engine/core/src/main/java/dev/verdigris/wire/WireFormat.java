@@ -3,7 +3,7 @@ package dev.verdigris.wire;
 /// The version and size limits of the wire format.
 ///
 /// `docs/internals/wire.md` describes every field. When a limit is exceeded, decoders throw
-/// [dev.verdigris.model.MalformedMessage] and encoders throw [IllegalArgumentException], so code
+/// [dev.verdigris.model.MalformedMessageException] and encoders throw [IllegalArgumentException], so code
 /// that batches outgoing data must stay within the limits.
 public final class WireFormat {
   /// Incremented only for a change that older nodes cannot skip.
@@ -89,7 +89,7 @@ public final class WireFormat {
 
   /// A compressed message of another kind. The driver handles compression and uses it only with
   /// peers that negotiated it.
-  public static final int PACKED = 3;
+  public static final int COMPRESSED = 3;
 
   static final int SYNC_START = 16;
   static final int SYNC_STATE = 17;

@@ -1,6 +1,6 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -42,25 +42,25 @@ final class WireReader {
   }
 
   /// Counts ranges against the limit for the whole message.
-  void countRanges(int count) throws MalformedMessage {
+  void countRanges(int count) throws MalformedMessageException {
     if (count > rangesLeft) {
-      throw new MalformedMessage(
+      throw new MalformedMessageException(
           "message exceeds the limit of " + WireFormat.RANGES_PER_MESSAGE_MAX + " ranges");
     }
     rangesLeft -= count;
   }
 
-  int u8(String field) throws MalformedMessage {
+  int u8(String field) throws MalformedMessageException {
     requireBytes(1, field);
     return bytes[at++] & 0xff;
   }
 
-  int u16(String field) throws MalformedMessage {
+  int u16(String field) throws MalformedMessageException {
     requireBytes(2, field);
     return (bytes[at++] & 0xff) << 8 | bytes[at++] & 0xff;
   }
 
-  long fixed64(String field) throws MalformedMessage {
+  long fixed64(String field) throws MalformedMessageException {
     requireBytes(Long.BYTES, field);
     long value = (long) BIG_ENDIAN_LONG.get(bytes, at);
     at += Long.BYTES;
@@ -68,13 +68,13 @@ final class WireReader {
   }
 
   /// Reads a varint. Only the shortest encoding is accepted, so equal messages have equal bytes.
-  long varint(String field) throws MalformedMessage {
+  long varint(String field) throws MalformedMessageException {
     requireBytes(1, field);
     byte first = bytes[at++];
     return first >= 0 ? first : longVarint(first, field);
   }
 
-  private long longVarint(byte first, String field) throws MalformedMessage {
+  private long longVarint(byte first, String field) throws MalformedMessageException {
     long value = first & 0x7f;
     for (int shift = 7; shift < Long.SIZE; shift += 7) {
       requireBytes(1, field);
@@ -84,23 +84,23 @@ final class WireReader {
         boolean overlong = next == 0;
         boolean over64Bits = shift == 63 && next != 1;
         if (overlong || over64Bits) {
-          throw new MalformedMessage("final byte of the varint for " + field, next);
+          throw new MalformedMessageException("final byte of the varint for " + field, next);
         }
         return value;
       }
     }
-    throw new MalformedMessage("varint for " + field + " is longer than 10 bytes");
+    throw new MalformedMessageException("varint for " + field + " is longer than 10 bytes");
   }
 
-  long signed(String field) throws MalformedMessage {
+  long signed(String field) throws MalformedMessageException {
     long zigzag = varint(field);
     return zigzag >>> 1 ^ -(zigzag & 1);
   }
 
-  long counter(String field) throws MalformedMessage {
+  long counter(String field) throws MalformedMessageException {
     long value = varint(field);
     if (value < 0 || value > WireFormat.COUNTER_MAX) {
-      throw new MalformedMessage(field, value);
+      throw new MalformedMessageException(field, value);
     }
     return value;
   }
@@ -108,26 +108,26 @@ final class WireReader {
   /// Reads an element count.
   ///
   /// @param bytesEach the minimum encoded size of one element; at least 1
-  int count(int max, int bytesEach, String field) throws MalformedMessage {
+  int count(int max, int bytesEach, String field) throws MalformedMessageException {
     long count = varint(field);
     if (count < 0 || count > max || count > remaining() / bytesEach) {
-      throw new MalformedMessage("number of " + field, count);
+      throw new MalformedMessageException("number of " + field, count);
     }
     return (int) count;
   }
 
-  byte[] raw(int length, String field) throws MalformedMessage {
+  byte[] raw(int length, String field) throws MalformedMessageException {
     requireBytes(length, field);
     at += length;
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
-  byte[] lengthAndBytes(int max, String field) throws MalformedMessage {
+  byte[] lengthAndBytes(int max, String field) throws MalformedMessageException {
     return raw(count(max, 1, field), field);
   }
 
   /// Enters a length-prefixed section. Pass the result to [#leaveSection].
-  int enterSection(String field) throws MalformedMessage {
+  int enterSection(String field) throws MalformedMessageException {
     int length = count(Integer.MAX_VALUE, 1, field);
     int outer = limit;
     limit = at + length;
@@ -140,9 +140,9 @@ final class WireReader {
     limit = outer;
   }
 
-  private void requireBytes(int count, String field) throws MalformedMessage {
+  private void requireBytes(int count, String field) throws MalformedMessageException {
     if (count > limit - at) {
-      throw new MalformedMessage(field + " is truncated at byte " + at);
+      throw new MalformedMessageException(field + " is truncated at byte " + at);
     }
   }
 }

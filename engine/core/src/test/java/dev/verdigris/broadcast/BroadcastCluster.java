@@ -147,7 +147,7 @@ class BroadcastCluster {
                 }
                 return new ClusterMap(peers);
               });
-      host.broadcast.map(map, zone(host.index));
+      host.broadcast.useMap(map, zone(host.index));
     }
   }
 
@@ -189,7 +189,7 @@ class BroadcastCluster {
     }
 
     void flush() {
-      broadcast.settle(moment(), this::perform);
+      broadcast.flush(moment(), this::perform);
     }
 
     private void perform(Effect effect) {
@@ -217,7 +217,7 @@ class BroadcastCluster {
       payloads += push.rumors().size();
       longHaul += rtt > 150 ? push.rumors().size() : 0;
       idOnlyMessages += push.rumors().isEmpty() ? 1 : 0;
-      requests += push.wanted().size();
+      requests += push.requested().size();
       double jitter = topology.unzoned() ? 0 : random.nextDouble() * JITTER_MAX;
       double millis = rtt / 2 * (1 + jitter);
       if (random.nextDouble() < loss) {
@@ -237,7 +237,7 @@ class BroadcastCluster {
         int message = numberOf(RumorId.of(rumor.changeset()));
         if (seen.get(message)) {
           duplicates++;
-          broadcast.duplicate(rumor.changeset());
+          broadcast.onDuplicate(rumor.changeset());
         } else {
           seen.set(message);
           deliveries++;
@@ -245,13 +245,13 @@ class BroadcastCluster {
           broadcast.relay(rumor, push.sender(), moment());
         }
       }
-      for (RumorId id : push.held()) {
+      for (RumorId id : push.advertised()) {
         if (!seen.get(numberOf(id))) {
-          broadcast.heard(id, push.sender(), moment());
+          broadcast.onAdvertised(id, push.sender(), moment());
         }
       }
-      for (RumorId id : push.wanted()) {
-        broadcast.wanted(id, push.sender(), moment());
+      for (RumorId id : push.requested()) {
+        broadcast.onRequested(id, push.sender(), moment());
       }
       flush();
     }

@@ -91,7 +91,7 @@ class BroadcastTest {
   private void flush(Broadcast broadcast, List<Peer> peers) {
     effects.clear();
     this.peers = peers;
-    broadcast.settle(now, effects::add);
+    broadcast.flush(now, effects::add);
   }
 
   private List<Effect.Send> sends() {
@@ -129,7 +129,7 @@ class BroadcastTest {
     broadcast.originate(whole(SELF, 1), now);
     flush(broadcast, peers(3));
     assertThat(receivers()).containsExactly(1L, 2L, 3L);
-    assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(RelayInstruction.NONE));
+    assertThat(rumors()).allMatch(rumor -> rumor.instruction().equals(RelayInstruction.NONE));
     assertThat(fireTimer(broadcast)).isFalse();
     assertThat(broadcast.stats().pending()).isZero();
   }
@@ -139,13 +139,13 @@ class BroadcastTest {
     Broadcast broadcast = broadcast(BroadcastConfig.DEFAULT);
     broadcast.originate(whole(SELF, 1), now);
     flush(broadcast, peers(40));
-    assertThat(rumors()).noneMatch(rumor -> rumor.duty() instanceof RelayInstruction.Hops);
+    assertThat(rumors()).noneMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Hops);
     broadcast.setMode(BroadcastConfig.Mode.GOSSIP);
     broadcast.originate(whole(SELF, 2), now);
     flush(broadcast, peers(40));
     assertThat(rumors())
         .isNotEmpty()
-        .allMatch(rumor -> rumor.duty() instanceof RelayInstruction.Hops);
+        .allMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Hops);
   }
 
   @Test
@@ -169,7 +169,7 @@ class BroadcastTest {
           .hasSize(5)
           .doesNotHaveDuplicates()
           .doesNotContain(1L, 2L);
-      assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(3)));
+      assertThat(rumors()).allMatch(rumor -> rumor.instruction().equals(new RelayInstruction.Hops(3)));
     }
   }
 
@@ -180,7 +180,7 @@ class BroadcastTest {
     flush(broadcast, peers(20));
     assertThat(rumors())
         .isNotEmpty()
-        .allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(9)));
+        .allMatch(rumor -> rumor.instruction().equals(new RelayInstruction.Hops(9)));
   }
 
   @Test
@@ -278,7 +278,7 @@ class BroadcastTest {
     broadcast.originate(whole(SELF, 3), now);
     flush(broadcast, peers(40));
     assertThat(effects)
-        .contains(new Effect.Announce(new Event.ChangesDropped(Event.Queue.BROADCAST, 1)));
+        .contains(new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.BROADCAST, 1)));
     fireTimer(broadcast);
     now = now.plus(Duration.ofSeconds(1));
     flush(broadcast, peers(40));

@@ -55,7 +55,7 @@ class PlumtreeTest {
   /// Ends the step and returns the pushes that it sent.
   private List<Message.Push> flush(Broadcast broadcast) {
     pushes.clear();
-    broadcast.settle(
+    broadcast.flush(
         now,
         effect -> {
           switch (effect) {
@@ -83,7 +83,7 @@ class PlumtreeTest {
   }
 
   private static List<RumorId> requested(List<Message.Push> pushes) {
-    return pushes.stream().flatMap(push -> push.wanted().stream()).toList();
+    return pushes.stream().flatMap(push -> push.requested().stream()).toList();
   }
 
   private static BroadcastLimits smallLimits(
@@ -98,13 +98,13 @@ class PlumtreeTest {
         all.peerBurstBytes(),
         all.peerWaitingBytesMax(),
         all.pushBytesMax(),
-        all.keptFor(),
+        all.cacheTtl(),
         cacheEntriesMax,
-        all.keptBytesMax(),
+        all.cacheBytesMax(),
         responsesMax,
         missingMax,
         missingPerPeerMax,
-        all.namesMax());
+        all.pendingIdsMax());
   }
 
   @Test
@@ -225,15 +225,15 @@ class PlumtreeTest {
     now = now.plus(Duration.ofMillis(249));
     assertThat(flush(broadcast)).isEmpty();
     now = now.plus(Duration.ofMillis(1));
-    assertThat(flush(broadcast)).hasSize(1).allMatch(push -> push.held().size() == 1);
+    assertThat(flush(broadcast)).hasSize(1).allMatch(push -> push.advertised().size() == 1);
   }
 
   @Test
   void advertisedRumorIsRequestedAfterGracePeriod() {
     Broadcast broadcast = broadcast();
     RumorId id = RumorId.of(whole(actor(9), 1));
-    broadcast.heard(id, FAR.actor(), now);
-    broadcast.heard(id, NEAR.actor(), now);
+    broadcast.onAdvertised(id, FAR.actor(), now);
+    broadcast.onAdvertised(id, NEAR.actor(), now);
     assertThat(flush(broadcast)).as("no request during the grace period").isEmpty();
     now = now.plus(Duration.ofMillis(20));
     List<Message.Push> sent = flush(broadcast);
@@ -244,7 +244,7 @@ class PlumtreeTest {
   void receivedRumorIsNotRequested() {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = whole(actor(9), 1);
-    broadcast.heard(RumorId.of(chunk), NEAR.actor(), now);
+    broadcast.onAdvertised(RumorId.of(chunk), NEAR.actor(), now);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     assertThat(requested(drain(broadcast))).isEmpty();
   }
@@ -252,7 +252,7 @@ class PlumtreeTest {
   @Test
   void requestsStopAtLimit() {
     Broadcast broadcast = broadcast();
-    broadcast.heard(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
+    broadcast.onAdvertised(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
     assertThat(requested(drain(broadcast))).hasSize(TreeConfig.DEFAULT.requestsMax());
     assertThat(broadcast.stats().missing()).isZero();
   }
@@ -261,11 +261,11 @@ class PlumtreeTest {
   void advertisementFloodIsLimitedPerPeer() {
     Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
     for (int version = 1; version <= 1_000; version++) {
-      broadcast.heard(RumorId.of(whole(actor(9), version)), NEAR.actor(), now);
+      broadcast.onAdvertised(RumorId.of(whole(actor(9), version)), NEAR.actor(), now);
     }
     assertThat(broadcast.stats().missing()).isEqualTo(20);
-    assertThat(broadcast.stats().missingRefused()).isEqualTo(980);
-    broadcast.heard(RumorId.of(whole(actor(8), 1)), FAR.actor(), now);
+    assertThat(broadcast.stats().missingRejected()).isEqualTo(980);
+    broadcast.onAdvertised(RumorId.of(whole(actor(8), 1)), FAR.actor(), now);
     assertThat(broadcast.stats().missing()).isEqualTo(21);
     assertThat(requested(drain(broadcast))).hasSizeLessThanOrEqualTo(21 * 6);
     assertThat(broadcast.stats().missing()).isZero();
@@ -277,13 +277,13 @@ class PlumtreeTest {
     Changeset.Full chunk = whole(actor(9), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     for (int i = 0; i < 100; i++) {
-      broadcast.wanted(RumorId.of(chunk), NEAR.actor(), now);
-      broadcast.wanted(RumorId.of(whole(actor(9), 2)), NEAR.actor(), now);
+      broadcast.onRequested(RumorId.of(chunk), NEAR.actor(), now);
+      broadcast.onRequested(RumorId.of(whole(actor(9), 2)), NEAR.actor(), now);
     }
     assertThat(rumors(drain(broadcast)))
         .hasSize(RecentChangesetCache.RESPONSES_PER_PEER_MAX)
-        .allMatch(rumor -> rumor.duty().equals(RelayInstruction.NONE));
-    assertThat(broadcast.stats().refused()).isEqualTo(198);
+        .allMatch(rumor -> rumor.instruction().equals(RelayInstruction.NONE));
+    assertThat(broadcast.stats().rejected()).isEqualTo(198);
   }
 
   @Test
@@ -294,7 +294,7 @@ class PlumtreeTest {
     Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
     Changeset.Full chunk = whole(actor(99), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
-    peers.forEach(peer -> broadcast.wanted(RumorId.of(chunk), peer.actor(), now));
+    peers.forEach(peer -> broadcast.onRequested(RumorId.of(chunk), peer.actor(), now));
     assertThat(rumors(drain(broadcast))).hasSize(10);
   }
 
@@ -305,10 +305,10 @@ class PlumtreeTest {
       broadcast.relay(
           new Message.Rumor(whole(actor(9), version), RelayInstruction.NONE), FAR.actor(), now);
     }
-    assertThat(broadcast.stats().kept()).isEqualTo(5);
-    broadcast.wanted(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
+    assertThat(broadcast.stats().cached()).isEqualTo(5);
+    broadcast.onRequested(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
     assertThat(rumors(drain(broadcast))).isEmpty();
-    assertThat(broadcast.stats().refused()).isEqualTo(1);
+    assertThat(broadcast.stats().rejected()).isEqualTo(1);
   }
 
   @Test
@@ -316,10 +316,10 @@ class PlumtreeTest {
     Broadcast broadcast = broadcast();
     broadcast.relay(new Message.Rumor(whole(actor(9), 1), RelayInstruction.NONE), FAR.actor(), now);
     drain(broadcast);
-    assertThat(broadcast.stats().kept()).isEqualTo(1);
-    now = now.plus(BroadcastLimits.DEFAULT.keptFor()).plus(Duration.ofSeconds(1));
+    assertThat(broadcast.stats().cached()).isEqualTo(1);
+    now = now.plus(BroadcastLimits.DEFAULT.cacheTtl()).plus(Duration.ofSeconds(1));
     flush(broadcast);
-    assertThat(broadcast.stats().kept()).isZero();
+    assertThat(broadcast.stats().cached()).isZero();
   }
 
   @Test
@@ -327,10 +327,10 @@ class PlumtreeTest {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = whole(actor(9), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
-    broadcast.wanted(RumorId.of(chunk), actor(77), now);
-    broadcast.heard(RumorId.of(whole(actor(9), 2)), actor(77), now);
+    broadcast.onRequested(RumorId.of(chunk), actor(77), now);
+    broadcast.onAdvertised(RumorId.of(whole(actor(9), 2)), actor(77), now);
     assertThat(drain(broadcast))
-        .allMatch(push -> push.rumors().isEmpty() && push.wanted().isEmpty());
+        .allMatch(push -> push.rumors().isEmpty() && push.requested().isEmpty());
   }
 
   @Test
@@ -357,13 +357,13 @@ class PlumtreeTest {
     flush(broadcast); // The rate limit is now exhausted for hours.
     broadcast.originate(chunk(SELF, 2, 0, 99, 99), now);
     RumorId missing = RumorId.of(whole(actor(9), 1));
-    broadcast.heard(missing, NEAR.actor(), now);
+    broadcast.onAdvertised(missing, NEAR.actor(), now);
     flush(broadcast);
     now = now.plus(Duration.ofMillis(200));
     List<Message.Push> sent = flush(broadcast);
     assertThat(requested(sent)).contains(missing);
     assertThat(sent)
-        .anyMatch(push -> push.held().stream().anyMatch(id -> id.version().value() == 2));
+        .anyMatch(push -> push.advertised().stream().anyMatch(id -> id.version().value() == 2));
     assertThat(rumors(sent)).isEmpty();
   }
 
@@ -393,7 +393,7 @@ class PlumtreeTest {
           actor(1),
           now);
       var receivers = new ArrayList<NodeAddress>();
-      broadcast.settle(
+      broadcast.flush(
           now,
           effect -> {
             if (effect instanceof Effect.Send(var to, Message.Push push)
@@ -463,12 +463,12 @@ class PlumtreeTest {
   private long advertisementCount(Duration delay) {
     Broadcast broadcast = broadcast();
     var rumor = new Message.Rumor(whole(actor(99), 1), RelayInstruction.NONE);
-    broadcast.heard(RumorId.of(rumor.changeset()), NEAR.actor(), now);
+    broadcast.onAdvertised(RumorId.of(rumor.changeset()), NEAR.actor(), now);
     now = now.plus(delay);
     flush(broadcast);
     broadcast.relay(rumor, NEAR.actor(), now);
     now = now.plus(Duration.ofMillis(100));
-    return flush(broadcast).stream().filter(push -> !push.held().isEmpty()).count();
+    return flush(broadcast).stream().filter(push -> !push.advertised().isEmpty()).count();
   }
 
   /// The load is 1.5 times the maximum commit rate of a node with two CPUs.
@@ -515,7 +515,7 @@ class PlumtreeTest {
       broadcast.originate(whole(SELF, version), now);
     }
 
-    assertThat(broadcast.stats().kept()).isEqualTo(RecentChangesetCache.SMALL_CLUSTER_CAPACITY);
+    assertThat(broadcast.stats().cached()).isEqualTo(RecentChangesetCache.SMALL_CLUSTER_CAPACITY);
   }
 
   @Test
@@ -536,9 +536,9 @@ class PlumtreeTest {
     for (int version = 1; version <= versions; version++) {
       broadcast.originate(whole(SELF, version), now);
       if (version % requestInterval == 0) {
-        broadcast.wanted(RumorId.of(whole(SELF, version)), NEAR.actor(), now);
+        broadcast.onRequested(RumorId.of(whole(SELF, version)), NEAR.actor(), now);
       }
     }
-    return broadcast.stats().kept();
+    return broadcast.stats().cached();
   }
 }

@@ -64,7 +64,7 @@ class RowMergeTest {
       }
       write();
       length = merge.causalLength();
-      sentinel = merge.hasRecord() ? new Stamp(merge.recordActor(), merge.recordVersion()) : null;
+      sentinel = merge.hasSentinel() ? new Stamp(merge.sentinelActor(), merge.sentinelVersion()) : null;
       for (int column = 0; column < COLUMNS; column++) {
         cells[column] =
             merge.columnVersion(column) == 0
@@ -84,14 +84,14 @@ class RowMergeTest {
         merge.begin(COLUMNS);
         return;
       }
-      merge.beginKnown(COLUMNS, length);
+      merge.beginExisting(COLUMNS, length);
       if (sentinel != null) {
-        merge.knowRecord(sentinel.actor(), sentinel.version());
+        merge.loadSentinel(sentinel.actor(), sentinel.version());
       }
       for (int column = 0; column < COLUMNS; column++) {
         Cell cell = cells[column];
         if (cell != null) {
-          merge.knowCell(
+          merge.loadCell(
               column, cell.columnVersion(), cell.stamp().actor(), cell.stamp().version());
         }
       }

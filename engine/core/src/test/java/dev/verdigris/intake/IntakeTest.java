@@ -4,10 +4,10 @@ import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
 import static dev.verdigris.model.Samples.whole;
-import static dev.verdigris.protocol.Effect.GrantSync.costOf;
+import static dev.verdigris.protocol.Effect.GrantSyncCredit.costOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.intake.Intake.Sighting;
+import dev.verdigris.intake.Intake.PushResult;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Timestamp;
@@ -56,10 +56,10 @@ class IntakeTest {
   }
 
   private void store(List<Changeset> batch) {
-    var pending = versionVector.draft();
+    var pending = versionVector.beginTransaction();
     for (Changeset changeset : batch) {
-      if (pending.place(changeset) instanceof ApplyDecision.ToStore toStore) {
-        pending.stored(toStore);
+      if (pending.decide(changeset) instanceof ApplyDecision.ToStore toStore) {
+        pending.recordStored(toStore);
       }
     }
     versionVector.publish(pending).forEach(view::update);
@@ -68,10 +68,10 @@ class IntakeTest {
   @Test
   void appliesImmediatelyWhenIdleAndBatchesWhenBusy() {
     Intake intake = intake(100, 100);
-    intake.pushed(whole(A, 1));
+    intake.offerPushed(whole(A, 1));
     assertThat(flush(intake)).containsExactly(whole(A, 1));
-    intake.pushed(whole(A, 2));
-    intake.pushed(whole(A, 3));
+    intake.offerPushed(whole(A, 2));
+    intake.offerPushed(whole(A, 3));
     assertThat(flush(intake)).isEmpty();
     store(List.of(whole(A, 1)));
     intake.onBatchFinished(false);
@@ -81,9 +81,9 @@ class IntakeTest {
   @Test
   void batchRespectsChangeLimitButHasAtLeastOneChangeset() {
     Intake intake = intake(100, 10);
-    intake.pushed(chunk(A, 1, 0, 19, 19));
-    intake.pushed(chunk(A, 2, 0, 5, 5));
-    intake.pushed(chunk(A, 3, 0, 5, 5));
+    intake.offerPushed(chunk(A, 1, 0, 19, 19));
+    intake.offerPushed(chunk(A, 2, 0, 5, 5));
+    intake.offerPushed(chunk(A, 3, 0, 5, 5));
     for (int version = 1; version <= 3; version++) {
       assertThat(flush(intake)).hasSize(1);
       intake.onBatchFinished(false);
@@ -93,12 +93,12 @@ class IntakeTest {
   @Test
   void queuedOrStoredChangesetIsDuplicate() {
     Intake intake = intake(100, 100);
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.FIRST_SEEN);
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.DUPLICATE);
     store(flush(intake));
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.DUPLICATE);
     intake.onBatchFinished(false);
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.stats().duplicates()).isEqualTo(3);
   }
 
@@ -106,21 +106,21 @@ class IntakeTest {
   void actorLimitRejectsNewActorsButNotKnownOnes() {
     Intake intake = intake(100, 100);
     for (int i = 0; i < ACTORS_STORED_MAX; i++) {
-      assertThat(intake.pushed(whole(new ActorId(7, i), 1))).isNotEqualTo(Sighting.DUPLICATE);
+      assertThat(intake.offerPushed(whole(new ActorId(7, i), 1))).isNotEqualTo(PushResult.DUPLICATE);
       store(flush(intake));
       intake.onBatchFinished(false);
     }
     var oneTooMany = new ActorId(7, ACTORS_STORED_MAX);
-    assertThat(intake.pushed(whole(oneTooMany, 1))).isEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.offerPushed(whole(oneTooMany, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.offerSynced(SESSION, whole(oneTooMany, 1))).isFalse();
-    assertThat(intake.stats().actorsRefused()).isEqualTo(2);
-    assertThat(intake.pushed(whole(new ActorId(7, 3), 2))).isNotEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.stats().actorsRejected()).isEqualTo(2);
+    assertThat(intake.offerPushed(whole(new ActorId(7, 3), 2))).isNotEqualTo(PushResult.DUPLICATE);
   }
 
   @Test
   void localVersionsFromPeersAreIgnored() {
     Intake intake = intake(100, 100);
-    assertThat(intake.pushed(whole(SELF, 1))).isEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.offerPushed(whole(SELF, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.offerSynced(SESSION, cleared(SELF, 1, 3))).isFalse();
     assertThat(flush(intake)).isEmpty();
   }
@@ -130,11 +130,11 @@ class IntakeTest {
   @Test
   void failedChangesetIsAppliedAgainButNotRelayedAgain() {
     Intake intake = intake(100, 100);
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.FIRST_SEEN);
+    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
     for (int i = 0; i < 50; i++) {
       assertThat(flush(intake)).containsExactly(whole(A, 1));
       intake.onBatchFinished(true);
-      assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.REQUEUED);
+      assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.REQUEUED);
     }
     assertThat(intake.stats().batchesFailed()).isEqualTo(50);
   }
@@ -152,7 +152,7 @@ class IntakeTest {
           case 1 -> intake.offerSynced(SESSION, piece);
           case 2 -> flush(intake);
           default -> {
-            if (intake.pushed(piece) == Sighting.FIRST_SEEN) {
+            if (intake.offerPushed(piece) == PushResult.FIRST_SEEN) {
               firsts.merge(piece.actor() + "/" + piece.version(), 1, Integer::sum);
             }
           }
@@ -165,26 +165,26 @@ class IntakeTest {
   @Test
   void fullQueueDropsOldestBroadcastAndAcceptsItAgain() {
     Intake intake = intake(2, 100);
-    intake.pushed(whole(A, 1));
+    intake.offerPushed(whole(A, 1));
     flush(intake);
-    intake.pushed(whole(A, 2));
-    intake.pushed(whole(actor(2), 2));
-    intake.pushed(whole(A, 4));
+    intake.offerPushed(whole(A, 2));
+    intake.offerPushed(whole(actor(2), 2));
+    intake.offerPushed(whole(A, 4));
     assertThat(flush(intake)).isEmpty();
     assertThat(effects)
-        .containsExactly(new Effect.Announce(new Event.ChangesDropped(Event.Queue.INTAKE, 1)));
+        .containsExactly(new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.INTAKE, 1)));
     intake.onBatchFinished(false);
     assertThat(flush(intake)).containsExactly(whole(actor(2), 2), whole(A, 4));
-    assertThat(intake.pushed(whole(A, 2))).isEqualTo(Sighting.REQUEUED);
-    assertThat(intake.pushed(whole(actor(2), 2))).isEqualTo(Sighting.DUPLICATE);
+    assertThat(intake.offerPushed(whole(A, 2))).isEqualTo(PushResult.REQUEUED);
+    assertThat(intake.offerPushed(whole(actor(2), 2))).isEqualTo(PushResult.DUPLICATE);
   }
 
   @Test
   void syncedChangesetsAreNeverDropped() {
     Intake intake = intake(2, 100);
-    intake.pushed(whole(A, 1));
+    intake.offerPushed(whole(A, 1));
     flush(intake);
-    intake.pushed(whole(A, 2));
+    intake.offerPushed(whole(A, 2));
     for (int version = 3; version <= 9; version++) {
       assertThat(intake.offerSynced(SESSION, whole(A, version))).isTrue();
     }
@@ -214,7 +214,7 @@ class IntakeTest {
     assertThat(effects).isEmpty();
     clocks.observePeer(A, ahead, effects::add);
     clocks.observePeer(A, ahead, effects::add);
-    assertThat(effects).containsExactly(new Effect.Announce(new Event.ClockDrift(A, ahead)));
+    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.ClockDrift(A, ahead)));
     clocks.observePeer(A, correct, effects::add);
     clocks.observePeer(A, ahead, effects::add);
     assertThat(effects).hasSize(2);

@@ -24,7 +24,7 @@ class PeerClocksTest {
     clocks.observePeer(
         new ActorId(0, peer),
         Timestamp.ofUnixNanos(time.toNanos()),
-        effect -> events.add(((Effect.Announce) effect).event()));
+        effect -> events.add(((Effect.EmitEvent) effect).event()));
   }
 
   @Test
@@ -47,8 +47,8 @@ class PeerClocksTest {
       observePeer(3, TRUE_TIME.plus(HOUR));
       observePeer(1, TRUE_TIME);
       assertThat(events)
-          .filteredOn(Event.OwnClockWrong.class::isInstance)
-          .containsExactly(new Event.OwnClockWrong(error));
+          .filteredOn(Event.LocalClockSkewed.class::isInstance)
+          .containsExactly(new Event.LocalClockSkewed(error));
       localTime = TRUE_TIME;
       observePeer(1, TRUE_TIME);
       observePeer(2, TRUE_TIME);

@@ -18,46 +18,46 @@ class ActorVersionsTest {
       new ActorVersions(
           new DbVersion(10),
           RangeSet.of(3, 4),
-          new TreeMap<>(Map.of(new DbVersion(7), new Partial(RangeSet.of(0, 4), new Seq(9)))));
+          new TreeMap<>(Map.of(new DbVersion(7), new PartialVersion(RangeSet.of(0, 4), new Seq(9)))));
 
   @Test
   void containsVersionsUpToHeadExceptGapsAndPartials() {
-    assertThat(VERSIONS.held().ranges())
+    assertThat(VERSIONS.completeVersions().ranges())
         .containsExactly(
             new RangeSet.Range(1, 2), new RangeSet.Range(5, 6), new RangeSet.Range(8, 10));
     for (long version = 1; version <= 12; version++) {
-      assertThat(VERSIONS.holds(new DbVersion(version)))
+      assertThat(VERSIONS.contains(new DbVersion(version)))
           .as("version " + version)
-          .isEqualTo(VERSIONS.held().contains(version));
+          .isEqualTo(VERSIONS.completeVersions().contains(version));
     }
   }
 
   @Test
   void containsChunkIfAllItsSeqsAreStored() {
-    assertThat(VERSIONS.holds(chunk(A, 7, 2, 4, 9))).isTrue();
-    assertThat(VERSIONS.holds(chunk(A, 7, 2, 5, 9))).isFalse();
-    assertThat(VERSIONS.holds(whole(A, 3))).isFalse();
-    assertThat(VERSIONS.holds(whole(A, 10))).isTrue();
-    assertThat(VERSIONS.holds(whole(A, 11))).isFalse();
+    assertThat(VERSIONS.contains(chunk(A, 7, 2, 4, 9))).isTrue();
+    assertThat(VERSIONS.contains(chunk(A, 7, 2, 5, 9))).isFalse();
+    assertThat(VERSIONS.contains(whole(A, 3))).isFalse();
+    assertThat(VERSIONS.contains(whole(A, 10))).isTrue();
+    assertThat(VERSIONS.contains(whole(A, 11))).isFalse();
   }
 
   @Test
   void chunkWithLowerLastSeqIsNew() {
-    assertThat(VERSIONS.holds(chunk(A, 7, 0, 4, 4))).isFalse();
+    assertThat(VERSIONS.contains(chunk(A, 7, 0, 4, 4))).isFalse();
   }
 
   @Test
   void containsClearedRangeIfAllItsVersionsAreComplete() {
-    assertThat(VERSIONS.holds(cleared(A, 8, 10))).isTrue();
-    assertThat(VERSIONS.holds(cleared(A, 8, 11))).isFalse();
-    assertThat(VERSIONS.holds(cleared(A, 2, 3))).isFalse();
-    assertThat(VERSIONS.holds(cleared(A, 6, 8))).isFalse();
+    assertThat(VERSIONS.contains(cleared(A, 8, 10))).isTrue();
+    assertThat(VERSIONS.contains(cleared(A, 8, 11))).isFalse();
+    assertThat(VERSIONS.contains(cleared(A, 2, 3))).isFalse();
+    assertThat(VERSIONS.contains(cleared(A, 6, 8))).isFalse();
   }
 
   @Test
   void isCompleteWithoutGapsAndPartials() {
     assertThat(VERSIONS.isComplete()).isFalse();
     assertThat(ActorVersions.EMPTY.isComplete()).isTrue();
-    assertThat(ActorVersions.EMPTY.held()).isEqualTo(RangeSet.EMPTY);
+    assertThat(ActorVersions.EMPTY.completeVersions()).isEqualTo(RangeSet.EMPTY);
   }
 }

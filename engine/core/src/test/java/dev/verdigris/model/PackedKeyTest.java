@@ -33,7 +33,7 @@ class PackedKeyTest {
   }
 
   @Test
-  void unpacksWhatCrSqlitePacked() throws IOException, MalformedMessage {
+  void unpacksWhatCrSqlitePacked() throws IOException, MalformedMessageException {
     for (List<String> line : recorded()) {
       var key = new PackedKey(HexFormat.of().parseHex(line.getFirst()));
       key.requireWellFormed();
@@ -42,7 +42,7 @@ class PackedKeyTest {
   }
 
   @Test
-  void ignoresBytesAfterTheLastValue() throws MalformedMessage {
+  void ignoresBytesAfterTheLastValue() throws MalformedMessageException {
     var key = new PackedKey(HexFormat.of().parseHex("010901ffff"));
     key.requireWellFormed();
     assertThat(key.unpack()).containsExactly(SqlValue.of(1));
@@ -64,9 +64,9 @@ class PackedKeyTest {
   })
   void rejectsMalformedKeys(String hex, String message) {
     var key = new PackedKey(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(key::unpack).isInstanceOf(MalformedMessage.class).hasMessage(message);
+    assertThatThrownBy(key::unpack).isInstanceOf(MalformedMessageException.class).hasMessage(message);
     assertThatThrownBy(key::requireWellFormed)
-        .isInstanceOf(MalformedMessage.class)
+        .isInstanceOf(MalformedMessageException.class)
         .hasMessage(message);
   }
 
@@ -88,20 +88,20 @@ class PackedKeyTest {
   }
 
   private interface Attempt {
-    void run() throws MalformedMessage;
+    void run() throws MalformedMessageException;
   }
 
   private static boolean isRejected(Attempt attempt) {
     try {
       attempt.run();
       return false;
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       return true;
     }
   }
 
   @Test
-  void keyHasAtMost255Values() throws MalformedMessage {
+  void keyHasAtMost255Values() throws MalformedMessageException {
     var values = new ArrayList<SqlValue>(Collections.nCopies(PackedKey.VALUES_MAX, SqlValue.NULL));
     assertThat(PackedKey.pack(values).unpack()).isEqualTo(values);
     values.add(SqlValue.NULL);

@@ -48,7 +48,7 @@ class StabilityTest {
   void nodeIsStaleOnlyAfterSecondPeerReportsIt() {
     assertThat(evaluate(FIRST)).isEqualTo(SyncVerdict.REJECT);
     assertThat(evaluate(FIRST)).isEqualTo(SyncVerdict.REJECT);
-    assertThat(effects).containsExactly(new Effect.Announce(new Event.SaidLeftBehind(FIRST)));
+    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.StalenessReported(FIRST)));
     assertThat(evaluate(SECOND)).isEqualTo(SyncVerdict.STALE);
     assertThat(effects).hasSize(1);
   }

@@ -10,7 +10,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class BootstrapTest {
   private final List<Effect> effects = new ArrayList<>();
 
-  private static List<RememberedMember> members(int count) {
-    var members = new ArrayList<RememberedMember>();
+  private static List<PersistedMember> members(int count) {
+    var members = new ArrayList<PersistedMember>();
     for (int i = 0; i < count; i++) {
       var identity =
           new Identity(actor(i), new NodeAddress(0, i, 1), new Timestamp(1), ClusterId.DEFAULT);
-      members.add(new RememberedMember(new MemberUpdate(identity, 0, Liveness.ALIVE), null));
+      members.add(new PersistedMember(new MemberUpdate(identity, 0, Liveness.ALIVE), null));
     }
     return members;
   }
@@ -76,6 +76,6 @@ class BootstrapTest {
     assertThat(effects).isEmpty();
     persistence.saveIfChanged(members(3), effects::add);
     persistence.saveIfChanged(members(3), effects::add);
-    assertThat(effects).containsExactly(new Effect.Remember(members(3)));
+    assertThat(effects).containsExactly(new Effect.SaveMembers(members(3)));
   }
 }

@@ -8,7 +8,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Samples;
 import dev.verdigris.model.Seq;
@@ -156,7 +156,7 @@ final class HostileInputs {
   }
 
   private SyncMessage watermarks() {
-    return new SyncMessage.Holds(
+    return new SyncMessage.Watermarks(
         new GcWatermarks(
             random.nextLong() >>> 2, random.nextLong() >>> 2, random.nextLong() >>> 2 | 1));
   }
@@ -185,12 +185,12 @@ final class HostileInputs {
   private ActorVersions actorVersions() {
     long head = counter(0);
     RangeSet gaps = head < 2 ? RangeSet.EMPTY : ranges(1, head - 1);
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     for (int i = random.nextInt(3); i > 0 && head > 0; i--) {
       long version = random.nextLong(head) + 1;
       long lastSeq = counter(0);
       if (!gaps.contains(version)) {
-        partials.put(new DbVersion(version), new Partial(ranges(0, lastSeq), new Seq(lastSeq)));
+        partials.put(new DbVersion(version), new PartialVersion(ranges(0, lastSeq), new Seq(lastSeq)));
       }
     }
     return new ActorVersions(new DbVersion(head), gaps, partials);

@@ -105,7 +105,7 @@ class HostilePeerTest {
           feed(new Input.Leave());
         }
       }
-      assertThat(node.book(SELF).head().value()).isEqualTo(ownVersions);
+      assertThat(node.versionsOf(SELF).head().value()).isEqualTo(ownVersions);
     }
 
     private void feed(Input input) {
@@ -166,8 +166,8 @@ class HostilePeerTest {
     private Input storeInput() {
       List<Changeset> batch = applying;
       if (batch == null) {
-        var pending = versionVector.draft();
-        pending.ownStored(SELF, pending.get(SELF).head().next());
+        var pending = versionVector.beginTransaction();
+        pending.recordLocalCommit(SELF, pending.get(SELF).head().next());
         versionVector.publish(pending);
         ownVersions++;
         return new Input.Committed(versionVector.get(SELF));
@@ -177,11 +177,11 @@ class HostilePeerTest {
     }
 
     private SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
-      var pending = versionVector.draft();
+      var pending = versionVector.beginTransaction();
       for (Changeset changeset : batch) {
         assertThat(changeset.actor()).isNotEqualTo(SELF);
-        if (pending.place(changeset) instanceof ApplyDecision.ToStore decision) {
-          pending.stored(decision);
+        if (pending.decide(changeset) instanceof ApplyDecision.ToStore decision) {
+          pending.recordStored(decision);
         }
       }
       return versionVector.publish(pending);
@@ -210,12 +210,12 @@ class HostilePeerTest {
           sessions.add(id);
           SyncCodec.encode(first);
         }
-        case Effect.Serve(var id, _) ->
+        case Effect.ServeChanges(var id, _) ->
             assertThat(serving.add(id)).as("only one response is sent at a time").isTrue();
-        case Effect.GiveSnapshot(var id) ->
+        case Effect.SendSnapshot(var id) ->
             assertThat(serving.add(id)).as("only one response is sent at a time").isTrue();
-        case Effect.TakeSnapshot(var id, _) -> assertThat(sessions).contains(id);
-        case Effect.GrantSync(var id, var bytes) -> {
+        case Effect.ReceiveSnapshot(var id, _) -> assertThat(sessions).contains(id);
+        case Effect.GrantSyncCredit(var id, var bytes) -> {
           assertThat(sessions).contains(id);
           assertThat(bytes).isPositive();
         }
@@ -223,14 +223,14 @@ class HostilePeerTest {
           assertThat(sessions.remove(id)).as("a session is closed only once").isTrue();
           serving.remove(id);
         }
-        case Effect.ProduceAgain _,
+        case Effect.Rebroadcast _,
             Effect.ResolveBootstrap _,
-            Effect.Remember _,
-            Effect.Announce _,
-            Effect.KeepStanding _,
-            Effect.Forget _,
-            Effect.BeginLives _,
-            Effect.Joined _ -> {}
+            Effect.SaveMembers _,
+            Effect.EmitEvent _,
+            Effect.SaveGcState _,
+            Effect.AllowTombstoneGc _,
+            Effect.RaiseInitialCausalLength _,
+            Effect.JoinCompleted _ -> {}
       }
     }
 

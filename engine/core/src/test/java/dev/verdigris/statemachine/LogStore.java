@@ -55,10 +55,10 @@ final class LogStore {
 
   /// Commits a local transaction with `rowCount` rows and returns its chunks.
   List<Changeset.Full> commit(int rowCount) {
-    var pending = versionVector.draft();
+    var pending = versionVector.beginTransaction();
     DbVersion version = localVersions().head().next();
     merge(Samples.chunk(self, version.value(), 0, rowCount - 1, rowCount - 1));
-    pending.ownStored(self, version);
+    pending.recordLocalCommit(self, version);
     versionVector.publish(pending);
     return chunks(version);
   }
@@ -70,26 +70,26 @@ final class LogStore {
   }
 
   SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
-    var pending = versionVector.draft();
+    var pending = versionVector.beginTransaction();
     for (Changeset changeset : batch) {
-      switch (pending.place(changeset)) {
-        case ApplyDecision.AlreadyHeld _ -> {}
+      switch (pending.decide(changeset)) {
+        case ApplyDecision.AlreadyStored _ -> {}
         case ApplyDecision.Merge merge -> {
-          merge(merge.whole());
-          pending.stored(merge);
+          merge(merge.changeset());
+          pending.recordStored(merge);
         }
         case ApplyDecision.Buffer buffer -> {
           put(buffered, buffer.chunk());
-          pending.stored(buffer);
+          pending.recordStored(buffer);
         }
         case ApplyDecision.Complete complete -> {
-          put(buffered, complete.lastPiece());
-          Key key = key(complete.lastPiece());
+          put(buffered, complete.lastChunk());
+          Key key = key(complete.lastChunk());
           Rows whole = Objects.requireNonNull(buffered.remove(key));
           merged.put(key, whole);
-          pending.stored(complete);
+          pending.recordStored(complete);
         }
-        case ApplyDecision.Clear clear -> pending.stored(clear);
+        case ApplyDecision.Clear clear -> pending.recordStored(clear);
       }
     }
     return versionVector.publish(pending);
@@ -168,7 +168,7 @@ final class LogStore {
     return versionVector.snapshot().entrySet().stream()
         .allMatch(
             entry ->
-                entry.getValue().held().ranges().stream()
+                entry.getValue().completeVersions().ranges().stream()
                     .allMatch(
                         range -> {
                           for (long version = range.first(); version <= range.last(); version++) {

@@ -64,7 +64,7 @@ class NodeStateMachineTest {
       writer.commit(1);
       cluster.run(Duration.ofMillis(50));
       for (Host host : cluster.hosts) {
-        late += host.node().book(writer.actor).holds(writer.store.localVersions().head()) ? 0 : 1;
+        late += host.node().versionsOf(writer.actor).contains(writer.store.localVersions().head()) ? 0 : 1;
       }
     }
     assertThat(late).as("late deliveries out of 600").isLessThan(12);
@@ -116,8 +116,8 @@ class NodeStateMachineTest {
         assertThat(
                 partitioned
                     .node()
-                    .book(writer.actor)
-                    .held()
+                    .versionsOf(writer.actor)
+                    .completeVersions()
                     .containsAll(1, (long) (step - stepsBehindMax) * commitsPerStep))
             .as("seed %d, step %d", commitsPerStep, step)
             .isTrue();
@@ -213,7 +213,7 @@ class NodeStateMachineTest {
     cluster.pushLoss = 1; // Requests for the lost chunks are dropped too.
     cluster.run(Duration.ofMillis(100));
     long missing =
-        reader.node().book(writer.actor).partials().firstEntry().getValue().missing().count();
+        reader.node().versionsOf(writer.actor).partials().firstEntry().getValue().missing().count();
     assertThat(missing).isBetween(1L, 9_999L);
     cluster.runUntil(cluster::hasConverged, TIMEOUT);
     cluster.assertSame();
@@ -244,7 +244,7 @@ class NodeStateMachineTest {
     for (Host host : cluster.hosts) {
       assertThat(host.node().stats().broadcast().relayed()).isLessThanOrEqualTo(20);
       assertThat(host.rumorsReceived).isLessThan(20 * 12);
-      assertThat(host.node().stats().broadcast().asked()).isLessThan(20);
+      assertThat(host.node().stats().broadcast().requested()).isLessThan(20);
     }
     cluster.hosts.forEach(host -> host.appliesFail = false);
     cluster.runUntil(cluster::hasConverged, TIMEOUT);

@@ -23,7 +23,7 @@ class ReachabilityTrackerTest {
   private Moment now = Moment.START;
 
   private void recordEvent(Effect effect) {
-    events.add(((Effect.Announce) effect).event());
+    events.add(((Effect.EmitEvent) effect).event());
   }
 
   private void advance(Duration pause) {
@@ -54,7 +54,7 @@ class ReachabilityTrackerTest {
 
     advance(MINUTE);
     tracker.onConnected(ANN, now, this::recordEvent);
-    assertThat(events).singleElement().isInstanceOf(Event.ReachedAgain.class);
+    assertThat(events).singleElement().isInstanceOf(Event.ReachableAgain.class);
     advance(MINUTE);
     fail(ANN, "no response");
     assertThat(events).isEmpty();
@@ -101,12 +101,12 @@ class ReachabilityTrackerTest {
     tracker.checkIsolation(true, now, this::recordEvent);
     assertThat(events)
         .containsExactly(
-            new Event.Alone(
+            new Event.Isolated(
                 Duration.ofSeconds(15),
                 List.of(
-                    new Event.Attempt("db.test", false, "unknown"),
-                    new Event.Attempt("10.0.0.1:8787", false, "no response"),
-                    new Event.Attempt("10.0.0.2:8787", true, null))));
+                    new Event.ConnectionAttempt("db.test", false, "unknown"),
+                    new Event.ConnectionAttempt("10.0.0.1:8787", false, "no response"),
+                    new Event.ConnectionAttempt("10.0.0.2:8787", true, null))));
     advance(MINUTE);
     tracker.checkIsolation(true, now, this::recordEvent);
     fail(ANN, "no response");
@@ -122,7 +122,7 @@ class ReachabilityTrackerTest {
     tracker.checkIsolation(true, now, this::recordEvent);
     assertThat(events)
         .containsExactly(
-            new Event.Alone(MINUTE, List.of(new Event.Attempt("10.0.0.1:8787", false, null))));
+            new Event.Isolated(MINUTE, List.of(new Event.ConnectionAttempt("10.0.0.1:8787", false, null))));
   }
 
   @Test

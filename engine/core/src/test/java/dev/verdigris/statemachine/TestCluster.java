@@ -104,7 +104,7 @@ final class TestCluster {
     void commit(int rows) {
       List<Changeset.Full> chunks = store.commit(rows);
       feed(new Input.Committed(store.localVersions()));
-      chunks.forEach(chunk -> feed(new Input.Produced(chunk)));
+      chunks.forEach(chunk -> feed(new Input.LocalChunkRead(chunk)));
     }
 
     void feed(Input input) {
@@ -163,10 +163,10 @@ final class TestCluster {
             stream.send(this, message);
           }
         }
-        case Effect.Serve(var id, var needs) -> serve(id, needs);
-        case Effect.GiveSnapshot _, Effect.TakeSnapshot _ ->
+        case Effect.ServeChanges(var id, var needs) -> serve(id, needs);
+        case Effect.SendSnapshot _, Effect.ReceiveSnapshot _ ->
             throw new IllegalStateException("the test cluster does not support snapshots");
-        case Effect.GrantSync(var id, var bytes) -> {
+        case Effect.GrantSyncCredit(var id, var bytes) -> {
           Stream stream = streams.get(id);
           if (stream != null) {
             stream.grant(bytes);
@@ -181,14 +181,14 @@ final class TestCluster {
         case Effect.ResolveBootstrap _ ->
             feedLater(
                 Duration.ofMillis(1), new Input.BootstrapResolved(List.of(address(0), address(1))));
-        case Effect.ProduceAgain(var own) ->
-            feedLater(Duration.ofMillis(1), new Input.Produced(store.chunks(own).getLast()));
-        case Effect.Remember _,
-            Effect.KeepStanding _,
-            Effect.Forget _,
-            Effect.BeginLives _,
-            Effect.Joined _ -> {}
-        case Effect.Announce(var event) -> events.add(event);
+        case Effect.Rebroadcast(var own) ->
+            feedLater(Duration.ofMillis(1), new Input.LocalChunkRead(store.chunks(own).getLast()));
+        case Effect.SaveMembers _,
+            Effect.SaveGcState _,
+            Effect.AllowTombstoneGc _,
+            Effect.RaiseInitialCausalLength _,
+            Effect.JoinCompleted _ -> {}
+        case Effect.EmitEvent(var event) -> events.add(event);
       }
     }
 
@@ -234,7 +234,7 @@ final class TestCluster {
     private final SyncId clientId;
     private final SyncId serverId;
     private final ArrayDeque<SyncMessage> toClient = new ArrayDeque<>();
-    private int granted = Effect.GrantSync.BYTES_AT_START;
+    private int granted = Effect.GrantSyncCredit.INITIAL_CREDIT_BYTES;
     private boolean serverDone;
     private Moment clientBusyUntil = now;
     private Moment serverBusyUntil = now;
@@ -273,7 +273,7 @@ final class TestCluster {
     private void pull() {
       while (!toClient.isEmpty()) {
         if (toClient.peek() instanceof SyncMessage.Changes changes) {
-          int cost = Effect.GrantSync.costOf(changes);
+          int cost = Effect.GrantSyncCredit.costOf(changes);
           if (granted < cost) {
             return;
           }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
@@ -122,7 +122,7 @@ class MembersTest {
   void rejectsUpdateAboutLocalNode() {
     var members = new Members(SwimCluster.actor(0), 10);
     assertThatThrownBy(() -> members.apply(update(0, 1, 0, Liveness.ALIVE), false))
-        .isInstanceOf(InvariantViolation.class);
+        .isInstanceOf(InvariantViolationError.class);
   }
 
   @Test

@@ -36,7 +36,7 @@ class SuspicionTest extends SwimFixture {
 
     advance(CONFIG.suspecting().minTimeout());
     fire(new TimerKey.Suspicion(BOB.actor()));
-    assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.SILENT));
+    assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.UNRESPONSIVE));
     assertThat(onlySent(SwimBody.YouAreDown.class).updates()).containsExactly(down(BOB, 0));
     assertThat(swim.peers()).isEmpty();
   }
@@ -232,7 +232,7 @@ class SuspicionTest extends SwimFixture {
       gossiped += gossipsAbout(identity) ? 1 : 0;
     }
     assertThat(gossiped).isEqualTo(CONFIG.gossiping().flapAllowance());
-    assertThat(swim.stats().newsHeldBack()).isEqualTo(40 - gossiped);
+    assertThat(swim.stats().updatesSuppressed()).isEqualTo(40 - gossiped);
 
     receive(identity(2, 70), new SwimBody.Gossip());
     advance(CONFIG.gossiping().flapRefillPeriod());

@@ -106,7 +106,7 @@ final class SwimBenchmark {
           switch (seen.event()) {
             case Event.MemberDown(var member, var reason) -> {
               counts.merge("markedDown", 1L, Long::sum);
-              if (reason == DownReason.SILENT) {
+              if (reason == DownReason.UNRESPONSIVE) {
                 boolean starved = SwimCluster.indexOf(member.actor()) < starvedBelow;
                 counts.merge(starved ? "starved" : "healthy", 1L, Long::sum);
               }

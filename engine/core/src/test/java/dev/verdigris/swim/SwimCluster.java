@@ -11,7 +11,7 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -86,7 +86,7 @@ final class SwimCluster {
     private final double y;
     private final Map<TimerKey, Long> timers = new HashMap<>();
     private final Map<Timestamp, Long> incarnations = new HashMap<>();
-    private List<RememberedMember> persistedMembers = List.of();
+    private List<PersistedMember> persistedMembers = List.of();
     ClusterId cluster = ClusterId.DEFAULT;
 
     /// Inputs queued while the process is paused. Timers run first, as in the real event loop.
@@ -115,7 +115,7 @@ final class SwimCluster {
         return;
       }
       action.accept(swim, new Moment(now), this::perform);
-      Long before = incarnations.put(swim.self().birth(), swim.incarnation());
+      Long before = incarnations.put(swim.self().generation(), swim.incarnation());
       if (before != null && swim.incarnation() < before) {
         throw new AssertionError("incarnation decreased " + context());
       }
@@ -159,7 +159,7 @@ final class SwimCluster {
           schedule(after, () -> fire(key, number));
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Announce(var event) -> {
+        case Effect.EmitEvent(var event) -> {
           var seen = new ObservedEvent(index, event, time());
           if (listener == null) {
             events.add(seen);
@@ -221,11 +221,11 @@ final class SwimCluster {
   /// Starts all hosts with complete persisted member lists, which is much faster than joining.
   void startAllKnowingEachOther() {
     var clock = new HybridClock(() -> EPOCH_NANOS + now);
-    List<RememberedMember> all =
+    List<PersistedMember> all =
         hosts.stream()
             .map(
                 host ->
-                    new RememberedMember(
+                    new PersistedMember(
                         new MemberUpdate(
                             new Identity(
                                 actor(host.index), host.address, clock.now(), host.cluster),
@@ -323,7 +323,7 @@ final class SwimCluster {
     var packet = (Message.SwimPacket) message;
     packets++;
     bytes += MessageCodec.sizeOf(packet) + DATAGRAM_OVERHEAD_BYTES;
-    if (PacketSize.atMost(packet) > config.limits().packetBytesMax()) {
+    if (PacketSize.upperBound(packet) > config.limits().packetBytesMax()) {
       throw new AssertionError("packet too large " + context());
     }
     Host host = byAddress.get(to);

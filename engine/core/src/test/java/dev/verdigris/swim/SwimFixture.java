@@ -108,8 +108,8 @@ abstract class SwimFixture {
 
   List<Event> events() {
     return effects.stream()
-        .filter(Effect.Announce.class::isInstance)
-        .map(effect -> ((Effect.Announce) effect).event())
+        .filter(Effect.EmitEvent.class::isInstance)
+        .map(effect -> ((Effect.EmitEvent) effect).event())
         .toList();
   }
 

@@ -260,7 +260,7 @@ class SwimSimulationTest {
     cluster.run(Duration.ofSeconds(5));
     for (SwimCluster.Host host : cluster.hosts()) {
       assertThat(host.swim().members()).as(cluster.context()).hasSizeLessThanOrEqualTo(40);
-      assertThat(host.swim().stats().newsWaiting()).isLessThanOrEqualTo(64);
+      assertThat(host.swim().stats().updatesPending()).isLessThanOrEqualTo(64);
     }
     // Members falsely reported as down must be rediscovered among the invented ones, at three per
     // 15

@@ -13,7 +13,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
@@ -95,7 +95,7 @@ class SwimTest extends SwimFixture {
 
     SwimPacket feed = onlySent(SwimBody.Feed.class);
     assertThat(feed.updates()).hasSizeGreaterThan(15).doesNotHaveDuplicates();
-    assertThat(PacketSize.atMost(feed)).isLessThanOrEqualTo(CONFIG.limits().packetBytesMax());
+    assertThat(PacketSize.upperBound(feed)).isLessThanOrEqualTo(CONFIG.limits().packetBytesMax());
   }
 
   // Packets that must be ignored.
@@ -133,7 +133,7 @@ class SwimTest extends SwimFixture {
         new SwimBody.Gossip(),
         alive(CYN, -5),
         alive(identity(9, -1), 0),
-        alive(new Identity(ActorId.NIL, CYN.address(), CYN.birth(), ClusterId.DEFAULT), 0),
+        alive(new Identity(ActorId.NIL, CYN.address(), CYN.generation(), ClusterId.DEFAULT), 0),
         alive(ANN, 77));
     assertThat(swim.members()).extracting(MemberView::identity).containsExactly(BOB);
     assertThat(swim.self()).isEqualTo(ANN);
@@ -294,7 +294,7 @@ class SwimTest extends SwimFixture {
     assertThat(swim.self()).isEqualTo(ANN);
 
     receive(
-        new Identity(CYN.actor(), CYN.address(), duplicate.birth(), ClusterId.DEFAULT),
+        new Identity(CYN.actor(), CYN.address(), duplicate.generation(), ClusterId.DEFAULT),
         new SwimBody.Gossip());
     assertThat(swim.members())
         .as("such a generation is also ignored for another actor")
@@ -306,7 +306,7 @@ class SwimTest extends SwimFixture {
   void peersAcceptGenerationThatSupersedesLatestPlausibleOne() {
     var latest = Timestamp.ofUnixNanos(WALL_NANOS + LocalMember.GENERATION_AHEAD_MAX.toNanos());
     receive(BOB, new SwimBody.Gossip(), alive(identity(1, latest.ntp64()), 3));
-    assertThat(swim.self().birth().isAfter(latest)).isTrue();
+    assertThat(swim.self().generation().isAfter(latest)).isTrue();
 
     var later = new HybridClock(() -> WALL_NANOS + 1_000_000);
     var peer = new Swim(CONFIG, BOB, later, new SplittableRandom(2));
@@ -332,13 +332,13 @@ class SwimTest extends SwimFixture {
   @Test
   void reportsDuplicateActorIdWhenSupersededAgainFromOtherAddress() {
     receive(BOB, new SwimBody.Gossip(), alive(laterIdentityElsewhere(), 0));
-    assertThat(events()).noneMatch(Event.ActorShared.class::isInstance);
+    assertThat(events()).noneMatch(Event.DuplicateActorId.class::isInstance);
 
     advance(Duration.ofMinutes(1));
     Identity duplicate = laterIdentityElsewhere();
     receive(BOB, new SwimBody.Gossip(), alive(duplicate, 0));
     assertThat(events())
-        .containsExactly(new Event.ActorShared(duplicate), new Event.Rejoined(swim.self()));
+        .containsExactly(new Event.DuplicateActorId(duplicate), new Event.Rejoined(swim.self()));
     receive(BOB, new SwimBody.Gossip(), alive(duplicate, 0));
     assertThat(events()).isEmpty();
   }
@@ -347,7 +347,7 @@ class SwimTest extends SwimFixture {
     return new Identity(
         ANN.actor(),
         CYN.address(),
-        new Timestamp(swim.self().birth().ntp64() + 1),
+        new Timestamp(swim.self().generation().ntp64() + 1),
         ClusterId.DEFAULT);
   }
 
@@ -429,7 +429,7 @@ class SwimTest extends SwimFixture {
     receive(BOB, new SwimBody.Gossip(), down(BOB, 0));
 
     assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.LEFT));
-    assertThat(swim.stats().missed()).isZero();
+    assertThat(swim.stats().failed()).isZero();
     fire(new TimerKey.GossipNext());
     assertThat(onlySent(SwimBody.Gossip.class).updates()).contains(down(BOB, 0));
   }
@@ -449,7 +449,7 @@ class SwimTest extends SwimFixture {
     swim.leave(now, effects::add);
     assertThat(onlySent(SwimBody.Gossip.class).updates()).containsExactly(down(ANN, 0));
     assertThat(effects).contains(new Effect.StopTimer(new TimerKey.ProbeNext()));
-    assertThat(events()).containsExactly(new Event.Left());
+    assertThat(events()).containsExactly(new Event.LeftCluster());
 
     receive(BOB, new SwimBody.Ping(1));
     assertThat(onlySent(SwimBody.Gossip.class).updates()).containsExactly(down(ANN, 0));
@@ -485,8 +485,8 @@ class SwimTest extends SwimFixture {
   void restartRestoresPersistedMembers() {
     receive(BOB, new SwimBody.Gossip(), suspect(CYN, 2), down(identity(4, 40), 1));
     fire(new TimerKey.ProbeNext());
-    List<RememberedMember> persisted = new ArrayList<>(swim.membersToPersist());
-    persisted.add(new RememberedMember(alive(identity(5, 50), 0), Duration.ofMillis(20)));
+    List<PersistedMember> persisted = new ArrayList<>(swim.membersToPersist());
+    persisted.add(new PersistedMember(alive(identity(5, 50), 0), Duration.ofMillis(20)));
 
     swim = newSwim(CONFIG);
     effects.clear();
@@ -504,7 +504,7 @@ class SwimTest extends SwimFixture {
   @Test
   void supersedesPreviousRunAfterClockWentBackwards() {
     var earlier = identity(1, 1L << 62);
-    swim.start(List.of(new RememberedMember(alive(earlier, 9), null)), now, effects::add);
+    swim.start(List.of(new PersistedMember(alive(earlier, 9), null)), now, effects::add);
     assertThat(swim.self().supersedes(earlier)).isTrue();
     assertThat(swim.members()).isEmpty();
   }
@@ -526,7 +526,7 @@ class SwimTest extends SwimFixture {
     assertThat(swim.members())
         .extracting(MemberView::identity)
         .containsExactly(BOB, CYN, identity(7, 1));
-    assertThat(swim.stats().membersRefused()).isEqualTo(2);
+    assertThat(swim.stats().membersRejected()).isEqualTo(2);
   }
 
   @Test
@@ -543,7 +543,7 @@ class SwimTest extends SwimFixture {
     receive(identity(10, 1), new SwimBody.Ping(3));
     assertThat(onlySent(SwimBody.Ack.class).to()).isEqualTo(SwimCluster.actor(10));
     assertThat(swim.members()).hasSize(3);
-    assertThat(swim.stats().membersRefused()).isEqualTo(1);
+    assertThat(swim.stats().membersRejected()).isEqualTo(1);
   }
 
   @Test
@@ -555,7 +555,7 @@ class SwimTest extends SwimFixture {
             new Timestamp(clock.now().ntp64() + (Duration.ofDays(400).toSeconds() << 32)),
             ClusterId.DEFAULT);
     receive(ahead, new SwimBody.Ping(1));
-    assertThat(events()).containsExactly(new Event.ClockDrift(BOB.actor(), ahead.birth()));
+    assertThat(events()).containsExactly(new Event.ClockDrift(BOB.actor(), ahead.generation()));
     assertThat(onlySent(SwimBody.TooFarAhead.class).body())
         .isEqualTo(new SwimBody.TooFarAhead(Timestamp.ofUnixNanos(WALL_NANOS)));
     receive(ahead, new SwimBody.Ping(2));
@@ -583,7 +583,7 @@ class SwimTest extends SwimFixture {
     swim = new Swim(CONFIG, ahead, clock, new SplittableRandom(1));
     fire(new TimerKey.ProbeNext());
     assertThat(events()).containsExactly(new Event.Rejoined(swim.self()));
-    assertThat(swim.self().birth()).isLessThan(clock.now());
+    assertThat(swim.self().generation()).isLessThan(clock.now());
     fire(new TimerKey.ProbeNext());
     assertThat(events()).isEmpty();
   }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
@@ -21,10 +21,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class AdvertisedSyncStateTest {
-  private static final Partial PARTIAL = new Partial(RangeSet.of(0, 1), new Seq(4));
+  private static final PartialVersion PARTIAL = new PartialVersion(RangeSet.of(0, 1), new Seq(4));
 
   private static ActorVersions actorVersions(long head, RangeSet gaps, long... partials) {
-    var byVersion = new TreeMap<DbVersion, Partial>();
+    var byVersion = new TreeMap<DbVersion, PartialVersion>();
     for (long version : partials) {
       byVersion.put(new DbVersion(version), PARTIAL);
     }
@@ -38,7 +38,7 @@ class AdvertisedSyncStateTest {
   private static ActorVersions advertised(
       ActorVersions actorVersions, int partialsMax, int rangesMax) {
     return AdvertisedSyncState.of(stateOf(actorVersions), actor(1), 1, partialsMax, rangesMax)
-        .books()
+        .actors()
         .getOrDefault(actor(1), ActorVersions.EMPTY);
   }
 
@@ -75,9 +75,9 @@ class AdvertisedSyncStateTest {
       versionsByActor.put(actor(i), actorVersions(1, RangeSet.EMPTY));
     }
     var state = new SyncState(versionsByActor);
-    assertThat(AdvertisedSyncState.of(state, actor(1), 3, 9, 9).books())
+    assertThat(AdvertisedSyncState.of(state, actor(1), 3, 9, 9).actors())
         .containsOnlyKeys(actor(1), actor(2), actor(3));
-    assertThat(AdvertisedSyncState.of(state, actor(4), 3, 9, 9).books())
+    assertThat(AdvertisedSyncState.of(state, actor(4), 3, 9, 9).actors())
         .containsOnlyKeys(actor(4), actor(0), actor(1));
   }
 
@@ -91,20 +91,20 @@ class AdvertisedSyncStateTest {
       SyncState advertised = AdvertisedSyncState.of(stored, actor(2), 4, partialsMax, rangesMax);
       // The local actor is listed first and gets the whole budget, so at least the versions below
       // its first gap or partial version are advertised.
-      ActorVersions own = stored.books().getOrDefault(actor(2), ActorVersions.EMPTY);
+      ActorVersions own = stored.actors().getOrDefault(actor(2), ActorVersions.EMPTY);
       long prefix = 0;
-      while (own.holds(new DbVersion(prefix + 1))) {
+      while (own.contains(new DbVersion(prefix + 1))) {
         prefix++;
       }
-      assertThat(advertised.books().getOrDefault(actor(2), ActorVersions.EMPTY).head().value())
+      assertThat(advertised.actors().getOrDefault(actor(2), ActorVersions.EMPTY).head().value())
           .as("seed %d", seed)
           .isGreaterThanOrEqualTo(prefix);
       int partials = 0;
       int ranges = 0;
-      for (var entry : advertised.books().entrySet()) {
-        ActorVersions original = stored.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
+      for (var entry : advertised.actors().entrySet()) {
+        ActorVersions original = stored.actors().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
         ActorVersions truncated = entry.getValue();
-        assertThat(original.held().containsAll(truncated.held())).as("seed %d", seed).isTrue();
+        assertThat(original.completeVersions().containsAll(truncated.completeVersions())).as("seed %d", seed).isTrue();
         assertThat(original.partials())
             .as("seed %d", seed)
             .containsAllEntriesOf(truncated.partials());
@@ -123,7 +123,7 @@ class AdvertisedSyncStateTest {
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (int i = 0; i < 6; i++) {
       RangeSet gaps = RangeSet.EMPTY;
-      var partials = new TreeMap<DbVersion, Partial>();
+      var partials = new TreeMap<DbVersion, PartialVersion>();
       for (int version = 1; version < 20; version++) {
         switch (random.nextInt(3)) {
           case 0 -> gaps = gaps.plus(version, version);
@@ -155,8 +155,8 @@ class AdvertisedSyncStateTest {
                   Collections.singletonMap(new DbVersion(WireFormat.COUNTER_MAX - 1), PARTIAL))));
     }
     SyncState advertised = AdvertisedSyncState.of(new SyncState(versionsByActor), actor(3));
-    assertThat(advertised.books().size()).isEqualTo(AdvertisedSyncState.ACTORS_MAX);
-    assertThat(advertised.books().get(actor(3))).isEqualTo(versionsByActor.get(actor(3)));
+    assertThat(advertised.actors().size()).isEqualTo(AdvertisedSyncState.ACTORS_MAX);
+    assertThat(advertised.actors().get(actor(3))).isEqualTo(versionsByActor.get(actor(3)));
     assertThat(SyncCodec.encode(new SyncMessage.State(Timestamp.ZERO, advertised)).length)
         .isBetween(WireFormat.SYNC_BYTES_MAX / 2, WireFormat.SYNC_BYTES_MAX);
   }

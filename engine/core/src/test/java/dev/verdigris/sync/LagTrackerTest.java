@@ -7,7 +7,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -81,7 +81,7 @@ class LagTrackerTest {
 
   @Test
   void partialVersionCountsAsMissing() {
-    var partial = new Partial(RangeSet.of(0, 3), new Seq(9));
+    var partial = new PartialVersion(RangeSet.of(0, 3), new Seq(9));
     versionVector.update(
         A,
         new ActorVersions(

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.VersionRange;
@@ -30,10 +30,10 @@ class NeedsTest {
 
   private static ActorVersions actorVersions(
       long head, RangeSet gaps, Map<Long, RangeSet> partials) {
-    var parts = new TreeMap<DbVersion, Partial>();
+    var parts = new TreeMap<DbVersion, PartialVersion>();
     partials.forEach(
         (version, stored) ->
-            parts.put(new DbVersion(version), new Partial(stored, new Seq(LAST_SEQ))));
+            parts.put(new DbVersion(version), new PartialVersion(stored, new Seq(LAST_SEQ))));
     return new ActorVersions(new DbVersion(head), gaps, parts);
   }
 
@@ -116,7 +116,7 @@ class NeedsTest {
       var random = new SplittableRandom(seed);
       ActorVersions local = randomVersions(random);
       ActorVersions remote = randomVersions(random);
-      RangeSet whole = local.held();
+      RangeSet whole = local.completeVersions();
       var parts = new TreeMap<>(local.partials());
       List<Need> needs =
           Needs.split(Needs.between(state(A, local), state(A, remote), SELF), 3, 1_000);
@@ -130,26 +130,26 @@ class NeedsTest {
           }
           case Need.Part(_, var version, var seqs) -> {
             assertThat(whole.contains(version.value())).as(context).isFalse();
-            Partial known =
-                parts.getOrDefault(version, new Partial(RangeSet.EMPTY, new Seq(LAST_SEQ)));
-            assertThat(known.held().intersect(seqs).isEmpty()).as(context).isTrue();
-            parts.put(version, new Partial(known.held().plus(seqs), known.lastSeq()));
+            PartialVersion known =
+                parts.getOrDefault(version, new PartialVersion(RangeSet.EMPTY, new Seq(LAST_SEQ)));
+            assertThat(known.received().intersect(seqs).isEmpty()).as(context).isTrue();
+            parts.put(version, new PartialVersion(known.received().plus(seqs), known.lastSeq()));
           }
         }
       }
       // The local node now has everything that the peer has, complete or partial.
       for (long version = 1; version <= remote.head().value(); version++) {
         var number = new DbVersion(version);
-        Partial part = parts.get(number);
+        PartialVersion part = parts.get(number);
         RangeSet localSeqs =
             whole.contains(version)
                 ? RangeSet.of(0, LAST_SEQ)
-                : part == null ? RangeSet.EMPTY : part.held();
-        Partial remotePartial = remote.partials().get(number);
+                : part == null ? RangeSet.EMPTY : part.received();
+        PartialVersion remotePartial = remote.partials().get(number);
         RangeSet remoteSeqs =
-            remote.holds(number)
+            remote.contains(number)
                 ? RangeSet.of(0, LAST_SEQ)
-                : remotePartial == null ? RangeSet.EMPTY : remotePartial.held();
+                : remotePartial == null ? RangeSet.EMPTY : remotePartial.received();
         assertThat(localSeqs.containsAll(remoteSeqs)).as("seed " + seed + ", " + version).isTrue();
       }
     }
@@ -190,9 +190,9 @@ class NeedsTest {
   @Test
   @Timeout(10)
   void largestStateIsComparedQuickly() {
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     for (long i = 1; i <= 1 << 16; i++) {
-      partials.put(new DbVersion(2 * i), new Partial(RangeSet.EMPTY, Seq.ZERO));
+      partials.put(new DbVersion(2 * i), new PartialVersion(RangeSet.EMPTY, Seq.ZERO));
     }
     var actorVersions = new ActorVersions(partials.lastKey(), RangeSet.EMPTY, partials);
     assertThat(Needs.between(new SyncState(new TreeMap<>()), state(A, actorVersions), SELF))

@@ -152,7 +152,7 @@ class SyncClientTest {
     stateWithSnapshot(FIRST, 100);
     assertThat(effects)
         .contains(
-            new Effect.TakeSnapshot(FIRST, 1_000), new Effect.CloseSync(SECOND, SyncEnd.REJECTED));
+            new Effect.ReceiveSnapshot(FIRST, 1_000), new Effect.CloseSync(SECOND, SyncEnd.REJECTED));
     assertThat(requested()).isEmpty();
     effects.clear();
     client.onRoundTimer(PEERS, false, now.plus(Duration.ofMinutes(9)), effects::add);
@@ -174,7 +174,7 @@ class SyncClientTest {
             1_000));
     assertThat(requested()).singleElement().isInstanceOf(Need.Part.class);
     receive(FIRST, new SyncMessage.RequestDone());
-    assertThat(effects).contains(new Effect.TakeSnapshot(FIRST, 1_000));
+    assertThat(effects).contains(new Effect.ReceiveSnapshot(FIRST, 1_000));
   }
 
   @Test
@@ -199,7 +199,7 @@ class SyncClientTest {
     var id = FIRST;
     for (int i = 0; i < SyncClient.SNAPSHOTS_MAX; i++) {
       stateWithSnapshot(id, 100);
-      assertThat(effects).contains(new Effect.TakeSnapshot(id, 1_000));
+      assertThat(effects).contains(new Effect.ReceiveSnapshot(id, 1_000));
       client.onClosed(id, SyncEnd.BROKEN, effects::add);
       flush(PEERS);
       now = now.plus(Duration.ofMinutes(1));
@@ -267,8 +267,8 @@ class SyncClientTest {
     return effects.stream()
         .filter(
             effect ->
-                effect instanceof Effect.Announce(var event) && event instanceof Event.HistoryLost)
-        .map(effect -> ((Effect.Announce) effect).event())
+                effect instanceof Effect.EmitEvent(var event) && event instanceof Event.HistoryLost)
+        .map(effect -> ((Effect.EmitEvent) effect).event())
         .toList();
   }
 

@@ -133,7 +133,7 @@ class SyncServerTest {
         .isInstanceOfSatisfying(
             SyncMessage.State.class,
             state ->
-                assertThat(state.state().books())
+                assertThat(state.state().actors())
                     .hasSize(AdvertisedSyncState.ACTORS_MAX)
                     .containsKey(SELF));
   }
@@ -173,7 +173,7 @@ class SyncServerTest {
         .isInstanceOfSatisfying(
             SyncMessage.State.class, state -> assertThat(state.snapshotBytes()).isEqualTo(1_000));
     wantSnapshot(1);
-    assertThat(effects).containsExactly(new Effect.GiveSnapshot(id(1)));
+    assertThat(effects).containsExactly(new Effect.SendSnapshot(id(1)));
     server.onServed(id(1), NOW, effects::add);
     wantSnapshot(1);
     assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.MALFORMED));
@@ -196,7 +196,7 @@ class SyncServerTest {
     wantSnapshot(1);
     assertThat(effects).isEmpty();
     server.onServed(id(1), NOW, effects::add);
-    assertThat(effects).containsExactly(new Effect.GiveSnapshot(id(1)));
+    assertThat(effects).containsExactly(new Effect.SendSnapshot(id(1)));
   }
 
   @Test
@@ -240,11 +240,11 @@ class SyncServerTest {
   void requestsAreServedSequentially() {
     accept(1);
     request(1, whole(1, 3));
-    assertThat(effects).containsExactly(new Effect.Serve(id(1), List.of(whole(1, 3))));
+    assertThat(effects).containsExactly(new Effect.ServeChanges(id(1), List.of(whole(1, 3))));
     request(1, whole(4, 5));
     assertThat(effects).isEmpty();
     server.onServed(id(1), NOW, effects::add);
-    assertThat(effects).contains(new Effect.Serve(id(1), List.of(whole(4, 5))));
+    assertThat(effects).contains(new Effect.ServeChanges(id(1), List.of(whole(4, 5))));
   }
 
   @Test
@@ -253,14 +253,14 @@ class SyncServerTest {
     var all = new Need.Whole(SELF, VersionRange.of(1, 10));
     var seqs = new Need.Part(SELF, new DbVersion(3), RangeSet.of(0, 4));
     request(1, all, seqs, all, new Need.Whole(SELF, VersionRange.of(2, 400)), all);
-    assertThat(effects).containsExactly(new Effect.Serve(id(1), List.of(all)));
+    assertThat(effects).containsExactly(new Effect.ServeChanges(id(1), List.of(all)));
   }
 
   @Test
   void servesOnlyStoredVersions() {
     accept(1);
     request(1, whole(8, 1_000), new Need.Whole(PEER, VersionRange.of(1, 5)));
-    assertThat(effects).containsExactly(new Effect.Serve(id(1), List.of(whole(8, 10))));
+    assertThat(effects).containsExactly(new Effect.ServeChanges(id(1), List.of(whole(8, 10))));
     server.onServed(id(1), NOW, effects::add);
     request(1, whole(11, 1_000));
     assertThat(sentMessages()).containsExactly(new SyncMessage.RequestDone());
@@ -311,6 +311,6 @@ class SyncServerTest {
     assertThat(effects)
         .contains(
             new Effect.CloseSync(id(1), SyncEnd.TIMED_OUT),
-            new Effect.Announce(new Event.SyncEnded(id(1), PEER, SyncEnd.TIMED_OUT, 0)));
+            new Effect.EmitEvent(new Event.SyncEnded(id(1), PEER, SyncEnd.TIMED_OUT, 0)));
   }
 }

@@ -63,24 +63,24 @@ class HybridClockTest {
   void farFutureTimeIsResetAfterPhysicalClockIsCorrected() {
     wall += Duration.ofDays(400).toNanos();
     Timestamp wrong = clock.now();
-    assertThat(clock.followBack()).isNull();
+    assertThat(clock.resetIfFarAhead()).isNull();
     wall = EPOCH;
     assertThat(clock.now().isAfter(wrong)).as("the clock is reset only on request").isTrue();
 
-    HybridClock.SetBack reset = Objects.requireNonNull(clock.followBack());
+    HybridClock.SetBack reset = Objects.requireNonNull(clock.resetIfFarAhead());
     assertThat(reset.from().isAfter(wrong)).isTrue();
     assertThat(clock.now().ntp64()).isEqualTo(reset.to().ntp64() + 1);
     assertThat(clock.now().unixMillis()).isBetween(EPOCH / 1_000_000 - 1, EPOCH / 1_000_000);
-    assertThat(clock.followBack()).isNull();
+    assertThat(clock.resetIfFarAhead()).isNull();
   }
 
   @Test
   void timeIsNotResetWithinLimitOrWhilePhysicalClockIsUnset() {
     clock.resume(at(EPOCH + Duration.ofDays(364).toNanos()));
-    assertThat(clock.followBack()).isNull();
+    assertThat(clock.resetIfFarAhead()).isNull();
     wall = Duration.ofHours(1).toNanos();
     assertThat(clock.isUnset()).isTrue();
-    assertThat(clock.followBack()).isNull();
+    assertThat(clock.resetIfFarAhead()).isNull();
     assertThat(clock.now().unixMillis()).isGreaterThan(EPOCH / 1_000_000);
   }
 

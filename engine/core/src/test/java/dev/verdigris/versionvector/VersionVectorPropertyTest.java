@@ -9,7 +9,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,24 +65,24 @@ class VersionVectorPropertyTest {
   private static ActorVersions record(List<Changeset> pieces, Random random, long seed) {
     var versionVector = new VersionVector(new TreeMap<>());
     var gapRows = new TreeSet<String>();
-    var partialRows = new TreeMap<DbVersion, Partial>();
+    var partialRows = new TreeMap<DbVersion, PartialVersion>();
     int at = 0;
     while (at < pieces.size()) {
       int end = Math.min(pieces.size(), at + 1 + random.nextInt(4));
-      var pending = versionVector.draft();
+      var pending = versionVector.beginTransaction();
       for (Changeset piece : pieces.subList(at, end)) {
-        if (pending.place(piece) instanceof ApplyDecision.ToStore toStore) {
-          pending.stored(toStore);
+        if (pending.decide(piece) instanceof ApplyDecision.ToStore toStore) {
+          pending.recordStored(toStore);
         }
       }
       if (random.nextInt(4) == 0) {
         continue; // rolled back
       }
       for (VersionVectorDelta delta : pending.deltas()) {
-        for (RangeSet.Range removed : delta.gapsGone()) {
+        for (RangeSet.Range removed : delta.removedGaps()) {
           assertThat(gapRows.remove(removed.toString())).as("seed " + seed).isTrue();
         }
-        for (RangeSet.Range added : delta.gapsNew()) {
+        for (RangeSet.Range added : delta.addedGaps()) {
           assertThat(gapRows.add(added.toString())).as("seed " + seed).isTrue();
         }
         partialRows.putAll(delta.updatedPartials());
@@ -102,7 +102,7 @@ class VersionVectorPropertyTest {
 
   private static ActorVersions naive(List<Changeset> pieces) {
     var whole = new TreeSet<Long>();
-    var parts = new TreeMap<DbVersion, Partial>();
+    var parts = new TreeMap<DbVersion, PartialVersion>();
     long head = 0;
     for (Changeset piece : pieces) {
       switch (piece) {
@@ -116,8 +116,8 @@ class VersionVectorPropertyTest {
           head = Math.max(head, full.version().value());
           parts.merge(
               full.version(),
-              new Partial(RangeSet.of(full.seqs()), full.lastSeq()),
-              (a, b) -> new Partial(a.held().plus(b.held()), a.lastSeq()));
+              new PartialVersion(RangeSet.of(full.seqs()), full.lastSeq()),
+              (a, b) -> new PartialVersion(a.received().plus(b.received()), a.lastSeq()));
         }
       }
     }

@@ -8,7 +8,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -178,7 +178,7 @@ final class GoldenMessages {
         new SyncMessage.Changes(new Changeset.Cleared(A, VersionRange.of(2, 1_000))));
     cases.put("request-done/plain", new SyncMessage.RequestDone());
     cases.put(
-        "holds/plain", new SyncMessage.Holds(new GcWatermarks(1_800_000_000, 1_799_900_000, 3)));
+        "holds/plain", new SyncMessage.Watermarks(new GcWatermarks(1_800_000_000, 1_799_900_000, 3)));
     cases.put(
         "state/snapshot", new SyncMessage.State(CLOCK, new SyncState(new TreeMap<>()), 90_000_000));
     cases.put("want-snapshot/plain", new SyncMessage.WantSnapshot());
@@ -262,9 +262,9 @@ final class GoldenMessages {
   }
 
   private static SyncState state() {
-    var partials = new TreeMap<DbVersion, Partial>();
-    partials.put(new DbVersion(8), new Partial(RangeSet.ofBounds(0, 99, 200, 299), new Seq(999)));
-    partials.put(new DbVersion(10), new Partial(RangeSet.of(5, 5), new Seq(5)));
+    var partials = new TreeMap<DbVersion, PartialVersion>();
+    partials.put(new DbVersion(8), new PartialVersion(RangeSet.ofBounds(0, 99, 200, 299), new Seq(999)));
+    partials.put(new DbVersion(10), new PartialVersion(RangeSet.of(5, 5), new Seq(5)));
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     versionsByActor.put(
         A, new ActorVersions(new DbVersion(10), RangeSet.ofBounds(1, 2, 4, 4, 9, 9), partials));

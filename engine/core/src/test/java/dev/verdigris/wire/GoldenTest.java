@@ -2,7 +2,7 @@ package dev.verdigris.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class GoldenTest {
   }
 
   @Test
-  void goldenFilesDecodeToTheirMessages() throws IOException, MalformedMessage {
+  void goldenFilesDecodeToTheirMessages() throws IOException, MalformedMessageException {
     for (var entry : GoldenMessages.messages().entrySet()) {
       assertThat(MessageCodec.decode(readGoldenBytes(entry.getKey())))
           .as(entry.getKey())

@@ -3,7 +3,7 @@ package dev.verdigris.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.Change;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import java.io.ByteArrayOutputStream;
@@ -21,26 +21,26 @@ class HostileBytesTest {
 
   private interface Codec {
     /// Decodes the bytes and, if that succeeds, checks that the result round-trips.
-    void roundTrip(byte[] bytes) throws MalformedMessage;
+    void roundTrip(byte[] bytes) throws MalformedMessageException;
   }
 
   private record Sample(String name, byte[] bytes, Codec codec) {}
 
-  private static void roundTripMessage(byte[] bytes) throws MalformedMessage {
+  private static void roundTripMessage(byte[] bytes) throws MalformedMessageException {
     if (MessageCodec.decode(bytes) instanceof Decoded.Known<Message>(var message, _)) {
       assertThat(MessageCodec.decode(MessageCodec.encode(message)))
           .isEqualTo(new Decoded.Known<>(message, 0));
     }
   }
 
-  private static void roundTripSyncMessage(byte[] bytes) throws MalformedMessage {
+  private static void roundTripSyncMessage(byte[] bytes) throws MalformedMessageException {
     if (SyncCodec.decode(bytes) instanceof Decoded.Known<SyncMessage>(var message, _)) {
       assertThat(SyncCodec.decode(SyncCodec.encode(message)))
           .isEqualTo(new Decoded.Known<>(message, 0));
     }
   }
 
-  private static void roundTripStoredChanges(byte[] bytes) throws MalformedMessage {
+  private static void roundTripStoredChanges(byte[] bytes) throws MalformedMessageException {
     List<Change> changes = ChangesetCodec.decode(bytes);
     assertThat(ChangesetCodec.decode(ChangesetCodec.encode(changes))).isEqualTo(changes);
   }
@@ -107,7 +107,7 @@ class HostileBytesTest {
     try {
       codec.roundTrip(bytes);
       return false;
-    } catch (MalformedMessage _) {
+    } catch (MalformedMessageException _) {
       return true;
     }
   }
@@ -119,7 +119,7 @@ class HostileBytesTest {
               instanceof Decoded.Known<SyncMessage>(SyncMessage.State(var clock, var state, _), _)
           && SyncCodec.decode(truncated)
               .equals(new Decoded.Known<SyncMessage>(new SyncMessage.State(clock, state), 0));
-    } catch (MalformedMessage _) {
+    } catch (MalformedMessageException _) {
       return false;
     }
   }
@@ -130,7 +130,7 @@ class HostileBytesTest {
       return MessageCodec.decode(whole) instanceof Decoded.Known<Message>(Message.Push push, _)
           && MessageCodec.decode(truncated)
               .equals(new Decoded.Known<Message>(push.withAppliedWatermark(0), 0));
-    } catch (MalformedMessage _) {
+    } catch (MalformedMessageException _) {
       return false;
     }
   }
@@ -195,7 +195,7 @@ class HostileBytesTest {
   private static void assertRoundTripsOrIsRejected(Codec codec, byte[] bytes, String context) {
     try {
       codec.roundTrip(bytes);
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       assertThat(e).as(context).hasMessageMatching("[^\\n]+");
     } catch (RuntimeException | Error e) {
       throw new AssertionError(context, e);

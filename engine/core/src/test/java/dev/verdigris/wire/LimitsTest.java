@@ -8,9 +8,9 @@ import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -50,7 +50,7 @@ class LimitsTest {
   }
 
   @Test
-  void largestChangeFitsEveryMessageType() throws MalformedMessage {
+  void largestChangeFitsEveryMessageType() throws MalformedMessageException {
     String name = "n".repeat(WireFormat.NAME_BYTES_MAX);
     PackedKey key = keyOf(WireFormat.KEY_BYTES_MAX);
     assertThat(key.bytes()).hasSize(WireFormat.KEY_BYTES_MAX);
@@ -89,7 +89,7 @@ class LimitsTest {
   }
 
   @Test
-  void changesetAtChangeLimitRoundTrips() throws MalformedMessage {
+  void changesetAtChangeLimitRoundTrips() throws MalformedMessageException {
     List<Change> changes =
         Collections.nCopies(
             WireFormat.CHANGES_PER_CHANGESET_MAX, cell("t", KEY, "c", SqlValue.NULL));
@@ -152,7 +152,7 @@ class LimitsTest {
     names.write(out);
     out.append(body);
     assertThatThrownBy(() -> MessageCodec.decode(out.toBytes()))
-        .isInstanceOf(MalformedMessage.class)
+        .isInstanceOf(MalformedMessageException.class)
         .hasMessage(
             "invalid number of changes in one push: " + 17 * WireFormat.CHANGES_PER_CHANGESET_MAX);
   }
@@ -222,9 +222,9 @@ class LimitsTest {
         new ActorVersions(
             new DbVersion(1L << 40), RangeSet.ofBounds(bounds), Collections.emptyNavigableMap());
     assertEncoderRejectsState(manyGaps, "ranges");
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     for (int i = 1; i <= WireFormat.PARTIALS_PER_STATE_MAX + 1; i++) {
-      partials.put(new DbVersion(i), new Partial(RangeSet.EMPTY, Seq.ZERO));
+      partials.put(new DbVersion(i), new PartialVersion(RangeSet.EMPTY, Seq.ZERO));
     }
     assertEncoderRejectsState(
         new ActorVersions(new DbVersion(1L << 40), RangeSet.EMPTY, partials), "partials");
@@ -243,7 +243,7 @@ class LimitsTest {
     var bad = new PackedKey(new byte[] {1, 9});
     byte[] stored = ChangesetCodec.encode(List.of(cell("t", bad, "c", SqlValue.NULL)));
     assertThatThrownBy(() -> ChangesetCodec.decode(stored))
-        .isInstanceOf(MalformedMessage.class)
+        .isInstanceOf(MalformedMessageException.class)
         .hasMessage("key is truncated at byte 2");
   }
 
@@ -261,7 +261,7 @@ class LimitsTest {
     byte[] stored = HexFormat.of().parseHex(hex.replace(" ", ""));
     assertThatThrownBy(() -> ChangesetCodec.decode(stored))
         .as(description)
-        .isInstanceOf(MalformedMessage.class)
+        .isInstanceOf(MalformedMessageException.class)
         .hasMessage(message);
   }
 
@@ -295,7 +295,7 @@ class LimitsTest {
     try {
       SyncCodec.decode(frame);
       return "";
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       return String.valueOf(e.getMessage());
     }
   }
@@ -313,7 +313,7 @@ class LimitsTest {
       })
   void rejectsNonCanonicalOrTruncatedVarints(String hex) {
     var in = new WireReader(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(() -> in.varint("n")).isInstanceOf(MalformedMessage.class);
+    assertThatThrownBy(() -> in.varint("n")).isInstanceOf(MalformedMessageException.class);
   }
 
   @ParameterizedTest
@@ -328,10 +328,10 @@ class LimitsTest {
     "85808020, value is truncated",
     "8d808020, invalid value size: 8388609",
   })
-  void rejectsInvalidValueEncodings(String hex, String message) throws MalformedMessage {
+  void rejectsInvalidValueEncodings(String hex, String message) throws MalformedMessageException {
     var in = new WireReader(HexFormat.of().parseHex(hex));
     assertThatThrownBy(() -> ValueCodec.read(in))
-        .isInstanceOf(MalformedMessage.class)
+        .isInstanceOf(MalformedMessageException.class)
         .message()
         .startsWith(message);
   }

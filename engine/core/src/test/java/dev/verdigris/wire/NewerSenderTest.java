@@ -3,7 +3,7 @@ package dev.verdigris.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
@@ -38,7 +38,7 @@ class NewerSenderTest {
   }
 
   @Test
-  void trailingFieldsAreSkipped() throws MalformedMessage {
+  void trailingFieldsAreSkipped() throws MalformedMessageException {
     for (long seed = 0; seed < 500; seed++) {
       var random = new RandomMessages(seed);
       Message message = random.message();
@@ -59,14 +59,14 @@ class NewerSenderTest {
   }
 
   @Test
-  void unknownMessageKindIsNotMalformed() throws MalformedMessage {
+  void unknownMessageKindIsNotMalformed() throws MalformedMessageException {
     byte[] later = {FUTURE_KIND, -1, -1, -1};
     assertThat(MessageCodec.decode(later)).isEqualTo(new Decoded.Unknown<>(FUTURE_KIND));
     assertThat(SyncCodec.decode(later)).isEqualTo(new Decoded.Unknown<>(FUTURE_KIND));
   }
 
   @Test
-  void messageOnWrongChannelDecodesAsUnknown() throws MalformedMessage {
+  void messageOnWrongChannelDecodesAsUnknown() throws MalformedMessageException {
     byte[] push = MessageCodec.encode(GoldenMessages.message("push/one-cell"));
     assertThat(SyncCodec.decode(push)).isEqualTo(new Decoded.Unknown<>(WireFormat.PUSH));
     byte[] done = SyncCodec.encode(new SyncMessage.RequestDone());
@@ -75,7 +75,7 @@ class NewerSenderTest {
   }
 
   @Test
-  void skipsNewUpdateFieldsAndUnknownLiveness() throws MalformedMessage {
+  void skipsNewUpdateFieldsAndUnknownLiveness() throws MalformedMessageException {
     var known = new MemberUpdate(GoldenMessages.NODE_B, 4, Liveness.SUSPECT);
     byte[] frame =
         frame(
@@ -112,7 +112,7 @@ class NewerSenderTest {
   }
 
   @Test
-  void packetWithUnknownBodyKeepsItsUpdates() throws MalformedMessage {
+  void packetWithUnknownBodyKeepsItsUpdates() throws MalformedMessageException {
     byte[] frame =
         frame(
             out -> {
@@ -155,7 +155,7 @@ class NewerSenderTest {
   }
 
   @Test
-  void skipsNewRumorFieldsAndUnknownRumorKinds() throws MalformedMessage {
+  void skipsNewRumorFieldsAndUnknownRumorKinds() throws MalformedMessageException {
     var push = (Message.Push) GoldenMessages.message("push/one-cell");
     var rumor = push.rumors().getFirst();
     var names = new NameTable();
@@ -176,7 +176,7 @@ class NewerSenderTest {
               section(
                   out,
                   fields -> {
-                    fields.varint(((RelayInstruction.Hops) rumor.duty()).remaining());
+                    fields.varint(((RelayInstruction.Hops) rumor.instruction()).remaining());
                     fields.varint(0);
                     fields.append(rows);
                   });
@@ -187,7 +187,7 @@ class NewerSenderTest {
   }
 
   @Test
-  void skipsNewNeedFieldsAndUnknownNeedKinds() throws MalformedMessage {
+  void skipsNewNeedFieldsAndUnknownNeedKinds() throws MalformedMessageException {
     byte[] frame =
         frame(
             out -> {
@@ -215,7 +215,7 @@ class NewerSenderTest {
   }
 
   @Test
-  void skipsNewActorVersionsFields() throws MalformedMessage {
+  void skipsNewActorVersionsFields() throws MalformedMessageException {
     byte[] frame =
         frame(
             out -> {
@@ -226,13 +226,13 @@ class NewerSenderTest {
               section(out, actorVersions -> actorVersions.raw(new byte[] {0, 0, 0}));
             });
     var known = (Decoded.Known<SyncMessage>) SyncCodec.decode(frame);
-    assertThat(((SyncMessage.State) known.message()).state().books())
+    assertThat(((SyncMessage.State) known.message()).state().actors())
         .containsOnlyKeys(GoldenMessages.A)
         .containsValue(ActorVersions.EMPTY);
   }
 
   @Test
-  void unknownChangesetKindMakesMessageUnknown() throws MalformedMessage {
+  void unknownChangesetKindMakesMessageUnknown() throws MalformedMessageException {
     byte[] frame =
         frame(
             out -> {
@@ -246,12 +246,12 @@ class NewerSenderTest {
   }
 
   @Test
-  void unknownRejectionReasonDecodesAsBusy() throws MalformedMessage {
+  void unknownRejectionReasonDecodesAsBusy() throws MalformedMessageException {
     assertThat(SyncCodec.decode(new byte[] {WireFormat.SYNC_REJECTED, FUTURE_KIND}))
         .isEqualTo(new Decoded.Known<>(new SyncMessage.Rejected(SyncMessage.Reason.BUSY), 1));
   }
 
-  private static Decoded.Known<Message> known(byte[] frame) throws MalformedMessage {
+  private static Decoded.Known<Message> known(byte[] frame) throws MalformedMessageException {
     return (Decoded.Known<Message>) MessageCodec.decode(frame);
   }
 }

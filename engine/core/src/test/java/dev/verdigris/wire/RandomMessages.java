@@ -8,7 +8,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -140,7 +140,7 @@ final class RandomMessages {
       case 4 -> new SyncMessage.Request(listOf(6, this::need));
       case 5 -> new SyncMessage.Changes(changeset());
       case 6 ->
-          new SyncMessage.Holds(
+          new SyncMessage.Watermarks(
               new GcWatermarks(counter(0), counter(0), 1 + 2 * random.nextLong(1_000)));
       case 7 -> new SyncMessage.WantSnapshot();
       case 8 -> new SyncMessage.SnapshotPart(bytes(40));
@@ -160,12 +160,12 @@ final class RandomMessages {
   ActorVersions actorVersions() {
     long head = counter(0);
     RangeSet gaps = head < 2 ? RangeSet.EMPTY : ranges(1, head - 1);
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     for (int i = random.nextInt(3); i > 0 && head > 0; i--) {
       long version = 1 + random.nextLong(head);
       long lastSeq = counter(1);
       if (!gaps.contains(version)) {
-        partials.put(new DbVersion(version), new Partial(ranges(0, lastSeq), new Seq(lastSeq)));
+        partials.put(new DbVersion(version), new PartialVersion(ranges(0, lastSeq), new Seq(lastSeq)));
       }
     }
     return new ActorVersions(new DbVersion(head), gaps, partials);

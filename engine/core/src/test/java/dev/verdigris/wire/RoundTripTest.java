@@ -3,7 +3,7 @@ package dev.verdigris.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.Change;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
@@ -16,7 +16,7 @@ class RoundTripTest {
   private static final int SEEDS = 3_000;
 
   @Test
-  void messagesRoundTrip() throws MalformedMessage {
+  void messagesRoundTrip() throws MalformedMessageException {
     for (long seed = 0; seed < SEEDS; seed++) {
       Message message = new RandomMessages(seed).message();
       byte[] bytes = MessageCodec.encode(message);
@@ -27,7 +27,7 @@ class RoundTripTest {
   }
 
   @Test
-  void syncMessagesRoundTrip() throws MalformedMessage {
+  void syncMessagesRoundTrip() throws MalformedMessageException {
     for (long seed = 0; seed < SEEDS; seed++) {
       SyncMessage message = new RandomMessages(seed).syncMessage();
       byte[] bytes = SyncCodec.encode(message);
@@ -38,7 +38,7 @@ class RoundTripTest {
   }
 
   @Test
-  void storedChangesRoundTrip() throws MalformedMessage {
+  void storedChangesRoundTrip() throws MalformedMessageException {
     for (long seed = 0; seed < SEEDS; seed++) {
       List<Change> changes = new RandomMessages(seed).changes(3, 30);
       assertThat(ChangesetCodec.decode(ChangesetCodec.encode(changes)))
@@ -86,7 +86,7 @@ class RoundTripTest {
               packet.localityUpdates());
       assertThat(MessageCodec.sizeOf(sent))
           .as("seed %d", seed)
-          .isLessThanOrEqualTo(PacketSize.atMost(sent));
+          .isLessThanOrEqualTo(PacketSize.upperBound(sent));
     }
   }
 
@@ -105,7 +105,7 @@ class RoundTripTest {
   }
 
   @Test
-  void integersRoundTripInShortestForm() throws MalformedMessage {
+  void integersRoundTripInShortestForm() throws MalformedMessageException {
     for (int bit = 0; bit < Long.SIZE; bit++) {
       for (long delta = -2; delta <= 2; delta++) {
         for (long number : new long[] {(1L << bit) + delta, -(1L << bit) + delta}) {
@@ -120,7 +120,7 @@ class RoundTripTest {
   }
 
   @Test
-  void varintsRoundTripWithComputedSize() throws MalformedMessage {
+  void varintsRoundTripWithComputedSize() throws MalformedMessageException {
     for (int bit = 0; bit < Long.SIZE; bit++) {
       for (long number : new long[] {(1L << bit) - 1, 1L << bit, -(1L << bit)}) {
         var out = new WireWriter(16, 16);

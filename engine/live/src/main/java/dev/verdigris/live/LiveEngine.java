@@ -422,7 +422,7 @@ final class LiveEngine implements AutoCloseable {
     if (!updates.isEmpty()) {
       var committed = new TouchedRows();
       writeSets.stream()
-          .filter(entry -> entry.number() <= finished && !entry.isUndone())
+          .filter(entry -> entry.number() <= finished && !entry.isRolledBack())
           .forEach(committed::add);
       updates.values().removeIf(table -> !publish(table, committed));
     }
@@ -531,7 +531,7 @@ final class LiveEngine implements AutoCloseable {
       queries.forEach(query -> publish(query, differences));
     } catch (IncrementalEvaluator.BudgetExceededException _) {
       queries.forEach(this::scheduleFullEvaluation);
-    } catch (SqliteException | RowValues.Unsendable failure) {
+    } catch (SqliteException | RowValues.UnsendableRowException failure) {
       rethrowIfFatal(failure);
       queries.forEach(query -> end(query, String.valueOf(failure.getMessage())));
     }
@@ -584,7 +584,7 @@ final class LiveEngine implements AutoCloseable {
     } catch (IncrementalEvaluator.BudgetExceededException _) {
       rescheduleFullEvaluation(query);
       return;
-    } catch (SqliteException | RowValues.Unsendable failure) {
+    } catch (SqliteException | RowValues.UnsendableRowException failure) {
       if (!live.isClosing()) {
         rethrowIfFatal(failure);
         end(query, String.valueOf(failure.getMessage()));

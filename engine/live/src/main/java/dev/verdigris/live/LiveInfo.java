@@ -24,7 +24,7 @@ public record LiveInfo(
     String reason,
     long rows,
     long lastChange,
-    int followers,
+    int subscribers,
     double costMillisPerSecond,
     long pauseMillis) {
   /// How changes to a result are computed.

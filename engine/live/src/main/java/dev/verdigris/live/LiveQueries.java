@@ -123,7 +123,7 @@ public final class LiveQueries implements AutoCloseable {
 
   /// Deletes the stored results in a directory, because their database no longer exists. No node may
   /// be using them.
-  public static void forget(Path directory) throws IOException {
+  public static void deleteResults(Path directory) throws IOException {
     ResultTables.remove(directory);
   }
 
@@ -267,7 +267,7 @@ public final class LiveQueries implements AutoCloseable {
             }
             return expander.apply(statement);
           } catch (SqliteException failure) {
-            String rejection = failure.isDenied() ? "unsupported statement" : session.refusal();
+            String rejection = failure.isDenied() ? "unsupported statement" : session.denialReason();
             throw rejection == null
                 ? failure
                 : new SubscriptionRejectedException(Reason.NOT_A_QUERY, rejection);
@@ -327,7 +327,7 @@ public final class LiveQueries implements AutoCloseable {
   /// Blocks until all earlier commits have been published. Paused queries are re-evaluated
   /// immediately. Intended for tests, and for callers that have stopped writing and need the final
   /// results.
-  public void awaitTold() {
+  public void awaitPublished() {
     var published = new BlockingReply<Boolean>();
     LiveThread live = session.live;
     live.submit(engine -> engine.whenPublished(() -> published.complete(true)));

@@ -104,7 +104,7 @@ final class LiveThread implements FeedListener, AutoCloseable {
   }
 
   @Override
-  public boolean letGo(Duration wait) {
+  public boolean releaseSnapshots(Duration wait) {
     var request = new SnapshotRelease();
     submit(
         engine -> {
@@ -131,7 +131,7 @@ final class LiveThread implements FeedListener, AutoCloseable {
   }
 
   @Override
-  public void holdAgain() {
+  public void reacquireSnapshot() {
     SnapshotRelease release = pendingRelease;
     pendingRelease = null;
     if (release != null) {

@@ -11,7 +11,7 @@ import dev.verdigris.live.plan.Probe;
 import dev.verdigris.live.plan.ResultPartition;
 import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.model.SqlValue;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Authorizer;
@@ -116,7 +116,7 @@ final class QueryCompiler implements Authorizer {
                 }
                 return true;
               });
-    } catch (MalformedSql _) {
+    } catch (MalformedSqlException _) {
       // Fall back to the tables that the authorizer reported.
     }
   }
@@ -127,7 +127,7 @@ final class QueryCompiler implements Authorizer {
     } catch (NonDeterministicQueryException rejected) {
       throw new SubscriptionRejectedException(
           Reason.NOT_DETERMINISTIC, String.valueOf(rejected.getMessage()));
-    } catch (MalformedSql unparsable) {
+    } catch (MalformedSqlException unparsable) {
       // SQLite accepted the query, so full re-evaluation works even though the planner cannot parse
       // it.
       var all = new RowQuery(sql, 0);
@@ -200,7 +200,7 @@ final class QueryCompiler implements Authorizer {
   }
 
   @Override
-  public Verdict judge(
+  public Verdict authorize(
       Action action,
       @Nullable String first,
       @Nullable String second,

@@ -100,11 +100,11 @@ final class QueryRunner implements WorkerPool.Resources {
   private void evaluate(Admission.Run run) {
     startedNanos = System.nanoTime();
     activity.begin();
-    activity.runs(run.query().sql());
+    activity.recordSql(run.query().sql());
     try {
       snapshot.begin();
       compare(run);
-    } catch (SqliteException | RowValues.Unsendable failure) {
+    } catch (SqliteException | RowValues.UnsendableRowException failure) {
       if (!live.isClosing()) {
         String message = failureMessage(failure);
         live.submit(engine -> engine.fail(run, message));

@@ -84,7 +84,7 @@ final class ResultTables {
           "discarded the stored live query results because the host went down while they were"
               + " open");
     } catch (SqliteException failure) {
-      if (failure.isOfDisk() || failure.isBusy()) {
+      if (failure.isDiskError() || failure.isBusy()) {
         throw failure;
       }
       LOG.log(

@@ -1,7 +1,7 @@
 package dev.verdigris.live;
 
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.Feed;
@@ -65,8 +65,8 @@ final class TouchedRows {
   private static List<SqlValue> values(PackedKey key) {
     try {
       return key.unpack();
-    } catch (MalformedMessage e) {
-      throw new InvariantViolation("the key of a written row cannot be unpacked");
+    } catch (MalformedMessageException e) {
+      throw new InvariantViolationError("the key of a written row cannot be unpacked");
     }
   }
 

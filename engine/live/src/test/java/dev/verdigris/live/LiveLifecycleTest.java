@@ -125,7 +125,7 @@ class LiveLifecycleTest {
     subscriber.lines();
     subscriber.close();
     node.advanceClock(Duration.ofMinutes(9));
-    node.live().awaitTold();
+    node.live().awaitPublished();
     assertThat(node.live().info(id)).isNotNull();
     node.advanceClock(Duration.ofMinutes(2));
     LiveNode.await().until(() -> node.live().info(id) == null);
@@ -139,7 +139,7 @@ class LiveLifecycleTest {
     subscriber.lines();
     for (int i = 0; i < 30; i++) {
       node.advanceClock(Duration.ofMinutes(1));
-      node.live().awaitTold();
+      node.live().awaitPublished();
     }
     node.write("DELETE FROM tests");
     assertThat(subscriber.lines()).hasSize(1);
@@ -152,12 +152,12 @@ class LiveLifecycleTest {
     subscriber.lines();
     for (int i = 0; i < 600; i++) {
       node.write("UPDATE tests SET text = " + i + " WHERE id = 1");
-      node.live().awaitTold();
+      node.live().awaitPublished();
     }
     assertThat(node.subscribeExisting(id, new Start.After(1)).lines()).hasSize(599);
     for (int i = 0; i < 2; i++) {
       node.advanceClock(LiveConfig.CHANGE_RETENTION_DEFAULT);
-      node.live().awaitTold();
+      node.live().awaitPublished();
     }
     var late = node.subscribeExisting(id, new Start.After(1));
     assertThat(late.lines())
@@ -173,7 +173,7 @@ class LiveLifecycleTest {
     slow.lines();
     for (int i = 0; i < 20; i++) {
       node.write("UPDATE tests SET text = printf('%0*d', 50000, " + i + ") WHERE id = 1");
-      node.live().awaitTold();
+      node.live().awaitPublished();
     }
     List<String> lines = slow.lines();
     assertThat(lines).hasSize(20);
@@ -242,7 +242,7 @@ class LiveLifecycleTest {
         CREATE TABLE child(id INTEGER PRIMARY KEY NOT NULL, parent_id INTEGER, name TEXT);
         CREATE INDEX child_name ON child(name);
         """);
-    node.live().awaitTold();
+    node.live().awaitPublished();
     assertThat(node.live().list())
         .extracting(LiveInfo::strategy)
         .containsOnly(LiveInfo.Strategy.KEYED);
@@ -345,11 +345,11 @@ class LiveLifecycleTest {
   @Test
   void newSubscriptionWorksAfterAllQueriesExpired() {
     node.subscribe(ALL).close();
-    node.live().awaitTold();
+    node.live().awaitPublished();
     node.advanceClock(Duration.ofMinutes(11));
     LiveNode.await().until(() -> node.live().list().isEmpty());
     node.advanceClock(Duration.ofMinutes(1));
-    node.live().awaitTold();
+    node.live().awaitPublished();
     node.write("INSERT INTO tests VALUES (2, 'b')");
     var subscriber = node.subscribe(ALL);
     assertThat(subscriber.lines()).hasSize(4);

@@ -136,7 +136,7 @@ final class LiveNode implements AutoCloseable {
   /// Returns the changesets of all of this node's versions.
   List<Changeset> changes() {
     var changes = new ArrayList<Changeset>();
-    long head = Objects.requireNonNull(store.books().get(store.actor())).head().value();
+    long head = Objects.requireNonNull(store.versionVector().get(store.actor())).head().value();
     for (long version = 1; version <= head; version++) {
       store.readVersion(new DbVersion(version), changes::add);
     }
@@ -178,7 +178,7 @@ final class LiveNode implements AutoCloseable {
 
     /// Waits until all earlier commits are published, then returns the lines since the last call.
     List<String> lines() {
-      live.awaitTold();
+      live.awaitPublished();
       var lines = new ArrayList<String>();
       for (byte[] next = next(); next != null; next = next()) {
         lines.addAll(lines(next));

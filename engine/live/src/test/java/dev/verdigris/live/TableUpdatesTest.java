@@ -100,7 +100,7 @@ class TableUpdatesTest {
     var slow = node.updates("wide");
     for (int i = 0; i < 45; i++) {
       node.write("INSERT INTO wide VALUES (x'', '" + i + "x".repeat(200_000) + "', 1)");
-      node.live().awaitTold();
+      node.live().awaitPublished();
     }
     assertThat(slow.lines()).singleElement().asString().startsWith("{\"error\":\"updates were");
     assertThat(slow.events().isEnded()).isTrue();

@@ -51,7 +51,7 @@ class LiveReadersTest {
           .isEqualTo(
               "{\"error\":\"the query "
                   + "took so long that the write-ahead log grew too large\"}\n");
-      assertThat(store.stats().wal().readersEnded()).isOne();
+      assertThat(store.stats().wal().readersInterrupted()).isOne();
     }
   }
 

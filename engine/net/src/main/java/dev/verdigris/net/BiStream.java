@@ -27,7 +27,7 @@ public interface BiStream extends AutoCloseable {
   byte @Nullable [] read(Duration timeout) throws IOException, InterruptedException;
 
   /// Returns whether the peer accepts compressed frames.
-  boolean takesPacked();
+  boolean acceptsCompression();
 
   /// Finishes the sending direction: the peer's `read` returns null after the last frame. Writing
   /// afterwards is a bug; reading is still possible. Never blocks.
@@ -37,7 +37,7 @@ public interface BiStream extends AutoCloseable {
   void reset();
 
   /// Aborts the stream because the peer sent malformed data, and counts and logs the error.
-  void reject(MalformedFrame cause);
+  void reject(MalformedFrameException cause);
 
   /// Resets the stream unless [#finish] was called, in which case the peer has [TransportTimes#idle]
   /// to finish too. Never blocks.

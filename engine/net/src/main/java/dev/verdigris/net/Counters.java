@@ -27,16 +27,16 @@ final class Counters {
   final LongAdder openOutgoing = new LongAdder();
   final LongAdder openInbound = new LongAdder();
   private final LongAdder openStreams = new LongAdder();
-  private final Map<MalformedFrame.Reason, LongAdder> malformed =
-      new EnumMap<>(MalformedFrame.Reason.class);
+  private final Map<MalformedFrameException.Reason, LongAdder> malformed =
+      new EnumMap<>(MalformedFrameException.Reason.class);
 
   Counters() {
-    for (var reason : MalformedFrame.Reason.values()) {
+    for (var reason : MalformedFrameException.Reason.values()) {
       malformed.put(reason, new LongAdder());
     }
   }
 
-  void countMalformed(MalformedFrame.Reason reason) {
+  void countMalformed(MalformedFrameException.Reason reason) {
     var counter = malformed.get(reason);
     if (counter != null) {
       counter.increment();
@@ -55,7 +55,7 @@ final class Counters {
   }
 
   TransportStats snapshot() {
-    var byReason = new EnumMap<MalformedFrame.Reason, Long>(MalformedFrame.Reason.class);
+    var byReason = new EnumMap<MalformedFrameException.Reason, Long>(MalformedFrameException.Reason.class);
     malformed.forEach((reason, count) -> byReason.put(reason, count.sum()));
     return new TransportStats(
         datagramsSent.sum(),

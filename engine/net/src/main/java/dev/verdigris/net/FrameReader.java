@@ -1,6 +1,6 @@
 package dev.verdigris.net;
 
-import dev.verdigris.net.MalformedFrame.Reason;
+import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
@@ -17,7 +17,7 @@ final class FrameReader {
 
   /// Receives one frame, which may be empty.
   interface Sink {
-    void frame(byte[] frame) throws MalformedFrame;
+    void frame(byte[] frame) throws MalformedFrameException;
   }
 
   private final int frameBytesMax;
@@ -34,7 +34,7 @@ final class FrameReader {
   }
 
   /// Reads all of `in`. After an exception only [#discard] may be called.
-  void read(ByteBuf in, Sink sink) throws MalformedFrame {
+  void read(ByteBuf in, Sink sink) throws MalformedFrameException {
     while (in.isReadable()) {
       if (prefixBytes < PREFIX_BYTES) {
         prefix = prefix << 8 | in.readUnsignedByte();
@@ -65,16 +65,16 @@ final class FrameReader {
     prefixBytes = 0;
   }
 
-  private void begin() throws MalformedFrame {
+  private void begin() throws MalformedFrameException {
     if (prefix < 0 || prefix > frameBytesMax) {
-      throw new MalformedFrame(
+      throw new MalformedFrameException(
           Reason.OVERSIZED,
           "frame of " + Integer.toUnsignedString(prefix) + " bytes, limit " + frameBytesMax);
     }
     length = prefix;
   }
 
-  private void fill(ByteBuf in) throws MalformedFrame {
+  private void fill(ByteBuf in) throws MalformedFrameException {
     int arriving = Math.min(in.readableBytes(), length - filled);
     if (filled + arriving > body.length) {
       int doubled = Math.max(2 * body.length, INITIAL_CAPACITY_BYTES);
@@ -84,9 +84,9 @@ final class FrameReader {
     filled += arriving;
   }
 
-  private void grow(int capacity) throws MalformedFrame {
+  private void grow(int capacity) throws MalformedFrameException {
     if (!budget.tryReserve(capacity - body.length)) {
-      throw new MalformedFrame(
+      throw new MalformedFrameException(
           Reason.OVER_BUDGET, "partially received frames exceed the connection's memory limit");
     }
     body = Arrays.copyOf(body, capacity);

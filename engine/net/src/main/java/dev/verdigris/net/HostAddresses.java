@@ -19,7 +19,7 @@ public final class HostAddresses {
   /// because they need an interface name, which differs between hosts.
   ///
   /// @throws SocketException if the operating system cannot list the interfaces
-  public static Set<InetAddress> now() throws SocketException {
+  public static Set<InetAddress> current() throws SocketException {
     var found = new LinkedHashSet<InetAddress>();
     for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (isUp(each)) {
@@ -32,10 +32,10 @@ public final class HostAddresses {
     return found;
   }
 
-  /// Like [#now], but also returns `extra` if a socket can be bound to it although no interface
+  /// Like [#current], but also returns `extra` if a socket can be bound to it although no interface
   /// lists it. That is the case with a route of type `local`, and for all of 127.0.0.0/8.
   static Set<InetAddress> currentIncluding(@Nullable InetAddress extra) throws SocketException {
-    Set<InetAddress> found = now();
+    Set<InetAddress> found = current();
     if (extra != null && !found.contains(extra) && isBindable(extra)) {
       found.add(extra);
     }

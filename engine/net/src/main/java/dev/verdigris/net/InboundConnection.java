@@ -1,6 +1,6 @@
 package dev.verdigris.net;
 
-import dev.verdigris.net.MalformedFrame.Reason;
+import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -149,7 +149,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
   }
 
   /// Rejects one stream without affecting the others.
-  void reject(QuicStreamChannel stream, MalformedFrame malformed) {
+  void reject(QuicStreamChannel stream, MalformedFrameException malformed) {
     if (from != null) {
       context.reportMalformed(from, malformed);
     }
@@ -179,10 +179,10 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
     context.counters().datagramsReceived.increment();
     try {
       if (payload.length == 0) {
-        throw new MalformedFrame(Reason.EMPTY, "empty datagram");
+        throw new MalformedFrameException(Reason.EMPTY, "empty datagram");
       }
       context.handler().datagram(sender, number, payload);
-    } catch (MalformedFrame malformed) {
+    } catch (MalformedFrameException malformed) {
       context.reportMalformed(sender, malformed);
     } catch (RuntimeException | Error bug) {
       TransportContext.reportBug(bug);

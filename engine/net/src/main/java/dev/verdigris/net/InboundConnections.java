@@ -80,7 +80,7 @@ final class InboundConnections {
   private void run(InetSocketAddress from, QuicBiStream stream) {
     try (stream) {
       context.handler().biStream(from, stream);
-    } catch (MalformedFrame malformed) {
+    } catch (MalformedFrameException malformed) {
       stream.reject(malformed);
     } catch (IOException lost) {
       context.log().warn("stream from a peer failed from=" + from + " reason=" + lost.getMessage());

@@ -1,6 +1,6 @@
 package dev.verdigris.net;
 
-import dev.verdigris.net.MalformedFrame.Reason;
+import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
@@ -122,7 +122,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   }
 
   @Override
-  public boolean takesPacked() {
+  public boolean acceptsCompression() {
     return TlsContexts.acceptsCompression(channel().parent());
   }
 
@@ -146,7 +146,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   }
 
   @Override
-  public void reject(MalformedFrame reason) {
+  public void reject(MalformedFrameException reason) {
     context.reportMalformed(remote, reason);
     abort("malformed: " + reason.getMessage(), CloseCode.MALFORMED);
   }
@@ -193,10 +193,10 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     try {
       reader.read(quicFrame.content(), this::onFrame);
       if (quicFrame.hasFin() && !peerFinished()) {
-        throw new MalformedFrame(
+        throw new MalformedFrameException(
             Reason.TRUNCATED, "bidirectional stream ended without an end marker");
       }
-    } catch (MalformedFrame reason) {
+    } catch (MalformedFrameException reason) {
       reject(reason);
     } finally {
       quicFrame.release();
@@ -230,11 +230,11 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     ctx.close();
   }
 
-  private void onFrame(byte[] frame) throws MalformedFrame {
+  private void onFrame(byte[] frame) throws MalformedFrameException {
     lock.lock();
     try {
       if (peerFinished) {
-        throw new MalformedFrame(Reason.TRUNCATED, "frame after the end marker");
+        throw new MalformedFrameException(Reason.TRUNCATED, "frame after the end marker");
       }
       if (frame.length == 0) {
         peerFinished = true;

@@ -78,24 +78,24 @@ public final class QuicTransport implements AutoCloseable {
   public static QuicTransport start(
       TransportConfig config, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
-    return TransportStart.begin(config, identity, handler).listen();
+    return PreparedTransport.prepare(config, identity, handler).listen();
   }
 
   /// Uses other certificates for future handshakes. Established connections stay open.
-  public void use(TlsIdentity identity) {
+  public void setIdentity(TlsIdentity identity) {
     tls.setIdentity(identity);
   }
 
   /// Enables or disables compressed frames. Each connection negotiates this in its handshake, so
   /// outbound connections are reopened now, and inbound ones change when the peer reconnects.
-  public void takePacked(boolean enabled) {
+  public void setCompression(boolean enabled) {
     tls.setCompression(enabled);
     peers.values().forEach(Peer::reconnect);
   }
 
   /// Applies the packet size and timeouts of `other`. Each connection negotiates them in its
   /// handshake, so all connections are closed, and reopened by the next sender.
-  public void tune(TransportConfig other) {
+  public void reconfigure(TransportConfig other) {
     TransportConfig next = context.config().withReloadableSettingsOf(other);
     context.setConfig(next);
     clients.forEach(socket -> Sockets.reconfigure(socket, next, QuicCodecs.client(tls, context)));
@@ -185,7 +185,7 @@ public final class QuicTransport implements AutoCloseable {
 
   /// Closes the connection to an address, because the node there has restarted. Otherwise data would
   /// be sent on the old connection until it times out.
-  public void renew(InetSocketAddress address) {
+  public void reconnect(InetSocketAddress address) {
     Peer peer = peers.get(address);
     if (peer != null && !closed) {
       peer.reconnect();
@@ -201,7 +201,7 @@ public final class QuicTransport implements AutoCloseable {
 
   /// Returns whether the node at `address` accepts compressed frames; false until a connection has
   /// negotiated that.
-  public boolean takesPacked(InetSocketAddress address) {
+  public boolean acceptsCompression(InetSocketAddress address) {
     Peer peer = peers.get(address);
     return peer != null && peer.acceptsCompression();
   }

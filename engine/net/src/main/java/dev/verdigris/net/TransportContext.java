@@ -46,7 +46,7 @@ final class TransportContext {
     return config.limits();
   }
 
-  void reportMalformed(InetSocketAddress from, MalformedFrame cause) {
+  void reportMalformed(InetSocketAddress from, MalformedFrameException cause) {
     counters.countMalformed(cause.reason());
     log.warn(
         "malformed data from a peer from="

@@ -12,22 +12,22 @@ public interface TransportHandler {
   ///
   /// @param connection a number that is unique among this transport's connections; datagrams with
   ///     the same number come from the same process
-  /// @throws MalformedFrame if the datagram is invalid; it is dropped, counted and logged
-  void datagram(InetSocketAddress from, long connection, byte[] payload) throws MalformedFrame;
+  /// @throws MalformedFrameException if the datagram is invalid; it is dropped, counted and logged
+  void datagram(InetSocketAddress from, long connection, byte[] payload) throws MalformedFrameException;
 
   /// Handles one frame of a unidirectional stream. The frames of a stream arrive in order. Called on
   /// an event loop, so it must not block.
   ///
-  /// @throws MalformedFrame if the frame is invalid; the rest of the stream is rejected
-  void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrame;
+  /// @throws MalformedFrameException if the frame is invalid; the rest of the stream is rejected
+  void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException;
 
   /// Handles a bidirectional stream that a peer opened. Called on a new virtual thread, which may
   /// block and is interrupted at shutdown. When the method returns or throws, the stream is closed,
   /// and reset if it was not finished.
   ///
-  /// @throws MalformedFrame if the peer sent invalid data; the stream is reset
+  /// @throws MalformedFrameException if the peer sent invalid data; the stream is reset
   void biStream(InetSocketAddress from, BiStream stream)
-      throws MalformedFrame, IOException, InterruptedException;
+      throws MalformedFrameException, IOException, InterruptedException;
 
   /// Reports that an outbound connection is established. Called on an event loop, so it must not
   /// block.

@@ -49,4 +49,4 @@ public record TransportStats(
     long openOutgoing,
     long openInbound,
     long openStreams,
-    Map<MalformedFrame.Reason, Long> malformed) {}
+    Map<MalformedFrameException.Reason, Long> malformed) {}

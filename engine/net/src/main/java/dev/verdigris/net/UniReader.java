@@ -1,6 +1,6 @@
 package dev.verdigris.net;
 
-import dev.verdigris.net.MalformedFrame.Reason;
+import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -40,7 +40,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
           ctx.close(); // otherwise the library waits for a local FIN, which this stream never has
         }
       }
-    } catch (MalformedFrame malformed) {
+    } catch (MalformedFrameException malformed) {
       done = true;
       connection.reject((QuicStreamChannel) ctx.channel(), malformed);
     } finally {
@@ -59,9 +59,9 @@ final class UniReader extends ChannelInboundHandlerAdapter {
     ctx.close(); // the peer reset the stream, or the connection closed
   }
 
-  private void deliver(byte[] frame) throws MalformedFrame {
+  private void deliver(byte[] frame) throws MalformedFrameException {
     if (frame.length == 0) {
-      throw new MalformedFrame(Reason.EMPTY, "empty frame on a unidirectional stream");
+      throw new MalformedFrameException(Reason.EMPTY, "empty frame on a unidirectional stream");
     }
     context.counters().uniReceivedFrames.increment();
     context.counters().uniReceivedBytes.add(frame.length);
@@ -73,10 +73,10 @@ final class UniReader extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void finish() throws MalformedFrame {
+  private void finish() throws MalformedFrameException {
     done = true;
     if (frames.isInsideFrame()) {
-      throw new MalformedFrame(Reason.TRUNCATED, "unidirectional stream ended inside a frame");
+      throw new MalformedFrameException(Reason.TRUNCATED, "unidirectional stream ended inside a frame");
     }
   }
 }

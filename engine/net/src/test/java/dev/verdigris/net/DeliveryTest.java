@@ -262,8 +262,8 @@ class DeliveryTest {
                   Duration.ofSeconds(2)),
               TransportLimits.DEFAULT,
               false);
-      receiver.tune(narrow);
-      sender.tune(narrow);
+      receiver.reconfigure(narrow);
+      sender.reconfigure(narrow);
       await()
           .untilAsserted(
               () -> {

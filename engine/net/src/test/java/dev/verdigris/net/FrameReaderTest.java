@@ -3,7 +3,7 @@ package dev.verdigris.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.net.MalformedFrame.Reason;
+import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +53,6 @@ class FrameReaderTest {
     var bytes = Unpooled.buffer().writeInt(5_000).writeZero(5_000);
     assertThatThrownBy(() -> reader.read(bytes, frames::add))
         .isInstanceOfSatisfying(
-            MalformedFrame.class, e -> assertThat(e.reason()).isEqualTo(Reason.OVER_BUDGET));
+            MalformedFrameException.class, e -> assertThat(e.reason()).isEqualTo(Reason.OVER_BUDGET));
   }
 }

@@ -57,12 +57,12 @@ class ListenersTest {
                 all.limits(),
                 false,
                 to),
-            TlsIdentity.throwAway(),
+            TlsIdentity.ephemeral(),
             receiverEvents);
     var sender =
         nodes.start(
             TransportConfig.at(anyPortOf(to)).withTimes(Nodes.LONG_TIMEOUTS),
-            TlsIdentity.throwAway(),
+            TlsIdentity.ephemeral(),
             new Recorder());
 
     int port = receiver.localAddress().getPort();

@@ -109,15 +109,15 @@ class LoggingTrustManagerTest {
   void usesReplacedCertificatesForNewHandshakes() throws Exception {
     var receiver = nodes.start(SHORT_CONNECT_TIMEOUT, Nodes.MUTUAL_TLS, receiverEvents);
     TlsIdentity renewed = Nodes.mutual(Nodes.newAuthority());
-    receiver.use(renewed);
+    receiver.setIdentity(renewed);
     assertRejected(receiver, Nodes.MUTUAL_TLS, Reason.BAD_CERTIFICATE);
     nodes.start(renewed, senderEvents).openBi(receiver.localAddress(), Nodes.TIMEOUT).close();
   }
 
   @Test
   void plaintextModeConnectsWithEphemeralCertificates() throws Exception {
-    var receiver = nodes.start(TlsIdentity.throwAway(), receiverEvents);
-    assertDelivered(receiver, TlsIdentity.throwAway());
+    var receiver = nodes.start(TlsIdentity.ephemeral(), receiverEvents);
+    assertDelivered(receiver, TlsIdentity.ephemeral());
   }
 
   private void assertDelivered(QuicTransport receiver, TlsIdentity identity) throws Exception {

@@ -187,7 +187,7 @@ class LongLivedConnectionTest {
     var sender = startShortLived();
     send(sender, receiver, 1);
     await().untilAsserted(() -> assertThat(receiverEvents.frameCount).hasValue(1));
-    receiver.use(Nodes.mutual(Nodes.newAuthority()));
+    receiver.setIdentity(Nodes.mutual(Nodes.newAuthority()));
 
     send(sender, receiver, STREAMS_PER_CONNECTION);
     await().until(() -> sender.stats().dialsFailed() > 0);

@@ -4,7 +4,7 @@ import static dev.verdigris.net.Nodes.await;
 import static dev.verdigris.net.Recorder.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.net.MalformedFrame.Reason;
+import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.handler.codec.quic.QuicStreamType;
 import java.nio.ByteBuffer;
 import java.util.Random;

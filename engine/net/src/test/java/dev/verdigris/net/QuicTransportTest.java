@@ -47,7 +47,7 @@ class QuicTransportTest {
     var sender = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
     for (int sent = 1; sent <= 3; sent++) {
       if (sent == 3) {
-        sender.renew(receiver.localAddress());
+        sender.reconnect(receiver.localAddress());
       }
       sender.sendDatagram(receiver.localAddress(), bytes("ping"));
       int expected = sent;
@@ -68,9 +68,9 @@ class QuicTransportTest {
       boolean both = !pair.contains(plain);
       pair.getFirst().sendUni(to, bytes("x"));
       try (var stream = pair.getFirst().openBi(to, Nodes.TIMEOUT)) {
-        assertThat(stream.takesPacked()).isEqualTo(both);
+        assertThat(stream.acceptsCompression()).isEqualTo(both);
       }
-      assertThat(pair.getFirst().takesPacked(to)).isEqualTo(both);
+      assertThat(pair.getFirst().acceptsCompression(to)).isEqualTo(both);
     }
   }
 
@@ -103,7 +103,7 @@ class QuicTransportTest {
       await().until(() -> sender.stats().openOutgoing() == 1);
 
       relay.restore(nodes.start(Nodes.MUTUAL_TLS, receiverEvents).localAddress());
-      sender.renew(relay.address());
+      sender.reconnect(relay.address());
       sender.sendUni(relay.address(), bytes("to the new one"));
 
       // Detecting the dead connection by its timeout would take longer than this.

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 class Recorder implements TransportHandler {
   /// Serves a bidirectional stream that a peer opened.
   interface StreamHandler {
-    void serve(BiStream stream) throws MalformedFrame, IOException, InterruptedException;
+    void serve(BiStream stream) throws MalformedFrameException, IOException, InterruptedException;
   }
 
   final List<String> datagrams = new CopyOnWriteArrayList<>();
@@ -32,15 +32,15 @@ class Recorder implements TransportHandler {
 
   @Override
   public void datagram(InetSocketAddress from, long connection, byte[] payload)
-      throws MalformedFrame {
+      throws MalformedFrameException {
     datagrams.add(text(payload));
     connections.add(connection);
   }
 
   @Override
-  public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrame {
+  public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException {
     if (text(frame).startsWith("nonsense")) {
-      throw new MalformedFrame("does not parse");
+      throw new MalformedFrameException("does not parse");
     }
     frameCount.incrementAndGet();
     if (frame.length < 100) {
@@ -50,7 +50,7 @@ class Recorder implements TransportHandler {
 
   @Override
   public void biStream(InetSocketAddress from, BiStream stream)
-      throws MalformedFrame, IOException, InterruptedException {
+      throws MalformedFrameException, IOException, InterruptedException {
     streamHandler.serve(stream);
   }
 

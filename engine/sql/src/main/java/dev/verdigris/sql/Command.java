@@ -111,9 +111,9 @@ public sealed interface Command extends Node
     }
   }
 
-  record Drop(What what, boolean ifExists, @Nullable Name schema, Name name, Span span)
+  record Drop(ObjectType objectType, boolean ifExists, @Nullable Name schema, Name name, Span span)
       implements Command {
-    public enum What {
+    public enum ObjectType {
       TABLE,
       INDEX,
       VIEW,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// columns.
 public sealed interface Constraint extends Node {
   /// `CONSTRAINT name`, which names the following constraint, if there is one.
-  record Called(Name name, Span span) implements Constraint {}
+  record ConstraintName(Name name, Span span) implements Constraint {}
 
   /// @param columns the columns of a table constraint; empty for a column constraint
   /// @param descending whether a column constraint is `PRIMARY KEY DESC`
@@ -81,9 +81,9 @@ public sealed interface Constraint extends Node {
   /// @param columns the columns of a table constraint; empty for a column constraint
   /// @param keys the referenced columns; empty for the parent table's primary key
   /// @param rules clauses such as `ON DELETE CASCADE`, in source order
-  record Reference(List<Name> columns, Name table, List<Name> keys, List<String> rules, Span span)
+  record ForeignKey(List<Name> columns, Name table, List<Name> keys, List<String> rules, Span span)
       implements Constraint {
-    public Reference {
+    public ForeignKey {
       columns = List.copyOf(columns);
       keys = List.copyOf(keys);
       rules = List.copyOf(rules);

@@ -43,14 +43,14 @@ public sealed interface Expression extends Node {
       BLOB
     }
 
-    public static final Literal NULL = new Literal(Kind.NULL, "NULL", Span.MADE);
+    public static final Literal NULL = new Literal(Kind.NULL, "NULL", Span.SYNTHETIC);
 
     public static Literal integer(long value) {
-      return new Literal(Kind.INTEGER, Long.toString(value), Span.MADE);
+      return new Literal(Kind.INTEGER, Long.toString(value), Span.SYNTHETIC);
     }
 
     public static Literal text(String value) {
-      return new Literal(Kind.TEXT, '\'' + value.replace("'", "''") + '\'', Span.MADE);
+      return new Literal(Kind.TEXT, '\'' + value.replace("'", "''") + '\'', Span.SYNTHETIC);
     }
   }
 
@@ -71,7 +71,7 @@ public sealed interface Expression extends Node {
   ///     `?1`
   record Parameter(int number, @Nullable String name, Span span) implements Expression {
     public Parameter(int number) {
-      this(number, null, Span.MADE);
+      this(number, null, Span.SYNTHETIC);
     }
   }
 
@@ -80,13 +80,13 @@ public sealed interface Expression extends Node {
   record Column(@Nullable Name schema, @Nullable Name table, Name name, Span span)
       implements Expression {
     public Column(@Nullable Name schema, @Nullable Name table, Name name) {
-      this(schema, table, name, Span.MADE);
+      this(schema, table, name, Span.SYNTHETIC);
     }
   }
 
   record Unary(UnaryOperator operator, Expression operand, Span span) implements Expression {
     public Unary(UnaryOperator operator, Expression operand) {
-      this(operator, operand, Span.MADE);
+      this(operator, operand, Span.SYNTHETIC);
     }
 
     @Override
@@ -119,7 +119,7 @@ public sealed interface Expression extends Node {
   record Binary(Expression left, BinaryOperator operator, Expression right, Span span)
       implements Infix {
     public Binary(Expression left, BinaryOperator operator, Expression right) {
-      this(left, operator, right, Span.MADE);
+      this(left, operator, right, Span.SYNTHETIC);
     }
 
     // Equivalent to the generated record method but uses a tenth of the stack, because conditions
@@ -219,7 +219,7 @@ public sealed interface Expression extends Node {
     }
 
     public InList(Expression left, List<Expression> items) {
-      this(left, false, items, Span.MADE);
+      this(left, false, items, Span.SYNTHETIC);
     }
 
     @Override
@@ -231,7 +231,7 @@ public sealed interface Expression extends Node {
   /// `x IN (SELECT ...)`
   record InSelect(Expression left, boolean not, Select select, Span span) implements Infix {
     public InSelect(Expression left, Select select) {
-      this(left, false, select, Span.MADE);
+      this(left, false, select, Span.SYNTHETIC);
     }
 
     @Override
@@ -263,7 +263,7 @@ public sealed interface Expression extends Node {
 
   record Exists(Select select, Span span) implements Expression {
     public Exists(Select select) {
-      this(select, Span.MADE);
+      this(select, Span.SYNTHETIC);
     }
 
     @Override
@@ -275,7 +275,7 @@ public sealed interface Expression extends Node {
   /// A scalar subquery, which evaluates to the first row of its `SELECT`.
   record Subquery(Select select, Span span) implements Expression {
     public Subquery(Select select) {
-      this(select, Span.MADE);
+      this(select, Span.SYNTHETIC);
     }
 
     @Override
@@ -291,7 +291,7 @@ public sealed interface Expression extends Node {
     }
 
     public Row(List<Expression> values) {
-      this(values, Span.MADE);
+      this(values, Span.SYNTHETIC);
     }
 
     @Override
@@ -358,7 +358,7 @@ public sealed interface Expression extends Node {
     }
 
     public Call(Name function, List<Expression> arguments) {
-      this(function, false, false, arguments, List.of(), null, null, Span.MADE);
+      this(function, false, false, arguments, List.of(), null, null, Span.SYNTHETIC);
     }
 
     @Override

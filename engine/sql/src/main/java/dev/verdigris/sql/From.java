@@ -10,7 +10,7 @@ public record From(Source first, List<Join> joins, Span span) implements Node {
   }
 
   public From(Source first) {
-    this(first, List.of(), Span.MADE);
+    this(first, List.of(), Span.SYNTHETIC);
   }
 
   /// Returns the first source, followed by the source of each join.

@@ -35,7 +35,7 @@ public final class GeneratedDefault {
   public static Constraint.Default of(Name table) {
     return new Constraint.Default(
         new Expression.Call(Name.of(FUNCTION), List.of(Expression.Literal.text(table.text()))),
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   /// Returns the default in PostgreSQL's form, `nextval()`.
@@ -52,15 +52,15 @@ public final class GeneratedDefault {
   public static ColumnDefinition key(ColumnDefinition column, List<Constraint> constraints) {
     var all = new ArrayList<>(constraints);
     if (INT32_TYPES.contains(column.type().toLowerCase(Locale.ROOT))) {
-      all.add(new Constraint.Called(Name.of(INT32_MARKER), Span.MADE));
+      all.add(new Constraint.ConstraintName(Name.of(INT32_MARKER), Span.SYNTHETIC));
     }
     return new ColumnDefinition(column.name(), "INTEGER", all, column.span());
   }
 
   /// Returns whether the column is a generated key whose values clients expect to fit in 32 bits.
-  public static boolean isSmall(ColumnDefinition column) {
+  public static boolean isInt32Key(ColumnDefinition column) {
     return !column.constraints().isEmpty()
-        && column.constraints().getLast() instanceof Constraint.Called marker
+        && column.constraints().getLast() instanceof Constraint.ConstraintName marker
         && marker.name().is(INT32_MARKER);
   }
 

@@ -11,7 +11,7 @@ public record Join(
     Kind kind, boolean natural, Source source, @Nullable Condition condition, Span span)
     implements Node {
   public Join(Kind kind, Source source, @Nullable Condition condition) {
-    this(kind, false, source, condition, Span.MADE);
+    this(kind, false, source, condition, Span.SYNTHETIC);
   }
 
   public Join withKind(Kind changed) {
@@ -52,7 +52,7 @@ public record Join(
 
   public record On(Expression expression, Span span) implements Condition {
     public On(Expression expression) {
-      this(expression, Span.MADE);
+      this(expression, Span.SYNTHETIC);
     }
 
     @Override

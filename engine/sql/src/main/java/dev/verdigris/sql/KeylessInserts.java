@@ -324,7 +324,7 @@ public final class KeylessInserts {
   }
 
   private Name name() {
-    Name name = Name.read(sql.substring(lexer.start(), lexer.end()), Span.MADE);
+    Name name = Name.read(sql.substring(lexer.start(), lexer.end()), Span.SYNTHETIC);
     advance();
     return name;
   }

@@ -22,13 +22,13 @@ public record Name(String text, Quotes quotes, Span span) {
 
   /// Creates a synthetic name that is quoted only if necessary.
   public static Name of(String text) {
-    return new Name(text, TokenKind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.MADE);
+    return new Name(text, TokenKind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.SYNTHETIC);
   }
 
   /// Creates a name that is always quoted, as SQLite does when it writes a new name into a
   /// definition.
   public static Name inQuotes(String text) {
-    return new Name(text, Quotes.DOUBLE, Span.MADE);
+    return new Name(text, Quotes.DOUBLE, Span.SYNTHETIC);
   }
 
   /// Parses an identifier token, including its quotes.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record NonDeterministicTerm(Cause cause, String text) {
   /// What the value depends on.
   public enum Cause {
-    CHANCE,
+    RANDOMNESS,
     TIME,
     /// The connection's most recent statements.
     CONNECTION,
@@ -26,11 +26,11 @@ public record NonDeterministicTerm(Cause cause, String text) {
   private static final Map<String, Cause> FUNCTIONS =
       Map.of(
           "random",
-          Cause.CHANCE,
+          Cause.RANDOMNESS,
           "randomblob",
-          Cause.CHANCE,
+          Cause.RANDOMNESS,
           "vg_key",
-          Cause.CHANCE,
+          Cause.RANDOMNESS,
           "changes",
           Cause.CONNECTION,
           "total_changes",

@@ -13,7 +13,7 @@ public record OrderTerm(Expression expression, boolean descending, Nulls nulls, 
   }
 
   public OrderTerm(Expression expression) {
-    this(expression, false, Nulls.DEFAULT, Span.MADE);
+    this(expression, false, Nulls.DEFAULT, Span.SYNTHETIC);
   }
 
   @Override

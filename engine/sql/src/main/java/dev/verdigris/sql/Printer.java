@@ -61,7 +61,7 @@ final class Printer {
   }
 
   private void arm(Select.Arm arm) {
-    out.append(' ').append(arm.combination().sql).append(' ');
+    out.append(' ').append(arm.operator().sql).append(' ');
     core(arm.core());
   }
 

@@ -15,7 +15,7 @@ public sealed interface ResultColumn extends Node {
   /// printed expression differs from [#span], the printer adds an alias to preserve that name.
   record Single(Expression expression, @Nullable Name alias, Span span) implements ResultColumn {
     public Single(Expression expression, @Nullable Name alias) {
-      this(expression, alias, Span.MADE);
+      this(expression, alias, Span.SYNTHETIC);
     }
 
     /// Returns a column with the same name and a different expression.

@@ -30,7 +30,7 @@ public class Rewriter {
     With with = select.with() == null ? null : with(select.with());
     Select.Core core = core(select.core());
     List<Select.Arm> arms =
-        all(select.arms(), arm -> new Select.Arm(arm.combination(), core(arm.core()), arm.span()));
+        all(select.arms(), arm -> new Select.Arm(arm.operator(), core(arm.core()), arm.span()));
     List<OrderTerm> orderBy = all(select.orderBy(), this::orderTerm);
     Select.Limit limit = select.limit() == null ? null : limit(select.limit());
     return new Select(with, core, arms, orderBy, limit, select.span());

@@ -22,7 +22,7 @@ public record Select(
   }
 
   public Select(Core core) {
-    this(null, core, List.of(), List.of(), null, Span.MADE);
+    this(null, core, List.of(), List.of(), null, Span.SYNTHETIC);
   }
 
   public Select withWith(@Nullable With changed) {
@@ -76,7 +76,7 @@ public record Select(
     }
 
     public Plain(List<ResultColumn> columns, @Nullable From from, @Nullable Expression where) {
-      this(false, columns, from, where, List.of(), null, List.of(), Span.MADE);
+      this(false, columns, from, where, List.of(), null, List.of(), Span.SYNTHETIC);
     }
 
     public Plain withDistinct(boolean changed) {
@@ -153,7 +153,7 @@ public record Select(
   }
 
   /// A set operator and the core that follows it.
-  public record Arm(Combination combination, Core core, Span span) implements Node {
+  public record Arm(SetOperator operator, Core core, Span span) implements Node {
     @Override
     public List<Node> children() {
       return Children.of(core);
@@ -161,7 +161,7 @@ public record Select(
   }
 
   /// The set operator that combines the rows of two cores.
-  public enum Combination {
+  public enum SetOperator {
     UNION("UNION"),
     UNION_ALL("UNION ALL"),
     EXCEPT("EXCEPT"),
@@ -169,7 +169,7 @@ public record Select(
 
     public final String sql;
 
-    Combination(String sql) {
+    SetOperator(String sql) {
       this.sql = sql;
     }
   }
@@ -187,7 +187,7 @@ public record Select(
   public record Limit(Expression count, @Nullable Expression offset, boolean offsetFirst, Span span)
       implements Node {
     public Limit(Expression count, @Nullable Expression offset) {
-      this(count, offset, false, Span.MADE);
+      this(count, offset, false, Span.SYNTHETIC);
     }
 
     @Override

@@ -12,7 +12,7 @@ public sealed interface Source extends Node {
   record Table(@Nullable Name schema, Name name, @Nullable Name alias, Indexing indexing, Span span)
       implements Source {
     public Table(@Nullable Name schema, Name name, @Nullable Name alias) {
-      this(schema, name, alias, Indexing.ANY, Span.MADE);
+      this(schema, name, alias, Indexing.ANY, Span.SYNTHETIC);
     }
 
     /// Returns the alias, or the table's name if there is no alias.
@@ -51,7 +51,7 @@ public sealed interface Source extends Node {
   /// `(SELECT ...) AS alias`
   record Subselect(Select select, @Nullable Name alias, Span span) implements Source {
     public Subselect(Select select, @Nullable Name alias) {
-      this(select, alias, Span.MADE);
+      this(select, alias, Span.SYNTHETIC);
     }
 
     @Override

@@ -2,13 +2,13 @@ package dev.verdigris.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/// The position of a node in the text that it was parsed from, or [#MADE] for a node that was
+/// The position of a node in the text that it was parsed from, or [#SYNTHETIC] for a node that was
 /// created by code.
 ///
 /// All spans are equal, so that the equality of trees does not depend on source positions.
 public final class Span {
   /// The span of a node that has no source text.
-  public static final Span MADE = new Span("", 0, 0);
+  public static final Span SYNTHETIC = new Span("", 0, 0);
 
   private final String source;
   private final int start;
@@ -23,7 +23,7 @@ public final class Span {
     this.end = end;
   }
 
-  public boolean isMade() {
+  public boolean isSynthetic() {
     return end == 0;
   }
 
@@ -54,6 +54,6 @@ public final class Span {
 
   @Override
   public String toString() {
-    return isMade() ? "synthetic" : start + ".." + end;
+    return isSynthetic() ? "synthetic" : start + ".." + end;
   }
 }

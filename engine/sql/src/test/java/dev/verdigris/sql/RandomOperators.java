@@ -33,21 +33,21 @@ final class RandomOperators {
               random.nextBoolean() ? Matcher.LIKE : Matcher.GLOB,
               expression(below),
               null,
-              Span.MADE);
+              Span.SYNTHETIC);
       case 4 ->
           new Expression.Between(
               expression(below),
               random.nextBoolean(),
               expression(below),
               expression(below),
-              Span.MADE);
+              Span.SYNTHETIC);
       case 5 ->
           new Expression.InList(
               expression(below),
               random.nextBoolean(),
               List.of(expression(below), expression(below)),
-              Span.MADE);
-      case 6 -> new Expression.Collate(expression(below), Name.of("nocase"), Span.MADE);
+              Span.SYNTHETIC);
+      case 6 -> new Expression.Collate(expression(below), Name.of("nocase"), Span.SYNTHETIC);
       default ->
           new Expression.Binary(
               expression(below), any(List.of(BinaryOperator.values())), expression(below));

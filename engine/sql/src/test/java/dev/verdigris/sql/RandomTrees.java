@@ -28,7 +28,7 @@ final class RandomTrees {
         some(
             depth,
             4,
-            () -> new Select.Arm(any(Select.Combination.values()), core(depth - 1), Span.MADE));
+            () -> new Select.Arm(any(Select.SetOperator.values()), core(depth - 1), Span.SYNTHETIC));
     Select.Core last = arms.isEmpty() ? core : arms.getLast().core();
     boolean ordered = last instanceof Select.Plain;
     return new Select(
@@ -37,7 +37,7 @@ final class RandomTrees {
         arms,
         ordered ? some(depth, 3, () -> term(depth - 1)) : List.of(),
         ordered && oneIn(4) ? limit(depth - 1) : null,
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   Expression expression(int depth) {
@@ -56,24 +56,24 @@ final class RandomTrees {
               any(Expression.Like.Matcher.values()),
               expression(below),
               oneIn(3) ? expression(below) : null,
-              Span.MADE);
+              Span.SYNTHETIC);
       case 8 ->
           new Expression.Between(
-              expression(below), oneIn(2), expression(below), expression(below), Span.MADE);
+              expression(below), oneIn(2), expression(below), expression(below), Span.SYNTHETIC);
       case 9 ->
           new Expression.InList(
-              expression(below), oneIn(2), some(depth, 2, () -> expression(below)), Span.MADE);
-      case 10 -> new Expression.Collate(expression(below), name(), Span.MADE);
-      case 11 -> new Expression.Cast(expression(below), "DECIMAL(10, 2)", Span.MADE);
-      case 12 -> new Expression.Row(List.of(expression(below), expression(below)), Span.MADE);
+              expression(below), oneIn(2), some(depth, 2, () -> expression(below)), Span.SYNTHETIC);
+      case 10 -> new Expression.Collate(expression(below), name(), Span.SYNTHETIC);
+      case 11 -> new Expression.Cast(expression(below), "DECIMAL(10, 2)", Span.SYNTHETIC);
+      case 12 -> new Expression.Row(List.of(expression(below), expression(below)), Span.SYNTHETIC);
       case 13 ->
           new Expression.Case(
               oneIn(2) ? expression(below) : null,
-              List.of(new Expression.When(expression(below), expression(below), Span.MADE)),
+              List.of(new Expression.When(expression(below), expression(below), Span.SYNTHETIC)),
               oneIn(2) ? expression(below) : null,
-              Span.MADE);
+              Span.SYNTHETIC);
       case 14 -> call(below);
-      case 15 -> new Expression.InSelect(expression(below), oneIn(2), select(below), Span.MADE);
+      case 15 -> new Expression.InSelect(expression(below), oneIn(2), select(below), Span.SYNTHETIC);
       case 16 ->
           oneIn(2) ? new Expression.Exists(select(below)) : new Expression.Subquery(select(below));
       default ->
@@ -83,7 +83,7 @@ final class RandomTrees {
               oneIn(2) ? Name.of("main") : null,
               name(),
               oneIn(2) ? some(depth, 2, () -> expression(below)) : null,
-              Span.MADE);
+              Span.SYNTHETIC);
     };
   }
 
@@ -91,10 +91,10 @@ final class RandomTrees {
     return switch (random.nextInt(9)) {
       case 0 -> Literal.integer(random.nextInt(5));
       case 1 -> Literal.text(any("", "it's", "%", "--"));
-      case 2 -> new Literal(Literal.Kind.REAL, any(".5", "1e3", "1_0.5"), Span.MADE);
+      case 2 -> new Literal(Literal.Kind.REAL, any(".5", "1e3", "1_0.5"), Span.SYNTHETIC);
       case 3 -> Literal.NULL;
       case 4 -> new Expression.Parameter(1 + random.nextInt(9));
-      case 5 -> new Expression.CurrentTime(any(Expression.CurrentTime.Part.values()), Span.MADE);
+      case 5 -> new Expression.CurrentTime(any(Expression.CurrentTime.Part.values()), Span.SYNTHETIC);
       case 6 -> Expression.column(name(), name());
       default -> new Expression.Column(null, null, name());
     };
@@ -109,34 +109,34 @@ final class RandomTrees {
         star ? List.of() : some(depth, 2, () -> expression(depth)),
         star ? List.of() : some(depth, 6, () -> term(depth)),
         oneIn(5) ? expression(depth) : null,
-        oneIn(5) ? window(depth) : oneIn(6) ? new Over.Named(name(), Span.MADE) : null,
-        Span.MADE);
+        oneIn(5) ? window(depth) : oneIn(6) ? new Over.Named(name(), Span.SYNTHETIC) : null,
+        Span.SYNTHETIC);
   }
 
   private Over.Window window(int depth) {
     var frame =
         new Over.Frame(
             any(Over.Frame.Unit.values()),
-            new Over.Bound(Over.Bound.Kind.PRECEDING, expression(depth), Span.MADE),
-            oneIn(2) ? new Over.Bound(Over.Bound.Kind.CURRENT_ROW, null, Span.MADE) : null,
+            new Over.Bound(Over.Bound.Kind.PRECEDING, expression(depth), Span.SYNTHETIC),
+            oneIn(2) ? new Over.Bound(Over.Bound.Kind.CURRENT_ROW, null, Span.SYNTHETIC) : null,
             any(Over.Frame.Exclude.values()),
-            Span.MADE);
+            Span.SYNTHETIC);
     return new Over.Window(
         oneIn(3) ? name() : null,
         some(depth, 3, () -> expression(depth)),
         some(depth, 3, () -> term(depth)),
         oneIn(2) ? frame : null,
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   private OrderTerm term(int depth) {
-    return new OrderTerm(expression(depth), oneIn(2), any(OrderTerm.Nulls.values()), Span.MADE);
+    return new OrderTerm(expression(depth), oneIn(2), any(OrderTerm.Nulls.values()), Span.SYNTHETIC);
   }
 
   private Select.Limit limit(int depth) {
     boolean offset = oneIn(2);
     return new Select.Limit(
-        expression(depth), offset ? expression(depth) : null, offset && oneIn(2), Span.MADE);
+        expression(depth), offset ? expression(depth) : null, offset && oneIn(2), Span.SYNTHETIC);
   }
 
   private With with(int depth) {
@@ -148,17 +148,17 @@ final class RandomTrees {
                 some(depth, 2, this::name),
                 any(With.Materialized.values()),
                 select(depth),
-                Span.MADE)),
-        Span.MADE);
+                Span.SYNTHETIC)),
+        Span.SYNTHETIC);
   }
 
   private Select.Core core(int depth) {
     if (oneIn(8)) {
       return new Select.Values(
           List.of(
-              new Select.Tuple(List.of(expression(depth - 1)), Span.MADE),
-              new Select.Tuple(List.of(expression(depth - 1)), Span.MADE)),
-          Span.MADE);
+              new Select.Tuple(List.of(expression(depth - 1)), Span.SYNTHETIC),
+              new Select.Tuple(List.of(expression(depth - 1)), Span.SYNTHETIC)),
+          Span.SYNTHETIC);
     }
     var columns = new ArrayList<>(some(depth, 2, () -> column(depth - 1)));
     columns.add(column(depth - 1));
@@ -169,20 +169,20 @@ final class RandomTrees {
         oneIn(2) ? expression(depth - 1) : null,
         some(depth, 4, () -> expression(depth - 1)),
         oneIn(6) ? expression(depth - 1) : null,
-        some(depth, 8, () -> new Select.NamedWindow(name(), window(depth - 1), Span.MADE)),
-        Span.MADE);
+        some(depth, 8, () -> new Select.NamedWindow(name(), window(depth - 1), Span.SYNTHETIC)),
+        Span.SYNTHETIC);
   }
 
   private ResultColumn column(int depth) {
     return switch (random.nextInt(6)) {
-      case 0 -> new ResultColumn.All(Span.MADE);
-      case 1 -> new ResultColumn.AllOf(name(), Span.MADE);
+      case 0 -> new ResultColumn.All(Span.SYNTHETIC);
+      case 1 -> new ResultColumn.AllOf(name(), Span.SYNTHETIC);
       default -> new ResultColumn.Single(expression(depth), oneIn(2) ? name() : null);
     };
   }
 
   private From from(int depth) {
-    return new From(source(depth), some(depth, 2, () -> join(depth)), Span.MADE);
+    return new From(source(depth), some(depth, 2, () -> join(depth)), Span.SYNTHETIC);
   }
 
   private Join join(int depth) {
@@ -192,8 +192,8 @@ final class RandomTrees {
             ? null
             : oneIn(2)
                 ? new Join.On(expression(depth))
-                : new Join.Using(List.of(name(), name()), Span.MADE);
-    return new Join(any(Join.Kind.values()), natural, source(depth), condition, Span.MADE);
+                : new Join.Using(List.of(name(), name()), Span.SYNTHETIC);
+    return new Join(any(Join.Kind.values()), natural, source(depth), condition, Span.SYNTHETIC);
   }
 
   private Source source(int depth) {
@@ -201,10 +201,10 @@ final class RandomTrees {
     Name schema = oneIn(4) ? Name.of("main") : null;
     return switch (depth <= 0 ? 0 : random.nextInt(5)) {
       case 1 -> new Source.Subselect(select(depth - 1), alias);
-      case 2 -> new Source.Group(from(depth - 1), alias, Span.MADE);
+      case 2 -> new Source.Group(from(depth - 1), alias, Span.SYNTHETIC);
       case 3 ->
           new Source.Function(
-              schema, name(), some(depth, 2, () -> expression(depth - 1)), alias, Span.MADE);
+              schema, name(), some(depth, 2, () -> expression(depth - 1)), alias, Span.SYNTHETIC);
       default ->
           new Source.Table(
               schema,
@@ -214,7 +214,7 @@ final class RandomTrees {
                   Source.Indexing.ANY,
                   new Source.Indexing(name(), false),
                   new Source.Indexing(null, true)),
-              Span.MADE);
+              Span.SYNTHETIC);
     };
   }
 

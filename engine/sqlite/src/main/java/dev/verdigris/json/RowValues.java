@@ -28,10 +28,10 @@ public final class RowValues {
   private RowValues() {}
 
   /// Thrown when a row cannot be encoded for a client.
-  public static final class Unsendable extends RuntimeException {
+  public static final class UnsendableRowException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Unsendable(String message) {
+    UnsendableRowException(String message) {
       super(message, null, false, false);
     }
 
@@ -53,7 +53,7 @@ public final class RowValues {
   /// Like [#append(JsonBytes, Statement, int)], but stops before column `to`.
   public static void append(JsonBytes json, Statement row, int from, int to) {
     if (!append(json, row, from, to, ROW_BYTES_MAX, WHOLE_JSON_BYTES_MAX)) {
-      throw new Unsendable(
+      throw new UnsendableRowException(
           "a row has more than "
               + ROW_BYTES_MAX
               + " bytes, or more than "
@@ -193,7 +193,7 @@ public final class RowValues {
         MemorySegment bytes = row.columnBytes(i);
         bytesLeft -= bytes.byteSize();
         if (bytesLeft < 0) {
-          throw new Unsendable("a row has more than " + ROW_BYTES_MAX + " bytes");
+          throw new UnsendableRowException("a row has more than " + ROW_BYTES_MAX + " bytes");
         }
         long malformed = type == ValueType.TEXT ? Utf8.firstMalformed(bytes) : -1;
         if (malformed >= 0) {
@@ -203,8 +203,8 @@ public final class RowValues {
     }
   }
 
-  private static Unsendable unsendable(int column, JsonBytes.MalformedTextException malformed) {
-    return new Unsendable(
+  private static UnsendableRowException unsendable(int column, JsonBytes.MalformedTextException malformed) {
+    return new UnsendableRowException(
         "Conversion error from type Text at index: " + column + ", " + malformed.getMessage());
   }
 }

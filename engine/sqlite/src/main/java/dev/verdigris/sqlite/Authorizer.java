@@ -17,7 +17,7 @@ public interface Authorizer {
   /// @param second the second argument, as documented for the [Action]
   /// @param database `main`, `temp` or the name of an attached database
   /// @param within the innermost trigger or view that causes the access; null for top-level SQL
-  Verdict judge(
+  Verdict authorize(
       Action action,
       @Nullable String first,
       @Nullable String second,

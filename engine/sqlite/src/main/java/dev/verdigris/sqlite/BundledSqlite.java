@@ -51,7 +51,7 @@ final class BundledSqlite {
     try {
       Path directory =
           Files.createTempDirectory( // mode 0700
-              UnpackFolder.find(), "verdigris-sqlite-");
+              UnpackDirectory.find(), "verdigris-sqlite-");
       try {
         return new BundledSqlite().load(directory);
       } finally {

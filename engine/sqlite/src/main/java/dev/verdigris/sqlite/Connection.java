@@ -156,7 +156,7 @@ public final class Connection implements AutoCloseable {
 
   /// Compiles `sql` as a replacement for `original`, which must not have run and is freed. The
   /// replacement reports the original's text, and [#cached] caches it under that text.
-  public Statement instead(Statement original, String sql) {
+  public Statement replaceStatement(Statement original, String sql) {
     try {
       Statement replacement = prepareOne(sql, original.isCacheable());
       replacement.adoptSqlOf(original);
@@ -167,7 +167,7 @@ public final class Connection implements AutoCloseable {
   }
 
   /// Frees all cached statements, so that they are recompiled on their next use.
-  public void forgetStatements() {
+  public void clearStatementCache() {
     cache.takeAll().forEach(this::free);
   }
 
@@ -183,7 +183,7 @@ public final class Connection implements AutoCloseable {
       version = row.columnLong(0);
     }
     if (version != schemaVersion) {
-      forgetStatements();
+      clearStatementCache();
       try (Statement any = prepare("SELECT 1 FROM sqlite_schema LIMIT 1")) {
         any.step(); // makes SQLite detect the stale schema and reload it
       }
@@ -239,7 +239,7 @@ public final class Connection implements AutoCloseable {
   ///
   ///
   /// @throws SqliteException a [constraint violation][SqliteException#isConstraint]
-  public void requireReferences() {
+  public void checkDeferredForeignKeys() {
     try (Arena memory = Arena.ofConfined()) {
       MemorySegment violations = memory.allocate(JAVA_INT);
       check(
@@ -257,12 +257,12 @@ public final class Connection implements AutoCloseable {
 
   /// Returns the sequence number of the statement execution in progress, or 0 if there is none.
   /// Statements that a SQL function runs belong to the execution that called the function.
-  public long run() {
+  public long currentExecutionId() {
     return currentExecutionId;
   }
 
   /// Returns the sequence number of the most recently started execution.
-  public long lastRun() {
+  public long lastExecutionId() {
     return lastExecutionId;
   }
 
@@ -304,7 +304,7 @@ public final class Connection implements AutoCloseable {
   /// Runs a statement with the [#stopWhen] condition disabled. SQLite counts a prepared statement's
   /// instructions across all its executions and may poll the condition after the work is done, so a
   /// successful BEGIN or COMMIT could otherwise be reported as interrupted.
-  public void steadily(Statement statement) {
+  public void runUninterruptibly(Statement statement) {
     upcalls().setUninterruptible(true);
     try {
       statement.run();
@@ -480,7 +480,7 @@ public final class Connection implements AutoCloseable {
   /// @param pagesLeft periodically receives the number of pages left to copy
   /// @throws SqliteException if the copy fails; with [ResultCode#READONLY] if this database is in
   ///     WAL mode and has a different page size
-  public void replaceBy(Connection source, IntConsumer pagesLeft) {
+  public void restoreFrom(Connection source, IntConsumer pagesLeft) {
     long db = requireOpen();
     try (Arena text = Arena.ofConfined()) {
       long copy = Native.backupInit(source.requireOpen(), db, text.allocateFrom("main"));

@@ -70,7 +70,7 @@ final class ConnectionUpcalls implements UpcallTarget {
       if (current == null) {
         return Authorizer.Verdict.ALLOW.code;
       }
-      return current.judge(
+      return current.authorize(
               Authorizer.Action.of(action),
               Native.string(first),
               Native.string(second),

@@ -57,7 +57,7 @@ public class PreparedStatements implements AutoCloseable {
   /// Runs a transaction control statement, ignoring any deadline: if it were interrupted, the caller
   /// could not tell whether it had taken effect.
   public void control(String sql) {
-    connection.steadily(get(sql));
+    connection.runUninterruptibly(get(sql));
   }
 
   /// Returns the first column of the first row as an integer.

@@ -67,12 +67,12 @@ public final class SqliteException extends RuntimeException {
   }
 
   /// Returns whether a `UNIQUE` constraint other than the primary key was violated.
-  public boolean isOfUnique() {
+  public boolean isUniqueViolation() {
     return extendedCode == ResultCode.CONSTRAINT_UNIQUE;
   }
 
   /// Returns whether a `CHECK` constraint was violated.
-  public boolean isOfCheck() {
+  public boolean isCheckViolation() {
     return extendedCode == ResultCode.CONSTRAINT_CHECK;
   }
 
@@ -96,7 +96,7 @@ public final class SqliteException extends RuntimeException {
   /// succeed once the disk has recovered.
   ///
   /// This excludes a [failed sync][#isFailedSync].
-  public boolean isOfDisk() {
+  public boolean isDiskError() {
     return switch (code()) {
       case ResultCode.FULL, ResultCode.READONLY, ResultCode.CANTOPEN, ResultCode.PERM -> true;
       case ResultCode.IOERR -> !isFailedSync();

@@ -337,7 +337,7 @@ public final class Statement implements AutoCloseable {
 
   /// Makes [#close] free the statement instead of caching it, so that it is recompiled and checked
   /// by the [Authorizer] on every use.
-  public void keepNoLonger() {
+  public void disableCaching() {
     cacheable = false;
   }
 

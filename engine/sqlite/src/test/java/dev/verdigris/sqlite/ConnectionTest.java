@@ -57,9 +57,9 @@ class ConnectionTest {
             }
           };
       if (isStopped) {
-        assertThatThrownBy(() -> target.replaceBy(source, pagesLeft)).isSameAs(stop);
+        assertThatThrownBy(() -> target.restoreFrom(source, pagesLeft)).isSameAs(stop);
       } else {
-        target.replaceBy(source, pagesLeft);
+        target.restoreFrom(source, pagesLeft);
       }
       try (Statement row = target.prepare("SELECT a FROM t")) {
         row.step();

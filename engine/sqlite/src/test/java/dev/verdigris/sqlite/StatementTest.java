@@ -70,7 +70,7 @@ class StatementTest {
   @Test
   void replacementIsCachedUnderOriginalSql() {
     Statement original = connection.cached("SELECT 'sent'");
-    try (Statement replacement = connection.instead(original, "SELECT 'runs'")) {
+    try (Statement replacement = connection.replaceStatement(original, "SELECT 'runs'")) {
       assertThat(replacement.sql()).isEqualTo("SELECT 'sent'");
     }
     try (Statement again = connection.cached("SELECT 'sent'")) {

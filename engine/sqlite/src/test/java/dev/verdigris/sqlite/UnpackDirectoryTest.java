@@ -18,14 +18,14 @@ class UnpackDirectoryTest {
   void selectsAndCreatesFirstWritableDirectory() throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
     Path missing = directory.resolve("a/b");
-    assertThat(UnpackFolder.find(List.of(file, missing, directory))).isEqualTo(missing);
+    assertThat(UnpackDirectory.find(List.of(file, missing, directory))).isEqualTo(missing);
     assertThat(missing).isEmptyDirectory();
   }
 
   @Test
   void errorListsEachProblemAndRemedy() throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
-    assertThatThrownBy(() -> UnpackFolder.find(List.of(file, file.resolve("x"))))
+    assertThatThrownBy(() -> UnpackDirectory.find(List.of(file, file.resolve("x"))))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " cannot be written; " + file.resolve("x"))
         .hasMessageContaining("-Djava.io.tmpdir=");
@@ -39,8 +39,8 @@ class UnpackDirectoryTest {
             && Files.readString(Path.of("/proc/mounts"))
                 .lines()
                 .anyMatch(mount -> mount.contains(" /dev/shm ") && mount.contains("noexec")));
-    assertThat(UnpackFolder.find(List.of(shared, directory))).isEqualTo(directory);
-    assertThatThrownBy(() -> UnpackFolder.find(List.of(shared)))
+    assertThat(UnpackDirectory.find(List.of(shared, directory))).isEqualTo(directory);
+    assertThatThrownBy(() -> UnpackDirectory.find(List.of(shared)))
         .hasMessageContaining("/dev/shm is mounted noexec");
   }
 }

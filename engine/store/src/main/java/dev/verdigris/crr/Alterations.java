@@ -236,7 +236,7 @@ public final class Alterations {
     try {
       exec(statement);
     } catch (SqliteException e) {
-      if (!e.isOfUnique()) {
+      if (!e.isUniqueViolation()) {
         throw e;
       }
       conflicts.create();
@@ -413,7 +413,7 @@ public final class Alterations {
       rows.bindText(1, table.name());
       while (rows.step()) {
         String name = Objects.requireNonNull(rows.columnText(0));
-        if (!Names.keepsClocks(name)) {
+        if (!Names.maintainsClocks(name)) {
           triggers.put(name, Objects.requireNonNull(rows.columnText(1)));
         }
       }

@@ -5,7 +5,7 @@ import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.CrossRowConstraint;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.keys.KeyGenerator;
-import dev.verdigris.crr.merge.AttemptFailed;
+import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.merge.Merger;
@@ -18,7 +18,7 @@ import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.store.types.ForeignDatabase;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.MergeSql;
@@ -29,7 +29,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
-import dev.verdigris.crr.versions.BookTables;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.FreshChanges;
 import dev.verdigris.crr.versions.LogPruner;
@@ -41,7 +41,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
@@ -76,7 +76,7 @@ public final class Engine implements AutoCloseable {
   private final KeyGenerator keys;
   private final VersionLog log;
   private final FreshChanges freshChanges;
-  private final BookTables versionVectorTables;
+  private final VersionVectorTables versionVectorTables;
   private final Merger merger;
   private final RemoteWrites remote;
   private final MemberTable members;
@@ -104,7 +104,7 @@ public final class Engine implements AutoCloseable {
     keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
     log = new VersionLog(sql);
     freshChanges = new FreshChanges(sql, tables);
-    versionVectorTables = new BookTables(sql, sites);
+    versionVectorTables = new VersionVectorTables(sql, sites);
     references = new References(sql, tables);
     merger = new Merger(sql, tables, sites, new Deletions(sql, references));
     objects = new ReplicationObjects(sql, tables);
@@ -132,15 +132,15 @@ public final class Engine implements AutoCloseable {
   public static Engine open(Connection connection, @Nullable ActorId actorIfNew) {
     if (Layout.isPresent(connection)) {
       Layout.check(connection);
-      if (Layout.isNobodys(connection)) {
+      if (Layout.isUnowned(connection)) {
         if (actorIfNew == null) {
-          throw new ForeignDatabase(
+          throw new IncompatibleDatabaseException(
               "the file is a backup, not a node's database; restore it with `verdigris restore`");
         }
         Layout.assignOwner(connection, actorIfNew);
       }
     } else if (actorIfNew == null) {
-      throw new ForeignDatabase("the file does not contain a Verdigris database");
+      throw new IncompatibleDatabaseException("the file does not contain a Verdigris database");
     } else {
       Layout.rejectCorrosionDatabase(connection);
       Layout.create(connection, actorIfNew);
@@ -148,17 +148,17 @@ public final class Engine implements AutoCloseable {
     var engine = new Engine(connection);
     engine.tables.refresh();
     if (Layout.hasLegacyTriggers(connection)) {
-      engine.makeTriggersAnew();
+      engine.recreateTriggers();
     }
-    engine.settleTriggers();
+    engine.reconcileTriggers();
     return engine;
   }
 
   /// Recreates the capture triggers, regardless of their current state.
-  public void makeTriggersAnew() {
+  public void recreateTriggers() {
     objects.recreateTriggers();
     Layout.markTriggersUpgraded(sql);
-    settleTriggers();
+    reconcileTriggers();
   }
 
   public EngineSql sql() {
@@ -180,14 +180,14 @@ public final class Engine implements AutoCloseable {
 
   /// Ensures that the capture triggers fire before user triggers. Must be called before the next
   /// write whenever a client may have created a trigger. Does nothing if none was created.
-  public void fireFirst() {
+  public void ensureCaptureFiresFirst() {
     if (tables.takeNewTriggers()) {
-      settleTriggers();
+      reconcileTriggers();
     }
   }
 
   /// Updates both user triggers and capture triggers to match the current tables.
-  public void settleTriggers() {
+  public void reconcileTriggers() {
     keys.completeTriggers();
     objects.ensureTriggersFireFirst();
   }
@@ -196,29 +196,29 @@ public final class Engine implements AutoCloseable {
   /// definitions.
   ///
   /// @param changed the names of those tables
-  public void lookAtReferences(Collection<String> changed) {
+  public void recheckForeignKeys(Collection<String> changed) {
     clearTableCaches();
     orphans.recheckAll(changed);
   }
 
   /// Returns the conflict resolutions that the schema prescribes for locally written rows found
   /// since the last call.
-  public List<Orphans.Due> takeOurs() {
+  public List<Orphans.PendingAction> takeLocalResolutions() {
     return withDeletions(orphans.takeLocalActions(), uniqueness.takeLocalLosers());
   }
 
   /// Returns the resolutions for all rows whose writer has not resolved them within `timeout`; see
   /// [Orphans#overdueActions].
-  public List<Orphans.Due> due(Duration timeout) {
+  public List<Orphans.PendingAction> overdueResolutions(Duration timeout) {
     return withDeletions(orphans.overdueActions(timeout), uniqueness.losersToDelete());
   }
 
   /// Returns whether [#overdueResolutions] may find anything. Thread-safe.
-  public boolean mayBeDue() {
+  public boolean mayHaveOverdueResolutions() {
     return orphans.mayHaveOrphans() || uniqueness.mayHaveLosers();
   }
 
-  private List<Orphans.Due> withDeletions(List<Orphans.Due> resolutions, List<RowKey> losers) {
+  private List<Orphans.PendingAction> withDeletions(List<Orphans.PendingAction> resolutions, List<RowKey> losers) {
     if (losers.isEmpty()) {
       return resolutions;
     }
@@ -227,7 +227,7 @@ public final class Engine implements AutoCloseable {
             losers.stream()
                 .map(
                     row ->
-                        new Orphans.Due(
+                        new Orphans.PendingAction(
                             new MergeSql(Objects.requireNonNull(tables.find(row.table())))
                                 .deleteRow(false),
                             row.key())))
@@ -246,7 +246,7 @@ public final class Engine implements AutoCloseable {
 
   /// Assigns the database to a new actor. The previous actor keeps its writes up to the given
   /// version. This engine must not be used afterwards.
-  public void takeIdentity(ActorId newActor, long lastOldActorVersion) {
+  public void changeActor(ActorId newActor, long lastOldActorVersion) {
     NewIdentity.assign(sql, tables, newActor, lastOldActorVersion);
   }
 
@@ -254,18 +254,18 @@ public final class Engine implements AutoCloseable {
     return sites.actor(Sites.OWN);
   }
 
-  public VersionVector loadBook() {
-    return new VersionVector(storedBooks());
+  public VersionVector loadVersionVector() {
+    return new VersionVector(storedActorVersions());
   }
 
   /// Returns the stored version vector entry of every actor.
-  public SortedMap<ActorId, ActorVersions> storedBooks() {
+  public SortedMap<ActorId, ActorVersions> storedActorVersions() {
     return versionVectorTables.load();
   }
 
   /// Advances the clock past the stored timestamps: always past local ones, and past remote ones
   /// within the clock's drift limit. The clock is then used to generate keys.
-  public void catchUp(HybridClock clock) {
+  public void advanceClock(HybridClock clock) {
     Statement rows =
         sql.get(
             "SELECT ordinal, ts FROM (SELECT ordinal, (SELECT ts FROM "
@@ -297,7 +297,7 @@ public final class Engine implements AutoCloseable {
 
   /// Makes triggers write clocks immediately for the rest of the transaction. Call it between
   /// statements, before reading clocks or changing the schema.
-  public void writeClocksAtOnce() {
+  public void writeClocksImmediately() {
     capture.switchToImmediate();
   }
 
@@ -341,12 +341,12 @@ public final class Engine implements AutoCloseable {
 
   /// Returns whether a failed statement may have undone the work of others, so that the transaction
   /// must be rolled back.
-  public boolean isLost() {
+  public boolean mustRollBack() {
     return capture.mustRollBack();
   }
 
   /// Releases the captured rows of a finished transaction. A bulk load can have millions.
-  public void forgetTouched() {
+  public void clearCaptured() {
     capture.touched().clear();
   }
 
@@ -362,7 +362,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /// Passes each captured row to the visitor.
-  public void showCaptured(CapturedRowVisitor visitor) {
+  public void forEachCaptured(CapturedRowVisitor visitor) {
     TouchedRows touched = capture.touched();
     for (int row = 0; row < touched.count(); row++) {
       visitor.visit(
@@ -396,7 +396,7 @@ public final class Engine implements AutoCloseable {
   /// throws, the client's transaction must be rolled back.
   ///
   /// @return the rows whose visible values changed, including rows of the conflicts table
-  public List<RowKey> keepPromises(DbVersion version) {
+  public List<RowKey> maintainConstraints(DbVersion version) {
     var changed = new ArrayList<RowKey>();
     for (CrossRowConstraint constraint : constraints) {
       List<RowKey> before = List.copyOf(changed);
@@ -410,7 +410,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /// See [Uniqueness#restorePendingValues].
-  public List<RowKey> unpackConflicts() {
+  public List<RowKey> restorePendingUniqueValues() {
     refresh();
     return uniqueness.restorePendingValues();
   }
@@ -418,14 +418,14 @@ public final class Engine implements AutoCloseable {
   // Remote writes.
 
   /// The result of applying a batch.
-  public record Taken(MergedRows touched, List<ParkedVersion> parked) {}
+  public record ApplyResult(MergedRows touched, List<ParkedVersion> parked) {}
 
   /// Applies changesets in order.
   ///
   /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
-  public Taken take(
+  public ApplyResult apply(
       PendingVersionVector pending, List<Changeset> batch, MergeRetryPolicy retryPolicy)
-      throws AttemptFailed {
+      throws MergeAttemptException {
     RemoteWrites.Effects effects = remote.begin(retryPolicy);
     disableForeignKeysIfNeeded(retryPolicy);
     for (Changeset changeset : Chunks.joinCompleteVersions(batch)) {
@@ -437,26 +437,26 @@ public final class Engine implements AutoCloseable {
   /// Disables foreign keys if the policy requires it, since a row may arrive before its parent.
   private void disableForeignKeysIfNeeded(MergeRetryPolicy retryPolicy) {
     if (retryPolicy.disablesForeignKeys() && !references.isEmpty()) {
-      sql.enforceReferences(false);
+      sql.enforceForeignKeys(false);
     }
   }
 
-  private Taken finishBatch(RemoteWrites.Effects effects) {
+  private ApplyResult finishBatch(RemoteWrites.Effects effects) {
     if (tables.haveConflicts()) {
       for (CrossRowConstraint constraint : constraints) {
         var changed = new ArrayList<RowKey>();
-        effects.touched().forEachPart(rows -> changed.addAll(constraint.afterMerge(rows)));
+        effects.touched().forEachPage(rows -> changed.addAll(constraint.afterMerge(rows)));
         effects.touched().addAll(changed);
       }
       effects.touched().addAll(conflicts.takeTouched());
     }
-    return new Taken(effects.touched(), effects.parked());
+    return new ApplyResult(effects.touched(), effects.parked());
   }
 
   /// Retries the parked versions after a schema change.
   ///
   /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
-  public Taken retryParked(MergeRetryPolicy retryPolicy) throws AttemptFailed {
+  public ApplyResult retryParked(MergeRetryPolicy retryPolicy) throws MergeAttemptException {
     RemoteWrites.Effects effects = remote.begin(retryPolicy);
     disableForeignKeysIfNeeded(retryPolicy);
     merger.clearCaches();
@@ -482,7 +482,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /// A cheaper [#refresh] that assumes only this engine changes the schema.
-  public void recall() {
+  public void reloadIfInvalidated() {
     if (tables.reloadIfInvalidated()) {
       clearTableCaches();
     }
@@ -495,7 +495,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /// Discards the state that belonged to a transaction that was rolled back.
-  public void undone() {
+  public void onRollback() {
     conflicts.takeTouched();
     orphans.onRollback();
     uniqueness.onRollback();
@@ -505,20 +505,20 @@ public final class Engine implements AutoCloseable {
   }
 
   /// Must be called after rolling back to a savepoint that precedes a schema change.
-  public void schemaUndone() {
-    undone();
+  public void onSchemaRollback() {
+    onRollback();
     refresh();
   }
 
   /// Removes overwritten entries from the version log.
-  public void prune(LogPruner.Found found) {
+  public void prune(LogPruner.ScanResult found) {
     pruner.remove(found);
   }
 
   /// Raises the causal length for rows that have no clock yet. This also changes the schema version.
   ///
   /// @return false if it is already at least `from`
-  public boolean beginLives(long from) {
+  public boolean raiseInitialCausalLength(long from) {
     refresh();
     if (from <= tables.initialCausalLength()) {
       return false;
@@ -532,7 +532,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /// See [ReplicatedTable#initialCausalLength].
-  public long firstLife() {
+  public long initialCausalLength() {
     return tables.initialCausalLength();
   }
 
@@ -540,14 +540,14 @@ public final class Engine implements AutoCloseable {
   /// initial causal length. Must run in a local transaction that is being captured.
   ///
   /// @return where the next step starts, or null if the scan is complete
-  public Reaper.@Nullable Position claim(Reaper.Position from, int clocksMax) {
+  public Reaper.@Nullable Position upgradeCausalLengths(Reaper.Position from, int clocksMax) {
     return causalLengthUpgrade.step(from, clocksMax);
   }
 
   /// Removes tombstones.
   ///
   /// @return the number removed
-  public int reap(Reaper.Found found) {
+  public int reap(Reaper.ScanResult found) {
     refresh();
     return reaper.remove(found);
   }
@@ -557,16 +557,16 @@ public final class Engine implements AutoCloseable {
     return sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
   }
 
-  public TombstoneGcState standing() {
+  public TombstoneGcState loadGcState() {
     return gcStateTable.load();
   }
 
-  public void keep(TombstoneGcState state) {
+  public void saveGcState(TombstoneGcState state) {
     gcStateTable.store(state);
   }
 
   /// See [LogPruner#keptBytes].
-  public void noteLogKept(long bytes) {
+  public void saveLogKeptBytes(long bytes) {
     pruner.saveKeptBytes(bytes);
   }
 
@@ -580,11 +580,11 @@ public final class Engine implements AutoCloseable {
     sql.run("INSERT OR REPLACE INTO __vg_state VALUES ('probe', zeroblob(" + PROBE_BYTES + "))");
   }
 
-  public void dropProbe() {
+  public void dropWriteProbe() {
     sql.run("DELETE FROM __vg_state WHERE key = 'probe'");
   }
 
-  public void remember(List<RememberedMember> list) {
+  public void saveMembers(List<PersistedMember> list) {
     members.replace(list);
     list.forEach(member -> keys.addActor(member.update().member().actor()));
   }
@@ -597,7 +597,7 @@ public final class Engine implements AutoCloseable {
     members.setClusterId(id);
   }
 
-  public List<RememberedMember> remembered() {
+  public List<PersistedMember> loadMembers() {
     return members.load();
   }
 

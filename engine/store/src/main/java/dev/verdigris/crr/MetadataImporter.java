@@ -6,7 +6,7 @@ import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.versions.BookTables;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.model.ActorId;
@@ -37,14 +37,14 @@ public final class MetadataImporter implements AutoCloseable {
   private final EngineSql sql;
   private final Sites sites;
   private final VersionLog log;
-  private final BookTables versionVectorTables;
+  private final VersionVectorTables versionVectorTables;
 
   private MetadataImporter(Engine engine) {
     this.engine = engine;
     this.sql = engine.sql();
     this.sites = new Sites(sql);
     this.log = new VersionLog(sql);
-    this.versionVectorTables = new BookTables(sql, sites);
+    this.versionVectorTables = new VersionVectorTables(sql, sites);
     sql.connection()
         .exec(
             "CREATE TEMP TABLE vg_listed(site INTEGER, version INTEGER, "

@@ -6,7 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Setting;
@@ -82,7 +82,7 @@ public final class CorrosionImport {
       publish(building, to);
       return report;
     } catch (SqliteException e) {
-      throw new ImportRefused("cannot import " + request.from() + ": " + e.message());
+      throw new ImportException("cannot import " + request.from() + ": " + e.message());
     } finally {
       removeAll(building);
     }
@@ -99,7 +99,7 @@ public final class CorrosionImport {
     for (String suffix : List.of("", "-wal", "-journal")) {
       Path path = sibling(to, suffix);
       if (Files.exists(path)) {
-        throw new ImportRefused(
+        throw new ImportException(
             path
                 + " already exists, and an import never overwrites; specify another file, or move"
                 + " the existing one away");
@@ -172,7 +172,7 @@ public final class CorrosionImport {
     try (Replica replica =
         Replica.open(ReplicaConfig.file(building, null), new HybridClock(() -> nanos))) {
       new PartialVersions(source, contents.collated(), replica, notes).run();
-      actorVersions = replica.books().values();
+      actorVersions = replica.versionVector().values();
     }
     try (Connection target = Connection.open(building, OpenMode.READ_WRITE)) {
       target.exec("PRAGMA journal_mode = DELETE"); // leave a single file
@@ -232,8 +232,8 @@ public final class CorrosionImport {
           versionVector,
           versions,
           tally.reattributedRows());
-    } catch (SchemaRefused e) {
-      throw new ImportRefused(
+    } catch (SchemaException e) {
+      throw new ImportException(
           "a table cannot be replicated: "
               + e.getMessage()
               + ". Change it in Corrosion first, or import a modified copy");
@@ -280,7 +280,7 @@ public final class CorrosionImport {
     CheckReport report =
         DatabaseCheck.run(building, (stage, done) -> progress.report("check of " + stage, done));
     if (!report.isClean()) {
-      throw new ImportRefused(
+      throw new ImportException(
           "the imported database failed its consistency check and was discarded; please report"
               + " this: "
               + report.findings().getFirst()
@@ -293,7 +293,7 @@ public final class CorrosionImport {
     try {
       Files.createLink(to, building); // unlike a move, this never replaces a file
     } catch (FileAlreadyExistsException e) {
-      throw new ImportRefused(
+      throw new ImportException(
           to + " was created during the import, and an import never overwrites");
     } catch (UnsupportedOperationException e) {
       Files.move(building, to); // can replace only a file that is created at the same instant

@@ -8,7 +8,7 @@ import java.util.List;
 /// @param actor the owner of the new database
 /// @param isNewActor whether the actor ID was generated because the source had none
 /// @param tables the replicated tables
-/// @param plainTables the number of local tables, which are copied unchanged
+/// @param localTables the number of local tables, which are copied unchanged
 /// @param sites the number of known actors
 /// @param versions the number of versions with surviving changes
 /// @param missing the number of versions in gaps, which will be requested from peers
@@ -21,7 +21,7 @@ public record ImportReport(
     ActorId actor,
     boolean isNewActor,
     List<Table> tables,
-    long plainTables,
+    long localTables,
     long sites,
     long versions,
     long missing,

@@ -121,7 +121,7 @@ final class ImportTally {
   /// @throws ImportException with a message that lists the first such rows
   void requireAllFit() {
     if (tooLargeCount > 0) {
-      throw new ImportRefused(
+      throw new ImportException(
           tooLargeCount
               + " rows are too large to be sent to peers (the limits are 8 MiB per row and 256 KiB"
               + " per key); shorten or delete them before the import: "

@@ -6,7 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -175,7 +175,7 @@ final class PartialVersions {
   private boolean isRepresentable(Change change) {
     try {
       change.key().requireWellFormed();
-    } catch (MalformedMessage _) {
+    } catch (MalformedMessageException _) {
       return false;
     }
     return !skippedTables.contains(change.table())

@@ -39,7 +39,7 @@ final class SchemaCopy {
       }
       SourceTable table = SourceTable.of(source, name);
       if (!source.hasTable(table.keyTable())) {
-        throw new ImportRefused(
+        throw new ImportException(
             "the table "
                 + Source.quoted(name)
                 + " has clocks but no key table ("

@@ -37,12 +37,12 @@ final class Source {
   /// @throws ImportException if it is not a Corrosion database or is too old
   void requireSupported() {
     if (!hasTable("crsql_site_id")) {
-      throw new ImportRefused(
+      throw new ImportException(
           "the file is not a Corrosion database: it has no table crsql_site_id");
     }
     String version = masterValue("crsqlite_version");
     if (version != null && Long.parseLong(version) < CRSQLITE_VERSION_MIN) {
-      throw new ImportRefused(
+      throw new ImportException(
           "the database was written with cr-sqlite "
               + version
               + ", which numbers versions differently; open it once with the latest Corrosion 1.x,"

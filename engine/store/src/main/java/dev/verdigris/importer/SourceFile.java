@@ -34,7 +34,7 @@ final class SourceFile implements AutoCloseable {
   /// @param scratch the path for a copy, if one is needed. Its sidecar files use the same prefix
   static SourceFile open(Path file, Path scratch) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new ImportRefused("database file not found: " + file);
+      throw new ImportException("database file not found: " + file);
     }
     var sidecarSuffixes = new ArrayList<String>();
     for (String suffix : SIDECAR_SUFFIXES) {
@@ -86,7 +86,7 @@ final class SourceFile implements AutoCloseable {
   /// @throws ImportException if it has, since the data read may be inconsistent
   void requireUnchanged() throws IOException {
     if (!times(file).equals(initialTimes)) {
-      throw new ImportRefused(
+      throw new ImportException(
           file + " was modified during the import; stop the node that uses it, or import a backup");
     }
   }

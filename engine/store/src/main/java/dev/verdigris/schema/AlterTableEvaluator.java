@@ -83,8 +83,8 @@ final class AlterTableEvaluator {
         CreateTable after = renameConstraint(before, drop.name(), null);
         boolean dropsKey = isReplicated && hasKey(before) && !hasKey(after);
         if (dropsKey && !drop.ifExists()) {
-          throw new SchemaRefused(
-              SchemaRefused.Code.UNSUPPORTED_STATEMENT,
+          throw new SchemaException(
+              SchemaException.Code.UNSUPPORTED_STATEMENT,
               "cannot drop the primary key of table '"
                   + table
                   + "' because replication identifies rows by it; create a table with another name,"
@@ -138,7 +138,7 @@ final class AlterTableEvaluator {
   }
 
   private void runInSqlite(AlterTable.Change change) {
-    scratch.exec(new AlterTable(false, null, Name.of(table), List.of(change), Span.MADE).sql());
+    scratch.exec(new AlterTable(false, null, Name.of(table), List.of(change), Span.SYNTHETIC).sql());
   }
 
   private CreateTable definition() {
@@ -164,7 +164,7 @@ final class AlterTableEvaluator {
 
   private void alterColumn(Name name, UnaryOperator<ColumnDefinition> change) {
     if (!hasColumn(name)) {
-      runInSqlite(new AlterTable.DropColumn(false, name, Span.MADE)); // let SQLite report the error
+      runInSqlite(new AlterTable.DropColumn(false, name, Span.SYNTHETIC)); // let SQLite report the error
     }
     recreate(
         before ->
@@ -253,7 +253,7 @@ final class AlterTableEvaluator {
         table.withoutRowid(),
         table.strict(),
         null,
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   /// Removes the constraints of one kind, together with their names.
@@ -263,7 +263,7 @@ final class AlterTableEvaluator {
     for (Constraint constraint : constraints) {
       if (!kind.isInstance(constraint)) {
         remaining.add(constraint);
-      } else if (!remaining.isEmpty() && remaining.getLast() instanceof Constraint.Called) {
+      } else if (!remaining.isEmpty() && remaining.getLast() instanceof Constraint.ConstraintName) {
         remaining.removeLast();
       }
     }
@@ -304,14 +304,14 @@ final class AlterTableEvaluator {
     for (int i = 0; i < constraints.size(); i++) {
       Constraint constraint = constraints.get(i);
       boolean isNamed =
-          constraint instanceof Constraint.Called called
+          constraint instanceof Constraint.ConstraintName called
               && called.name().is(name)
               && i + 1 < constraints.size();
-      boolean isUnnamed = i == 0 || !(constraints.get(i - 1) instanceof Constraint.Called);
+      boolean isUnnamed = i == 0 || !(constraints.get(i - 1) instanceof Constraint.ConstraintName);
       if (!isNamed && !(isUnnamed && name.is(impliedName(constraint, table, column)))) {
         remaining.add(constraint);
       } else if (newName != null) {
-        remaining.add(new Constraint.Called(newName, Span.MADE));
+        remaining.add(new Constraint.ConstraintName(newName, Span.SYNTHETIC));
         remaining.addAll(isNamed ? List.of() : List.of(constraint));
       } else {
         i += isNamed ? 1 : 0;
@@ -334,7 +334,7 @@ final class AlterTableEvaluator {
                       ? unique.columns().stream().map(OrderTerm::sql).toList()
                       : List.of(column),
                   "key");
-          case Constraint.Reference reference ->
+          case Constraint.ForeignKey reference ->
               joinName(
                   table,
                   column.isEmpty()

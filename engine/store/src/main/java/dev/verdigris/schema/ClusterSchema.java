@@ -59,7 +59,7 @@ public final class ClusterSchema {
   /// and is retried next time.
   ///
   /// @param filesChanged whether schema files may have changed tables that cluster tables reference
-  public SchemaChange.Outcome follow(boolean filesChanged) {
+  public SchemaChange.Outcome reconcile(boolean filesChanged) {
     if (!ClusterTable.isKnown(engine.tables())) {
       return SchemaChange.Outcome.of(List.of(), List.of());
     }
@@ -136,9 +136,9 @@ public final class ClusterSchema {
                 "another node concurrently created a table whose name differs only in case; use"
                     + " that table. The rows of this one are kept in shadow storage");
       }
-    } catch (SchemaRefused e) {
+    } catch (SchemaException e) {
       engine.rollbackTo(ORIGIN);
-      engine.schemaUndone();
+      engine.onSchemaRollback();
       materializer.failures().put(table, e.problem());
     }
     engine.release(ORIGIN);
@@ -148,7 +148,7 @@ public final class ClusterSchema {
 
   /// Returns whether a cluster table or index is missing locally although its name is free. This
   /// happens when a client drops the local object that had the name.
-  public boolean isBehind() {
+  public boolean hasMissingObjects() {
     if (!ClusterTable.isPresent(engine.tables())) {
       return false;
     }
@@ -227,12 +227,12 @@ public final class ClusterSchema {
   }
 
   /// Runs a client's statement on a local table that stays local.
-  public void changeOwn(ClusterStatement statement) {
+  public void alterLocal(ClusterStatement statement) {
     executor.alterLocal(statement);
   }
 
   /// Returns the tables that a table references and that do not exist yet.
-  public List<String> awaitedBy(String table) {
+  public List<String> missingParents(String table) {
     if (!ClusterTable.isPresent(engine.tables())) {
       return List.of(); // there is no cluster schema, so the table is local
     }

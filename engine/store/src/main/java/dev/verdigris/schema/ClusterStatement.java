@@ -7,7 +7,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.parser.Sql;
@@ -29,7 +29,7 @@ public record ClusterStatement(Command command, String table) {
 
   /// Returns whether the SQL could be such a statement. This is a cheap filter with few false
   /// positives.
-  public static boolean mayBe(String sql) {
+  public static boolean mayMatch(String sql) {
     return DDL_KEYWORD.matcher(sql).matches();
   }
 
@@ -39,14 +39,14 @@ public record ClusterStatement(Command command, String table) {
       Command command = parse(sql);
       String table = table(engine.tables(), engine.sql().connection(), command);
       return table == null ? null : new ClusterStatement(command, table);
-    } catch (MalformedSql _) {
+    } catch (MalformedSqlException _) {
       return null; // let SQLite report the error
     }
   }
 
   /// Returns whether this is an `ALTER TABLE` that SQLite cannot run, on a local table or, with `IF
   /// EXISTS`, on a missing one.
-  public boolean isOfPlainTable(Tables tables) {
+  public boolean altersLocalTable(Tables tables) {
     return command instanceof AlterTable alter
         && tables.find(table) == null
         && (alter.ifExists() || !LocalTables.isNativelySupported(alter));
@@ -56,7 +56,7 @@ public record ClusterStatement(Command command, String table) {
   private static Command parse(String sql) {
     try {
       return Sql.parse(sql);
-    } catch (MalformedSql e) {
+    } catch (MalformedSqlException e) {
       var script = new PostgresScript(sql);
       if (script.is("ALTER", "TABLE")) {
         Command command = script.command();
@@ -88,7 +88,7 @@ public record ClusterStatement(Command command, String table) {
       case Command.Drop drop ->
           !isMain(drop.schema())
               ? null
-              : switch (drop.what()) {
+              : switch (drop.objectType()) {
                 case TABLE -> replicatedName(tables, drop.name().text());
                 case INDEX -> {
                   String owner = tableOf(connection, drop.name().text());

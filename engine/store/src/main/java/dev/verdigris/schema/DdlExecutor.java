@@ -5,7 +5,7 @@ import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -99,14 +99,14 @@ final class DdlExecutor {
             .anyMatch(
                 other ->
                     !other.equals(table) && Name.of(other).is(name) && elements.isLive(other))) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.DEFINED_TWICE, "other nodes already have a table '" + name + "'; use another name");
     }
     rewriteForeignKeys(
         table,
         elements,
         reference ->
-            new Constraint.Reference(
+            new Constraint.ForeignKey(
                 reference.columns(),
                 Name.inQuotes(name),
                 reference.keys(),
@@ -141,7 +141,7 @@ final class DdlExecutor {
     String to = rename.name().text();
     ReplicatedTable local = Objects.requireNonNull(engine.tables().find(table));
     if (before.keys().contains(from) && local.columns().contains(to)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.KEY_REPLACED,
           "other nodes have a column '"
               + to
@@ -155,7 +155,7 @@ final class DdlExecutor {
         table,
         elements,
         reference ->
-            new Constraint.Reference(
+            new Constraint.ForeignKey(
                 reference.columns(),
                 reference.table(),
                 reference.keys().stream().map(key -> key.is(from) ? rename.name() : key).toList(),
@@ -190,7 +190,7 @@ final class DdlExecutor {
         .findFirst()
         .ifPresent(
             conflict -> {
-              throw new SchemaRefused(
+              throw new SchemaException(
                   Code.ROWS_DO_NOT_FIT,
                   "the row with key "
                       + Keys.values(conflict.row().key())
@@ -206,7 +206,7 @@ final class DdlExecutor {
 
   /// Rewrites the foreign keys with which other cluster tables reference a table.
   private void rewriteForeignKeys(
-      String table, ClusterElements elements, UnaryOperator<Constraint.Reference> change) {
+      String table, ClusterElements elements, UnaryOperator<Constraint.ForeignKey> change) {
     for (String other : elements.tables()) {
       if (other.equals(table) || isFileDefined.test(other)) {
         continue;
@@ -269,7 +269,7 @@ final class DdlExecutor {
     ClusterElements elements = requireParents(after, schemaTable.elements());
     TableDecomposer.Composed existing = materializer.compose(table, elements);
     if (existing != null && !materializer.parse(existing).hasSameKeyAs(after)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.TABLE_DIFFERS,
           "other nodes have a table '"
               + table
@@ -347,7 +347,7 @@ final class DdlExecutor {
             return table;
           }
           if (isLocal(parent)) {
-            throw new SchemaRefused(
+            throw new SchemaException(
                 Code.FOREIGN_KEY,
                 "table '"
                     + table.name()
@@ -387,7 +387,7 @@ final class DdlExecutor {
       List<SchemaElement> created, TableDecomposer.@Nullable Composed desired) {
     for (SchemaElement element : created) {
       if (desired == null || desired.omitted().contains(element.id())) {
-        throw new SchemaRefused(
+        throw new SchemaException(
             Code.DEFINED_TWICE,
             element.id()
                 + " of table '"
@@ -443,14 +443,14 @@ final class DdlExecutor {
       }
     }
     triggers.stream()
-        .filter(trigger -> !Names.keepsClocks(trigger))
+        .filter(trigger -> !Names.maintainsClocks(trigger))
         .forEach(trigger -> connection.exec("DROP TRIGGER " + Names.quoted(trigger)));
-    engine.sql().enforceReferences(enforcesForeignKeys);
+    engine.sql().enforceForeignKeys(enforcesForeignKeys);
     connection.exec("DELETE FROM " + Names.quoted(table));
     if (enforcesForeignKeys) {
-      connection.requireReferences();
+      connection.checkDeferredForeignKeys();
     }
-    engine.sql().enforceReferences(false);
+    engine.sql().enforceForeignKeys(false);
   }
 
   /// Stores a table's new elements in the cluster schema. Retained columns keep their positions.

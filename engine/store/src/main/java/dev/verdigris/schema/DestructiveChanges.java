@@ -1,7 +1,7 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class DestructiveChanges {
   /// @throws SchemaException with a message that lists all of them
   void rejectIfAny() {
     if (!found.isEmpty()) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.DESTRUCTIVE,
           String.join("; ", found.keySet()) + ADVICE,
           found.values().iterator().next());

@@ -4,7 +4,7 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sqlite.ResultCode;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class DuplicateCheck {
                                   && old.columns().equals(conflict.columns())));
           if (!added.isEmpty()) {
             Conflict first = added.iterator().next();
-            throw new SchemaRefused(
+            throw new SchemaException(
                 Code.ROWS_DO_NOT_FIT,
                 "table '"
                     + table

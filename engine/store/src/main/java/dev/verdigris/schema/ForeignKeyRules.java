@@ -2,7 +2,7 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.Affinity;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -30,7 +30,7 @@ final class ForeignKeyRules {
   }
 
   /// A foreign key declaration with its child columns.
-  private record ForeignKey(List<Name> columns, Constraint.Reference reference) {}
+  private record ForeignKey(List<Name> columns, Constraint.ForeignKey reference) {}
 
   /// Validates all foreign keys of a schema.
   ///
@@ -75,8 +75,8 @@ final class ForeignKeyRules {
     }
   }
 
-  private static SchemaRefused unsupported(String table, String problem) {
-    return new SchemaRefused(Code.FOREIGN_KEY, "table '" + table + "' " + problem);
+  private static SchemaException unsupported(String table, String problem) {
+    return new SchemaException(Code.FOREIGN_KEY, "table '" + table + "' " + problem);
   }
 
   /// Returns the tables that a table references.
@@ -98,7 +98,7 @@ final class ForeignKeyRules {
   }
 
   /// Returns the element with `change` applied to each of its foreign keys.
-  static SchemaElement rewrite(SchemaElement element, UnaryOperator<Constraint.Reference> change) {
+  static SchemaElement rewrite(SchemaElement element, UnaryOperator<Constraint.ForeignKey> change) {
     boolean isColumn = element.kind() == SchemaElement.Kind.COLUMN;
     var before =
         (CreateTable)
@@ -111,7 +111,7 @@ final class ForeignKeyRules {
             constraints.stream()
                 .map(
                     constraint ->
-                        constraint instanceof Constraint.Reference reference
+                        constraint instanceof Constraint.ForeignKey reference
                             ? change.apply(reference)
                             : constraint)
                 .toList();
@@ -134,7 +134,7 @@ final class ForeignKeyRules {
             before.withoutRowid(),
             before.strict(),
             before.select(),
-            Span.MADE);
+            Span.SYNTHETIC);
     return new SchemaElement(
         element.table(),
         element.kind(),
@@ -151,13 +151,13 @@ final class ForeignKeyRules {
     var all = new ArrayList<ForeignKey>();
     for (ColumnDefinition column : table.columns()) {
       for (Constraint constraint : column.constraints()) {
-        if (constraint instanceof Constraint.Reference reference) {
+        if (constraint instanceof Constraint.ForeignKey reference) {
           all.add(new ForeignKey(List.of(column.name()), reference));
         }
       }
     }
     for (Constraint constraint : table.constraints()) {
-      if (constraint instanceof Constraint.Reference reference) {
+      if (constraint instanceof Constraint.ForeignKey reference) {
         all.add(new ForeignKey(reference.columns(), reference));
       }
     }
@@ -254,7 +254,7 @@ final class ForeignKeyRules {
 
   /// Returns the table without the foreign keys that are not supported.
   static CreateTable withSupportedForeignKeys(CreateTable table, TableLookup parents) {
-    Function<List<Name>, Predicate<Constraint.Reference>> keeps =
+    Function<List<Name>, Predicate<Constraint.ForeignKey>> keeps =
         columns -> reference -> problem(table, new ForeignKey(columns, reference), parents) == null;
     return new CreateTable(
         table.temporary(),
@@ -276,19 +276,19 @@ final class ForeignKeyRules {
         table.withoutRowid(),
         table.strict(),
         table.select(),
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   /// Removing a foreign key also removes the name in front of it and the `DEFERRABLE` clause after
   /// it.
   private static List<Constraint> withoutForeignKeys(
-      List<Constraint> constraints, Predicate<Constraint.Reference> keeps) {
+      List<Constraint> constraints, Predicate<Constraint.ForeignKey> keeps) {
     var remaining = new ArrayList<Constraint>();
     boolean isRemoved = false;
     for (Constraint constraint : constraints) {
-      if (constraint instanceof Constraint.Reference reference) {
+      if (constraint instanceof Constraint.ForeignKey reference) {
         isRemoved = !keeps.test(reference);
-        if (isRemoved && !remaining.isEmpty() && remaining.getLast() instanceof Constraint.Called) {
+        if (isRemoved && !remaining.isEmpty() && remaining.getLast() instanceof Constraint.ConstraintName) {
           remaining.removeLast();
         }
       } else if (!(constraint instanceof Constraint.Deferrable)) {

@@ -2,7 +2,7 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
@@ -40,7 +40,7 @@ final class LocalTables {
   boolean tryAlterNatively(AlterTable alter) {
     if (alter.changes().getFirst() instanceof AlterTable.RenameTo(Name name, var _)
         && Names.isInternal(name.text())) {
-      throw new SchemaRefused(Code.RESERVED_NAME, "the name " + name.text() + " is reserved");
+      throw new SchemaException(Code.RESERVED_NAME, "the name " + name.text() + " is reserved");
     }
     boolean isNativelySupported = isNativelySupported(alter);
     if (isNativelySupported) {
@@ -148,7 +148,7 @@ final class LocalTables {
                 + list(keys, key -> key + " IS NULL", " OR ")
                 + " LIMIT 1")) {
       if (row.step()) {
-        throw new SchemaRefused(
+        throw new SchemaException(
             Code.ROWS_DO_NOT_FIT,
             "table '"
                 + table
@@ -169,10 +169,10 @@ final class LocalTables {
               + list(keys, key -> key, ", ")
               + ")");
     } catch (SqliteException e) {
-      if (!e.isOfUnique()) {
+      if (!e.isUniqueViolation()) {
         throw e;
       }
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.ROWS_DO_NOT_FIT,
           "table '"
               + table

@@ -1,7 +1,7 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.Statement;
@@ -47,7 +47,7 @@ final class NotNullCheck {
         connection.prepare(
             "SELECT 1 FROM " + Names.quoted(table) + " WHERE " + value + " IS NULL LIMIT 1")) {
       if (row.step()) {
-        throw new SchemaRefused(
+        throw new SchemaException(
             Code.ROWS_DO_NOT_FIT,
             "column '"
                 + column

@@ -1,7 +1,7 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.sql.Command;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param statements the SQLite statements, in execution order
 /// @param ignoresForeignKeys whether rows that reference a dropped table are left unchanged
-public record PostgresSteps(List<String> statements, boolean leavesReferences) {
+public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys) {
   private static final Pattern STATEMENT_PREFIX =
       Pattern.compile(
           "\\s*+(?:DROP\\s++TABLE|ALTER\\s++INDEX)\\b.*+",
@@ -48,7 +48,7 @@ public record PostgresSteps(List<String> statements, boolean leavesReferences) {
                 new PostgresSteps(renameIndex(connection, rename), false);
             default -> null;
           };
-    } catch (MalformedSql _) {
+    } catch (MalformedSqlException _) {
       return null; // let SQLite report the error
     }
   }

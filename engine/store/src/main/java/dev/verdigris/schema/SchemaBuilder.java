@@ -1,11 +1,11 @@
 package dev.verdigris.schema;
 
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.CreateTrigger;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Script;
 import dev.verdigris.sqlite.Connection;
@@ -45,7 +45,7 @@ final class SchemaBuilder implements AutoCloseable {
         SourceLocation location = builder.tables.get(table.name());
         try {
           TableRules.check(builder.scratch, table);
-        } catch (SchemaRefused failure) {
+        } catch (SchemaException failure) {
           throw failure.at(location);
         }
       }
@@ -57,26 +57,26 @@ final class SchemaBuilder implements AutoCloseable {
     Script script;
     try {
       script = new Script(text.sql());
-    } catch (MalformedSql e) {
-      throw new SchemaRefused(Code.SYNTAX, e.message(), SourceLocation.of(text, 0, text.sql()));
+    } catch (MalformedSqlException e) {
+      throw new SchemaException(Code.SYNTAX, e.message(), SourceLocation.of(text, 0, text.sql()));
     }
     while (script.hasNext()) {
       SourceLocation location = SourceLocation.of(text, script.offset(), script.statement());
       try {
         run(script.next(), location);
-      } catch (MalformedSql e) {
-        throw new SchemaRefused(Code.SYNTAX, e.message(), location);
-      } catch (SchemaRefused failure) {
+      } catch (MalformedSqlException e) {
+        throw new SchemaException(Code.SYNTAX, e.message(), location);
+      } catch (SchemaException failure) {
         throw failure.at(location);
       }
     }
   }
 
   private void run(Command command, SourceLocation location) {
-    if (command instanceof Command.Drop drop && drop.what() == Command.Drop.What.INDEX) {
+    if (command instanceof Command.Drop drop && drop.objectType() == Command.Drop.ObjectType.INDEX) {
       dropIndex(drop, location);
     } else if (command instanceof CreateTable create && create.temporary()) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.UNSUPPORTED_STATEMENT,
           "temporary tables are not " + "supported: " + location.statement());
     } else if (command instanceof CreateTable create && create.select() == null
@@ -85,7 +85,7 @@ final class SchemaBuilder implements AutoCloseable {
     } else {
       boolean isViewOrTrigger =
           command instanceof Command.CreateView || command instanceof CreateTrigger;
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.UNSUPPORTED_STATEMENT,
           "unsupported command: "
               + location.statement()
@@ -128,7 +128,7 @@ final class SchemaBuilder implements AutoCloseable {
     boolean isQuoted = column.name().quotes() != Name.Quotes.NONE;
     String advice = UnicodeSpaceHint.advice((isQuoted ? "" : column.name().text()) + column.type());
     if (!advice.isEmpty()) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.SYNTAX,
           "column '"
               + column.name().text().strip()
@@ -148,7 +148,7 @@ final class SchemaBuilder implements AutoCloseable {
                 ParsedSchema.Table first =
                     ParsedSchema.of(scratch, name::equals).tables().get(name);
                 if (first == null || !first.hasSameDefinitionAs(table)) {
-                  throw new SchemaRefused(
+                  throw new SchemaException(
                       Code.DEFINED_TWICE,
                       "table '"
                           + name
@@ -179,26 +179,26 @@ final class SchemaBuilder implements AutoCloseable {
     }
   }
 
-  private static SchemaRefused explain(SqliteException e, Command command) {
+  private static SchemaException explain(SqliteException e, Command command) {
     if (command instanceof Command.CreateIndex && e.message().contains("no such table")) {
-      return new SchemaRefused(
+      return new SchemaException(
           Code.SYNTAX,
           "missing table for index: "
               + e.message()
               + "; define the table in the same schema, before the index");
     }
     if (e.message().contains("already exists")) {
-      return new SchemaRefused(
+      return new SchemaException(
           Code.DEFINED_TWICE, e.message() + " in this schema; remove one of the two definitions");
     }
-    return new SchemaRefused(Code.SYNTAX, e.message());
+    return new SchemaException(Code.SYNTAX, e.message());
   }
 
   /// Accepts `DROP INDEX IF EXISTS`, which is redundant but harmless: omitting an index already
   /// drops it.
   private void dropIndex(Command.Drop drop, SourceLocation location) {
     if (!drop.ifExists()) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.UNSUPPORTED_STATEMENT,
           "DROP INDEX without IF EXISTS is not supported; use 'DROP INDEX IF EXISTS', or just"
               + " remove the index from the schema");
@@ -212,7 +212,7 @@ final class SchemaBuilder implements AutoCloseable {
             "SELECT name FROM sqlite_schema "
                 + "WHERE type = 'index' AND name = ? COLLATE NOCASE")) {
       if (row.bindText(1, drop.index()).step()) {
-        throw new SchemaRefused(
+        throw new SchemaException(
             Code.INDEX_MADE_AND_DROPPED,
             "DROP INDEX conflicts with a "
                 + "CREATE INDEX in the same schema for '"

@@ -6,7 +6,7 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
@@ -66,14 +66,14 @@ public final class SchemaChange {
   public record Outcome(
       List<String> changed,
       List<String> unnamed,
-      Map<String, SourceLocation> places,
-      Map<String, String> refused,
+      Map<String, SourceLocation> locations,
+      Map<String, String> failures,
       List<String> overruled) {
     public Outcome {
       changed = List.copyOf(changed);
       unnamed = List.copyOf(unnamed);
-      places = Collections.unmodifiableMap(new TreeMap<>(places));
-      refused = Collections.unmodifiableMap(new TreeMap<>(refused));
+      locations = Collections.unmodifiableMap(new TreeMap<>(locations));
+      failures = Collections.unmodifiableMap(new TreeMap<>(failures));
       overruled = List.copyOf(overruled);
     }
 
@@ -173,15 +173,15 @@ public final class SchemaChange {
     try {
       step.work().run();
     } catch (AlterationException e) {
-      throw new SchemaRefused(Code.ROWS_DO_NOT_FIT, e.message(), location(step.table()));
+      throw new SchemaException(Code.ROWS_DO_NOT_FIT, e.message(), location(step.table()));
     } catch (UniqueKeys.UnsupportedUniqueKeyException e) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()), location(step.table()));
     } catch (SqliteException e) {
       if (e.isFatal() || e.isInterrupted()) {
         throw e;
       }
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.ROWS_DO_NOT_FIT,
           "table '"
               + step.table()
@@ -199,7 +199,7 @@ public final class SchemaChange {
         .forEach(
             (table, problem) -> {
               if (!before.containsKey(table)) {
-                throw new SchemaRefused(
+                throw new SchemaException(
                     Code.TRIGGER_BREAKS,
                     "triggers of table '"
                         + table
@@ -276,7 +276,7 @@ public final class SchemaChange {
       ParsedSchema.Table table, String kind, String name, Set<String> existing) {
     for (String other : existing) {
       if (name.equalsIgnoreCase(other) && !existing.contains(name)) {
-        throw new SchemaRefused(
+        throw new SchemaException(
             Code.SPELLED_OTHERWISE,
             kind
                 + " '"
@@ -291,7 +291,7 @@ public final class SchemaChange {
 
   private void planAdoption(ParsedSchema.Table table, ParsedSchema.Table present) {
     if (!present.hasSameDefinitionAs(table)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.TABLE_DIFFERS,
           "table '"
               + table.name()
@@ -316,7 +316,7 @@ public final class SchemaChange {
     }
     if (table.keys().size() == present.keys().size()) {
       String other = Names.quoted(table.name() + "_2");
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.KEY_REPLACED,
           "won't replace the primary key of table '"
               + table.name()
@@ -384,7 +384,7 @@ public final class SchemaChange {
   private void requireValues(ParsedSchema.Table before, ParsedSchema.Table after) {
     try {
       NotNullCheck.check(connection, before, after);
-    } catch (SchemaRefused e) {
+    } catch (SchemaException e) {
       throw e.at(location(after.name()));
     }
   }

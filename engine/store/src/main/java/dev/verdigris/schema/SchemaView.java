@@ -18,10 +18,10 @@ import java.util.TreeMap;
 ///     reason
 /// @param overruled the local definitions that lost to concurrent ones, such as `t: x INTEGER`. Each
 ///     is listed until its element is redefined
-public record SchemaView(List<Table> tables, Map<String, String> refused, List<String> overruled) {
+public record SchemaView(List<Table> tables, Map<String, String> failures, List<String> overruled) {
   public SchemaView {
     tables = List.copyOf(tables);
-    refused = Collections.unmodifiableMap(new TreeMap<>(refused));
+    failures = Collections.unmodifiableMap(new TreeMap<>(failures));
     overruled = List.copyOf(overruled);
   }
 
@@ -29,7 +29,7 @@ public record SchemaView(List<Table> tables, Map<String, String> refused, List<S
   ///
   /// @param statements its `CREATE TABLE` and `CREATE INDEX` statements
   /// @param isClusterTable whether a client of some node created it with DDL
-  public record Table(String name, List<String> statements, boolean isOfCluster) {
+  public record Table(String name, List<String> statements, boolean isClusterTable) {
     public Table {
       statements = List.copyOf(statements);
     }
@@ -74,14 +74,14 @@ public record SchemaView(List<Table> tables, Map<String, String> refused, List<S
   }
 
   private static Map<String, String> readFailures(EngineSql sql) {
-    var refused = new TreeMap<String, String>();
+    var failures = new TreeMap<String, String>();
     Statement rows = sql.get("SELECT tbl, refused FROM __vg_followed WHERE refused IS NOT NULL");
     while (rows.step()) {
-      refused.put(
+      failures.put(
           Objects.requireNonNull(rows.columnText(0)), Objects.requireNonNull(rows.columnText(1)));
     }
     rows.reset();
-    return refused;
+    return failures;
   }
 
   private static List<String> queryStrings(EngineSql sql, String query) {

@@ -3,7 +3,7 @@ package dev.verdigris.schema;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
@@ -77,10 +77,10 @@ final class TableDecomposer {
       if (Sql.parse(definition) instanceof CreateTable table) {
         return table;
       }
-    } catch (MalformedSql _) { // Reported below.
+    } catch (MalformedSqlException _) { // Reported below.
     }
-    throw new SchemaRefused(
-        SchemaRefused.Code.SYNTAX,
+    throw new SchemaException(
+        SchemaException.Code.SYNTAX,
         "another node wrote a definition that this node cannot parse: " + definition);
   }
 
@@ -99,7 +99,7 @@ final class TableDecomposer {
         table.withoutRowid(),
         table.strict(),
         null,
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   /// Composes a table from the elements that are not dropped.
@@ -195,7 +195,7 @@ final class TableDecomposer {
       for (int i = 0; i < head.constraints().size(); i++) {
         List<Constraint> rest = head.constraints().subList(i, head.constraints().size());
         if (rest.getFirst() instanceof Constraint.Check
-            || rest.getFirst() instanceof Constraint.Reference) {
+            || rest.getFirst() instanceof Constraint.ForeignKey) {
           boolean isDeferrable = rest.size() > 1 && rest.get(1) instanceof Constraint.Deferrable;
           addConstraint(rest.subList(0, isDeferrable ? 2 : 1));
         }
@@ -240,7 +240,7 @@ final class TableDecomposer {
       try {
         SchemaBuilder.build(SchemaText.all("", statements));
         return true;
-      } catch (SchemaRefused _) {
+      } catch (SchemaException _) {
         return false;
       }
     }

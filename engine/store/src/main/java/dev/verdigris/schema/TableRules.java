@@ -5,7 +5,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.model.Change;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.Conflict;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -87,7 +87,7 @@ public final class TableRules {
   public static void check(Connection connection, String table) {
     check(connection, parse(connection, table));
     if (exists(connection, "SELECT 1 FROM pragma_foreign_key_list(?1)", table)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.FOREIGN_KEY,
           "table '"
               + table
@@ -115,11 +115,11 @@ public final class TableRules {
 
   private static void checkName(String kind, String name) {
     if (Names.isInternal(name) || name.equals(Change.ROW)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.RESERVED_NAME, "the name " + name + " is reserved; rename the " + kind);
     }
     if (name.getBytes(StandardCharsets.UTF_8).length > WireFormat.NAME_BYTES_MAX) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.NAME_TOO_LONG,
           "a name must have at most "
               + WireFormat.NAME_BYTES_MAX
@@ -142,7 +142,7 @@ public final class TableRules {
       }
     }
     if (!hasKey) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.NO_PRIMARY_KEY,
           "table '"
               + table
@@ -160,7 +160,7 @@ public final class TableRules {
             .count();
     int max = Alterations.keyColumnsMax(parsed.columns().size() - keys + (int) collatedKeys);
     if (keys > max) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.KEY_TOO_LONG,
           "the primary key of table '"
               + parsed.name()
@@ -196,7 +196,7 @@ public final class TableRules {
                 create.constraints().stream(),
                 create.columns().stream().flatMap(column -> column.constraints().stream()))
             .anyMatch(TableRules::hasRollbackOrFailClause)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.UNIQUE_CONSTRAINT,
           "table '"
               + parsed.name()
@@ -210,7 +210,7 @@ public final class TableRules {
     try (var sql = new EngineSql(connection)) {
       UniqueKeys.of(sql, table);
     } catch (UniqueKeys.UnsupportedUniqueKeyException e) {
-      throw new SchemaRefused(Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()));
+      throw new SchemaException(Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()));
     }
   }
 
@@ -233,7 +233,7 @@ public final class TableRules {
                         ((Constraint.Collation) constraint).name().text().toUpperCase(Locale.ROOT))
                 .reduce("BINARY", (_, last) -> last);
     if (!columnCollation.equals(collation) || !KEY_COLLATIONS.contains(collation)) {
-      throw new SchemaRefused(
+      throw new SchemaException(
           Code.KEY_COLLATION,
           "the primary key of table '"
               + parsed.name()

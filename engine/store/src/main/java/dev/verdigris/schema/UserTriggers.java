@@ -63,7 +63,7 @@ final class UserTriggers {
                 + "WHERE r.type = 'trigger' ORDER BY r.name")) {
       while (rows.step()) {
         String name = Objects.requireNonNull(rows.columnText(1));
-        if (!Names.keepsClocks(name)) {
+        if (!Names.maintainsClocks(name)) {
           names.merge(
               Objects.requireNonNull(rows.columnText(0)),
               name,

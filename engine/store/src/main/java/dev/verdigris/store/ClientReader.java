@@ -23,7 +23,7 @@ public interface ClientReader extends AutoCloseable {
   Statement describe(String sql);
 
   /// Returns why the last denied statement was denied, or null if none was.
-  @Nullable String refusal();
+  @Nullable String denialReason();
 
   /// Returns this reader's activity. Between its `begin` and `end`, a query may be interrupted for
   /// holding an old read snapshot.

@@ -26,8 +26,8 @@ public interface ClientSql extends QueryExecutor {
       Deadline deadline, LocalWork<T, X> work) throws X;
 
   /// Like [#transact], but may return before the [StoreListener] is notified. The caller responds
-  /// to its client first and then calls [#announce].
-  <T extends @Nullable Object, X extends Exception> LocalResult<T> transactPromptly(
+  /// to its client first and then calls [#notifyCommits].
+  <T extends @Nullable Object, X extends Exception> LocalResult<T> transactDeferringNotify(
       Deadline deadline, LocalWork<T, X> work) throws X;
 
   /// Like [#transact], but runs `work` at most once and outside any group commit, for example
@@ -42,7 +42,7 @@ public interface ClientSql extends QueryExecutor {
   }
 
   /// Like [#transact], but asynchronous. The caller responds to its client and then calls
-  /// [#announce].
+  /// [#notifyCommits].
   ///
   /// @param deadline not checked while the transaction is queued, only once the writer reaches it
   /// @param isSmall whether to try the transaction on the calling thread. It then completes before
@@ -50,18 +50,18 @@ public interface ClientSql extends QueryExecutor {
   /// @param onCompletion called once on the writing thread, possibly before the [StoreListener] is
   ///     notified. It must be fast, because all other writes wait for it.
   /// @throws StoreException if the queue is full; `onCompletion` is not called
-  <T extends @Nullable Object, X extends Exception> void begin(
+  <T extends @Nullable Object, X extends Exception> void transactAsync(
       Deadline deadline,
       LocalWork<T, X> work,
       boolean isSmall,
       Consumer<Outcome<T, X>> onCompletion);
 
   /// Notifies the [StoreListener] of the commits whose notification was deferred.
-  void announce();
+  void notifyCommits();
 
   /// Begins a transaction whose client chooses each statement after seeing the previous result. It
   /// acquires no lock before its first step.
-  InteractiveTransaction dialogue();
+  InteractiveTransaction beginInteractive();
 
   /// Runs `setup` on the write connection and waits for it, for example to register the SQL
   /// functions of a client protocol.
@@ -73,7 +73,7 @@ public interface ClientSql extends QueryExecutor {
   ///
   /// @return null if the query takes longer than 1 ms or no connection is free; `work` may have run
   ///     in part
-  <T, X extends Exception> @Nullable T queryBriefly(QueryWork<T, X> work) throws X;
+  <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X;
 
   /// Opens a dedicated read connection for a client session. The caller uses it on a platform
   /// thread and closes it before the store.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param changes the whole version, if it is small and the listener requested changes; otherwise
 ///     null, and [Replication#readVersion] reads it
 public record Commit(
-    ActorVersions book,
+    ActorVersions actorVersions,
     DbVersion version,
     Seq lastSeq,
     Timestamp timestamp,

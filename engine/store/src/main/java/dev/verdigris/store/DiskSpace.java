@@ -6,7 +6,7 @@ import java.io.File;
 ///
 /// @param freeBytes the space available to this process
 /// @param totalBytes the size of the disk, or 0 if the file system does not report it
-public record DiskSpace(long freeBytes, long allBytes) {
+public record DiskSpace(long freeBytes, long totalBytes) {
   /// With less free space, a checkpoint or a merge may fail.
   private static final long FREE_BYTES_MIN = 256L << 20;
 
@@ -23,16 +23,16 @@ public record DiskSpace(long freeBytes, long allBytes) {
 
   /// Returns whether an operator should free space. Writes fail once the disk is full.
   public boolean isNearlyFull() {
-    return allBytes > 0 && freeBytes < warningThresholdBytes();
+    return totalBytes > 0 && freeBytes < warningThresholdBytes();
   }
 
   /// Returns whether anything larger than a small commit may already fail.
-  public boolean isAlmostGone() {
-    return allBytes > 0 && freeBytes < FREE_BYTES_MIN;
+  public boolean isCriticallyLow() {
+    return totalBytes > 0 && freeBytes < FREE_BYTES_MIN;
   }
 
   /// Returns the free space below which the disk counts as nearly full.
   public long warningThresholdBytes() {
-    return Math.clamp(allBytes / FREE_SHARE_DIVISOR, FREE_BYTES_MIN, FREE_BYTES_AMPLE);
+    return Math.clamp(totalBytes / FREE_SHARE_DIVISOR, FREE_BYTES_MIN, FREE_BYTES_AMPLE);
   }
 }

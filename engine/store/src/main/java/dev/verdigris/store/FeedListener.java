@@ -12,8 +12,8 @@ public interface FeedListener {
   /// [#reacquireSnapshot] is always called afterwards, and nothing is written until it has returned.
   ///
   /// @return false if the snapshots could not be released within `timeout`; they are then still held
-  boolean letGo(Duration timeout);
+  boolean releaseSnapshots(Duration timeout);
 
   /// Opens a new read snapshot of the state at the time [#releaseSnapshots] returned.
-  void holdAgain();
+  void reacquireSnapshot();
 }

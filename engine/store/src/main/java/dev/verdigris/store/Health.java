@@ -5,12 +5,12 @@ import java.time.Instant;
 /// Whether a store can write.
 public sealed interface Health {
   /// No write failure is known.
-  record Well() implements Health {}
+  record Healthy() implements Health {}
 
   /// The disk is full, read-only or failing. Reads continue. Every write is attempted and fails with
   /// the disk's error until the disk recovers, which the store tests automatically.
   ///
   /// @param since when the failure was first noticed, for display
   /// @param reason a human-readable description
-  record Unwell(Instant since, String reason) implements Health {}
+  record Unhealthy(Instant since, String reason) implements Health {}
 }

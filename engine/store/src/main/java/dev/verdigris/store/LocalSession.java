@@ -28,13 +28,13 @@ public interface LocalSession {
 
   /// Rejects schema changes for the rest of the transaction.
   ///
-  /// @param reason the message that [#refusal] returns for a rejected statement
-  void keepSchema(String reason);
+  /// @param reason the message that [#denialReason] returns for a rejected statement
+  void forbidSchemaChanges(String reason);
 
   /// Compiles the first statement of `sql` and leaves the rest as its [Statement#tail].
   ///
   /// @return null if `sql` contains no statement
-  /// @throws TransactionLost if an earlier statement rolled back the transaction
+  /// @throws TransactionRolledBackException if an earlier statement rolled back the transaction
   @Nullable Statement prepareFirst(String sql);
 
   /// Compiles exactly one statement, which is cached for reuse when it is closed. Cluster-wide DDL is
@@ -50,17 +50,17 @@ public interface LocalSession {
 
   /// Returns the generated key of the last row that the last statement inserted. Returns null if
   /// the client supplied the key or no row was inserted.
-  @Nullable Long pickedKey();
+  @Nullable Long generatedKey();
 
-  /// Like [#pickedKey], but includes the table and column.
-  @Nullable PickedKey pickedKeyOfTable();
+  /// Like [#generatedKey], but includes the table and column.
+  @Nullable GeneratedKey generatedKeyWithTable();
 
   /// Returns and clears the notice for the last successful statement, for example that a new table
   /// is not replicated. Returns null if there is none.
   @Nullable String takeNotice();
 
   /// Returns why the last denied statement was denied, or null if none was.
-  @Nullable String refusal();
+  @Nullable String denialReason();
 
   /// Creates a savepoint. If a name is used more than once, it refers to the latest savepoint.
   void savepoint(String name);

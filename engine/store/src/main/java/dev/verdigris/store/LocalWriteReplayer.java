@@ -47,7 +47,7 @@ public final class LocalWriteReplayer {
   /// @param rejected the number of statements that the new database rejected because its schema
   ///     differs
   /// @param reason the error of the first rejected statement, or null if there was none
-  public record Outcome(long written, long refused, @Nullable String reason) {}
+  public record Outcome(long written, long rejected, @Nullable String reason) {}
 
   /// Runs a transaction and rethrows any exception from its work.
   @FunctionalInterface
@@ -68,22 +68,22 @@ public final class LocalWriteReplayer {
   /// @param versionVector the version vector of the new database, which includes everything that
   ///     peers have
   /// @param target runs transactions on the new database
-  public static Outcome writeAgain(
+  public static Outcome replay(
       Replica retired, SortedMap<ActorId, ActorVersions> versionVector, Transactions target) {
     boolean hasUnsharedRemoteWrites =
-        retired.books().entrySet().stream()
+        retired.versionVector().entrySet().stream()
             .anyMatch(
                 entry ->
                     !entry.getKey().equals(retired.actor())
                         && !versionVector
                             .getOrDefault(entry.getKey(), ActorVersions.EMPTY)
-                            .held()
-                            .containsAll(entry.getValue().held()));
+                            .completeVersions()
+                            .containsAll(entry.getValue().completeVersions()));
     var replayer =
         new LocalWriteReplayer(
             retired.sql(),
             retired.tables(),
-            versionVector.getOrDefault(retired.actor(), ActorVersions.EMPTY).held(),
+            versionVector.getOrDefault(retired.actor(), ActorVersions.EMPTY).completeVersions(),
             hasUnsharedRemoteWrites);
     var batch = new ArrayList<Write>();
     var outcome = new Outcome[] {new Outcome(0, 0, null)};
@@ -114,12 +114,12 @@ public final class LocalWriteReplayer {
             }
             return true;
           });
-      return new Outcome(previous.written() + writes.size(), previous.refused(), previous.reason());
+      return new Outcome(previous.written() + writes.size(), previous.rejected(), previous.reason());
     } catch (SqliteException e) {
       if (writes.size() == 1) {
         return new Outcome(
             previous.written(),
-            previous.refused() + 1,
+            previous.rejected() + 1,
             previous.reason() == null ? e.message() : previous.reason());
       }
       Outcome outcome = previous;
@@ -256,7 +256,7 @@ public final class LocalWriteReplayer {
             .map(name -> Names.quoted(name) + " = ?")
             .collect(Collectors.joining(" AND "))
         + " AND "
-        + new TableSql(table).isOfLife();
+        + new TableSql(table).causalLengthAtMost();
   }
 
   private static String names(Iterable<String> names) {

@@ -7,11 +7,11 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
-import dev.verdigris.crr.versions.BookTables;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.DatabaseFiles;
@@ -40,15 +40,15 @@ public final class PeerSnapshot {
   /// @param shouldStop polled frequently
   /// @throws dev.verdigris.sqlite.SqliteException if it fails or is stopped; a partial file may
   ///     remain at `target`
-  public static void make(Path database, Path target, BooleanSupplier shouldStop) {
+  public static void create(Path database, Path target, BooleanSupplier shouldStop) {
     DatabaseFiles.copyWithoutSync(database, target, shouldStop);
-    if (hasLocal(target)) {
+    if (hasLocalObjects(target)) {
       DatabaseFiles.rewrite(target, shouldStop, PeerSnapshot::dropLocalObjects);
     }
   }
 
   /// Returns whether a database has any table, view or trigger that is not replicated.
-  public static boolean hasLocal(Path database) {
+  public static boolean hasLocalObjects(Path database) {
     return DatabaseFiles.peek(
         database,
         connection -> {
@@ -85,7 +85,7 @@ public final class PeerSnapshot {
           dropLocalObjects(sql, tables);
           names(sql.connection(), "type = 'trigger'")
               .forEach(trigger -> sql.connection().exec("DROP TRIGGER " + Names.quoted(trigger)));
-          NewIdentity.leave(sql, tables);
+          NewIdentity.makeUnowned(sql, tables);
         });
     Replica replica = Replica.open(ReplicaConfig.file(snapshot, newActor), clock);
     try {
@@ -102,21 +102,21 @@ public final class PeerSnapshot {
   ///
   /// @param replica the replica opened on the snapshot
   /// @param previousDatabase the database that the node has used until now
-  public static void takeOver(Replica replica, Path previousDatabase) {
-    List<RememberedMember> members =
+  public static void copyMissingState(Replica replica, Path previousDatabase) {
+    List<PersistedMember> members =
         DatabaseFiles.read(
             previousDatabase,
             connection -> {
               try (var sql = new EngineSql(connection)) {
                 SortedMap<ActorId, ActorVersions> versionVector =
-                    new BookTables(sql, new Sites(sql)).load();
+                    new VersionVectorTables(sql, new Sites(sql)).load();
                 versionVector.forEach(
                     (actor, versions) ->
                         SnapshotFile.copyMissingVersions(replica, sql, actor, versions));
                 return new MemberTable(sql).load();
               }
             });
-    replica.remember(members);
+    replica.saveMembers(members);
   }
 
   private record LocalObject(String type, String name) {}

@@ -23,5 +23,5 @@ public interface QuerySession {
   Statement prepare(String sql);
 
   /// Returns why the last denied statement was denied, or null if none was.
-  @Nullable String refusal();
+  @Nullable String denialReason();
 }

@@ -32,7 +32,7 @@ public final class ReaderActivity {
     current = new Job(reader, System.nanoTime(), "");
   }
 
-  public synchronized void runs(String sql) {
+  public synchronized void recordSql(String sql) {
     if (current != null) {
       current =
           new Job(

@@ -17,7 +17,7 @@ public record ReaperConfig(
     Duration checkInterval,
     int rowsPerStep,
     SortedMap<String, Retention> tables,
-    @Nullable Duration others) {
+    @Nullable Duration defaultRetention) {
   public static final Duration CHECK_INTERVAL = Duration.ofHours(1);
   public static final int ROWS_PER_STEP = 500;
 
@@ -30,7 +30,7 @@ public record ReaperConfig(
   /// @param minAge the minimum time for which a tombstone is kept
   /// @param filter a SQL condition on the key columns; only matching tombstones are removed. Null
   ///     for no condition.
-  public record Retention(Duration least, @Nullable String filter) {}
+  public record Retention(Duration minAge, @Nullable String filter) {}
 
   public ReaperConfig {
     tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
@@ -44,12 +44,12 @@ public record ReaperConfig(
   }
 
   public boolean isOff() {
-    return tables.isEmpty() && others == null;
+    return tables.isEmpty() && defaultRetention == null;
   }
 
   /// Returns the retention of a table, or null if its tombstones are kept forever.
   public @Nullable Retention retentionOf(String table) {
     Retention specific = tables.get(table);
-    return specific != null || others == null ? specific : new Retention(others, null);
+    return specific != null || defaultRetention == null ? specific : new Retention(defaultRetention, null);
   }
 }

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// @param orphanCommit the local version that ran the `ON DELETE` action for locally written rows
 ///     whose parent the batch deleted, or null if there is none
 public record RemoteResult(
-    SortedMap<ActorId, ActorVersions> books,
+    SortedMap<ActorId, ActorVersions> updatedVersions,
     Touched touched,
     List<ParkedVersion> parked,
     boolean hasParked,
     @Nullable SchemaResult schema,
-    @Nullable Commit settled) {
+    @Nullable Commit orphanCommit) {
   /// A summary of the changed rows.
   ///
   /// @param rows their number; a row counts once for each version that changed it
@@ -46,34 +46,34 @@ public record RemoteResult(
   }
 
   public RemoteResult {
-    books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
+    updatedVersions = Collections.unmodifiableSortedMap(new TreeMap<>(updatedVersions));
     parked = List.copyOf(parked);
   }
 
   public static RemoteResult of(
-      SortedMap<ActorId, ActorVersions> books, Engine.Taken merged, boolean hasParked) {
+      SortedMap<ActorId, ActorVersions> updatedVersions, Engine.ApplyResult merged, boolean hasParked) {
     var touched = new Touched(merged.touched().count(), merged.touched().tables());
-    return new RemoteResult(books, touched, merged.parked(), hasParked, null, null);
+    return new RemoteResult(updatedVersions, touched, merged.parked(), hasParked, null, null);
   }
 
   /// Returns this result combined with that of applying the cluster schema afterwards.
   public RemoteResult and(SchemaResult schemaResult) {
     RemoteResult unparked = schemaResult.unparked();
     return new RemoteResult(
-        books,
+        updatedVersions,
         touched.and(unparked.touched()),
         Stream.concat(
-                parked.stream().filter(version -> !version.held()), unparked.parked().stream())
+                parked.stream().filter(version -> !version.isStored()), unparked.parked().stream())
             .toList(), // The stored ones have been retried.
         unparked.hasParked(),
         schemaResult,
-        settled);
+        orphanCommit);
   }
 
   /// Returns this result with the commit that resolved orphaned rows, if there is one.
   public RemoteResult and(@Nullable Commit commit) {
     return commit == null
         ? this
-        : new RemoteResult(books, touched, parked, hasParked, schema, commit);
+        : new RemoteResult(updatedVersions, touched, parked, hasParked, schema, commit);
   }
 }

@@ -13,11 +13,11 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
@@ -58,12 +58,12 @@ public final class Replica implements AutoCloseable {
   /// @param lastPreviousVersion the last version that the previous actor had written when the
   ///     database was copied; later versions are reassigned to the new actor. [Long#MAX_VALUE] if
   ///     unknown.
-  public static void takeIdentity(Path file, ActorId newActor, long lastPreviousVersion) {
+  public static void assignNewActor(Path file, ActorId newActor, long lastPreviousVersion) {
     try (Connection connection = Connections.writer(ReplicaConfig.file(file, null))) {
       connection.exec("BEGIN IMMEDIATE");
       Engine engine = Engine.open(connection, newActor);
       if (!engine.actor().equals(newActor)) { // A backup has no previous actor.
-        engine.takeIdentity(newActor, lastPreviousVersion);
+        engine.changeActor(newActor, lastPreviousVersion);
       }
       connection.exec("COMMIT");
       connection.checkpoint(Checkpoint.Mode.PASSIVE); // Syncs the change to disk, or throws.
@@ -75,7 +75,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /// Returns the version vector: the stored versions of every known actor, including the local one.
-  public SortedMap<ActorId, ActorVersions> books() {
+  public SortedMap<ActorId, ActorVersions> versionVector() {
     return core.transactions().versionVector().snapshot();
   }
 
@@ -96,7 +96,7 @@ public final class Replica implements AutoCloseable {
   /// where the previous one stopped.
   ///
   /// @return null if nothing was written
-  public @Nullable Commit settleOrphans(Duration gracePeriod) {
+  public @Nullable Commit resolveOrphans(Duration gracePeriod) {
     return core.orphans().resolveOverdue(gracePeriod);
   }
 
@@ -108,13 +108,13 @@ public final class Replica implements AutoCloseable {
   /// Changes the replicated tables to match the `CREATE TABLE` and `CREATE INDEX` statements in
   /// `texts`.
   ///
-  /// @throws SchemaRefused if the change is not possible; the database is unchanged
+  /// @throws SchemaException if the change is not possible; the database is unchanged
   public SchemaResult applySchema(List<SchemaText> texts, Permission permission) {
     return core.schema().applyFiles(texts, permission);
   }
 
   /// Sets the effect of client DDL. In cluster mode, also applies the DDL of other nodes.
-  public SchemaResult govern(Ddl mode) {
+  public SchemaResult setDdlMode(Ddl mode) {
     return core.schema().setDdlMode(mode);
   }
 
@@ -138,12 +138,12 @@ public final class Replica implements AutoCloseable {
   }
 
   /// Replaces the stored list of cluster members.
-  public void remember(List<RememberedMember> members) {
+  public void saveMembers(List<PersistedMember> members) {
     core.saveMembers(members);
   }
 
-  public List<RememberedMember> remembered() {
-    return core.engine().remembered();
+  public List<PersistedMember> loadMembers() {
+    return core.engine().loadMembers();
   }
 
   public int clusterId() {
@@ -162,18 +162,18 @@ public final class Replica implements AutoCloseable {
   }
 
   /// Returns the causal length given to a row for which no clock exists.
-  public long firstLife() {
+  public long initialCausalLength() {
     return core.tombstones().initialCausalLength();
   }
 
   /// Raises the initial causal length. Does nothing if it is already at least `causalLength`.
-  public void beginLives(long causalLength) {
+  public void raiseInitialCausalLength(long causalLength) {
     core.tombstones().raiseInitialCausalLength(causalLength);
   }
 
   /// Rewrites, as local transactions, the rows that only this node has written and whose causal
   /// length is below the initial causal length.
-  public List<Commit> claimAll() {
+  public List<Commit> upgradeLocalRows() {
     return core.tombstones().upgradeAllLocalRows();
   }
 
@@ -186,11 +186,11 @@ public final class Replica implements AutoCloseable {
     return core.tombstones().removeAll(rules);
   }
 
-  public TombstoneGcState standing() {
+  public TombstoneGcState loadGcState() {
     return core.tombstones().loadState();
   }
 
-  public void keep(TombstoneGcState state) {
+  public void saveGcState(TombstoneGcState state) {
     core.tombstones().saveState(state);
   }
 

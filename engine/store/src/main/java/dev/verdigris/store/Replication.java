@@ -7,7 +7,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,14 +23,14 @@ public interface Replication {
   ActorId actor();
 
   /// Returns the in-memory version vector as of the last commit.
-  SortedMap<ActorId, ActorVersions> books();
+  SortedMap<ActorId, ActorVersions> versionVector();
 
-  /// Reads the version vector from the database, rather than from memory as [#books] does.
-  SortedMap<ActorId, ActorVersions> storedBooks();
+  /// Reads the version vector from the database, rather than from memory as [#versionVector] does.
+  SortedMap<ActorId, ActorVersions> storedVersionVector();
 
   /// Reads the version vector from the database and passes it to `consumer` on the writer thread,
   /// before any further write.
-  void storedBooks(Consumer<SortedMap<ActorId, ActorVersions>> consumer);
+  void storedVersionVector(Consumer<SortedMap<ActorId, ActorVersions>> consumer);
 
   /// Queues a batch of remote changesets for merging. Does not block.
   ///
@@ -64,9 +64,9 @@ public interface Replication {
   long usedBytes();
 
   /// Replaces the stored list of cluster members.
-  void remember(List<RememberedMember> members);
+  void saveMembers(List<PersistedMember> members);
 
-  List<RememberedMember> remembered();
+  List<PersistedMember> loadMembers();
 
   /// Returns the cluster ID, 0 to 65,535. The default is 0.
   int clusterId();
@@ -74,13 +74,13 @@ public interface Replication {
   /// Stores the cluster ID and returns when it is committed.
   void setClusterId(int id);
 
-  TombstoneGcState standing();
+  TombstoneGcState loadGcState();
 
-  void keep(TombstoneGcState state);
+  void saveGcState(TombstoneGcState state);
 
   /// Declares that no node needs the tombstones of deletions made before `beforeEpochSecond`. Those
   /// that the configuration allows are then removed in the background. Does not block.
-  void forget(long beforeEpochSecond);
+  void allowTombstoneGc(long beforeEpochSecond);
 
   /// Returns the causal length given to a row for which no clock exists.
   long initialCausalLength();
@@ -89,5 +89,5 @@ public interface Replication {
   /// node has written.
   ///
   /// @return the resulting initial causal length
-  long beginLives(long causalLength);
+  long raiseInitialCausalLength(long causalLength);
 }

@@ -4,7 +4,7 @@ import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.store.types.ListedConflict;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import java.util.List;
@@ -21,17 +21,17 @@ public interface SchemaAdministration {
   /// Changes the replicated tables to match the `CREATE TABLE` and `CREATE INDEX` statements in
   /// `texts`.
   ///
-  /// @throws SchemaRefused if the change is not possible; the database is unchanged
+  /// @throws SchemaException if the change is not possible; the database is unchanged
   SchemaResult applySchema(Deadline deadline, List<SchemaText> texts, Permission permission);
 
   /// Sets the effect of client DDL. In cluster mode, also applies the DDL of other nodes.
-  SchemaResult govern(Deadline deadline, Ddl mode);
+  SchemaResult setDdlMode(Deadline deadline, Ddl mode);
 
   /// Describes the replicated tables, for display.
   SchemaView schemaView();
 
   /// Returns statistics on the stored data that the current schema does not show.
-  HiddenSchemaStats schemaStock();
+  HiddenSchemaStats hiddenSchemaStats();
 
   /// Returns at most `limit` unresolved constraint conflicts.
   List<ListedConflict> conflicts(int limit);

@@ -2,12 +2,12 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.conflicts.PendingUniqueValues;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.store.types.ForeignDatabase;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.versions.BookTables;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.model.ActorId;
@@ -56,17 +56,17 @@ public final class SnapshotFile {
 
   /// Returns the actor ID of a database, or null if it is a snapshot without one.
   ///
-  /// @throws ForeignDatabase if it is not a Verdigris database, or was written by a newer version
+  /// @throws IncompatibleDatabaseException if it is not a Verdigris database, or was written by a newer version
   public static @Nullable ActorId actor(Path database) {
     return DatabaseFiles.peek(
         database,
         connection -> {
           if (!Layout.isPresent(connection)) {
-            throw new ForeignDatabase("the file is not a Verdigris database");
+            throw new IncompatibleDatabaseException("the file is not a Verdigris database");
           }
           Layout.check(connection);
           try (var sql = new EngineSql(connection)) {
-            return Layout.isNobodys(connection) ? null : new Sites(sql).actor(Sites.OWN);
+            return Layout.isUnowned(connection) ? null : new Sites(sql).actor(Sites.OWN);
           }
         });
   }
@@ -83,8 +83,8 @@ public final class SnapshotFile {
   }
 
   /// Returns whether the database contains cr-sqlite clocks, and so has to be imported.
-  public static boolean isOfCorrosion(Path database) {
-    return DatabaseFiles.peek(database, Layout::isOfCorrosion);
+  public static boolean isCorrosionDatabase(Path database) {
+    return DatabaseFiles.peek(database, Layout::isCorrosionDatabase);
   }
 
   /// Removes the actor ID and the member list from a copy, so that any node started on it becomes a
@@ -92,8 +92,8 @@ public final class SnapshotFile {
   ///
   /// @param shouldStop polled frequently; once it is true, this method fails and the file is
   ///     unusable
-  public static void leaveIdentity(Path copy, BooleanSupplier shouldStop) {
-    DatabaseFiles.rewrite(copy, shouldStop, NewIdentity::leave);
+  public static void removeActorId(Path copy, BooleanSupplier shouldStop) {
+    DatabaseFiles.rewrite(copy, shouldStop, NewIdentity::makeUnowned);
   }
 
   /// Lets an existing actor continue in a snapshot that has no actor ID, with all versions that it
@@ -114,7 +114,7 @@ public final class SnapshotFile {
       if (previousDatabase != null) {
         copyMissingVersions(replica, actor, previousDatabase);
       }
-      if (!replica.books().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
+      if (!replica.versionVector().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
         return false;
       }
     }
@@ -133,7 +133,7 @@ public final class SnapshotFile {
                 replica,
                 sql,
                 actor,
-                new BookTables(sql, new Sites(sql))
+                new VersionVectorTables(sql, new Sites(sql))
                     .load()
                     .getOrDefault(actor, ActorVersions.EMPTY));
           }
@@ -145,7 +145,7 @@ public final class SnapshotFile {
   static void copyMissingVersions(
       Replica replica, EngineSql from, ActorId actor, ActorVersions available) {
     RangeSet missing =
-        available.held().minus(replica.books().getOrDefault(actor, ActorVersions.EMPTY).held());
+        available.completeVersions().minus(replica.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions());
     var reader = new ChangesReader(from);
     for (RangeSet.Range range : missing.ranges()) {
       for (long version = range.first(); version <= range.last(); version++) {
@@ -164,7 +164,7 @@ public final class SnapshotFile {
   ///
   /// @param shouldStop as for [#removeActorId]
   /// @return the ID of the new cluster, which differs from the previous one
-  public static int beginAnew(Path copy, BooleanSupplier shouldStop) {
+  public static int resetForNewCluster(Path copy, BooleanSupplier shouldStop) {
     List<String> tables = new ArrayList<>();
     var cluster = new AtomicInteger();
     DatabaseFiles.rewrite(
@@ -173,10 +173,10 @@ public final class SnapshotFile {
         (sql, replicated) -> {
           cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
           replicated.present().forEach(table -> tables.add(table.name()));
-          PendingUniqueValues.pack(sql);
+          PendingUniqueValues.save(sql);
           for (String type : List.of("trigger", "view", "table")) {
             internalObjects(sql, type).stream()
-                .filter(name -> !tables.contains(name) && !PendingUniqueValues.is(name))
+                .filter(name -> !tables.contains(name) && !PendingUniqueValues.isStagingTable(name))
                 .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
           }
         });
@@ -192,7 +192,7 @@ public final class SnapshotFile {
         copy,
         shouldStop,
         (sql, replicated) -> {
-          NewIdentity.leave(sql, replicated);
+          NewIdentity.makeUnowned(sql, replicated);
           sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
               .bindBlob(1, deriveActorId(content).toBytes())
               .bindBlob(2, TEMPORARY_AUTHOR.toBytes())

@@ -9,7 +9,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
@@ -95,7 +95,7 @@ public final class Store
     this.pruning = new LogPruningTask(file, writer, replica.storage()::logGrowth);
     this.tombstoneGc =
         new TombstoneGcTask(
-            config.reaper(), clock, file, writer, pruning::requestSweep, listener::livesBegin);
+            config.reaper(), clock, file, writer, pruning::requestSweep, listener::initialCausalLengthRaised);
     this.maintenance =
         new MaintenanceThread(
             file,
@@ -153,7 +153,7 @@ public final class Store
   }
 
   @Override
-  public <T extends @Nullable Object, X extends Exception> LocalResult<T> transactPromptly(
+  public <T extends @Nullable Object, X extends Exception> LocalResult<T> transactDeferringNotify(
       Deadline deadline, LocalWork<T, X> work) throws X {
     return writer.runAndAwait(new LocalTransaction<>(deadline, work, true, true, _ -> {}));
   }
@@ -165,7 +165,7 @@ public final class Store
   }
 
   @Override
-  public <T extends @Nullable Object, X extends Exception> void begin(
+  public <T extends @Nullable Object, X extends Exception> void transactAsync(
       Deadline deadline,
       LocalWork<T, X> work,
       boolean isSmall,
@@ -181,12 +181,12 @@ public final class Store
   }
 
   @Override
-  public void announce() {
+  public void notifyCommits() {
     writer.deliverPendingNotifications();
   }
 
   @Override
-  public InteractiveTransaction dialogue() {
+  public InteractiveTransaction beginInteractive() {
     return new ReplayableTransaction(writer::addLocal, writer::hasWaiting);
   }
 
@@ -202,7 +202,7 @@ public final class Store
   }
 
   @Override
-  public <T, X extends Exception> @Nullable T queryBriefly(QueryWork<T, X> work) throws X {
+  public <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X {
     return reads.tryQueryInline(work);
   }
 
@@ -232,18 +232,18 @@ public final class Store
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> books() {
+  public SortedMap<ActorId, ActorVersions> versionVector() {
     return commits.versionVector();
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> storedBooks() {
-    return writer.callLocal(Deadline.NONE, replica -> replica.engine().storedBooks());
+  public SortedMap<ActorId, ActorVersions> storedVersionVector() {
+    return writer.callLocal(Deadline.NONE, replica -> replica.engine().storedActorVersions());
   }
 
   @Override
-  public void storedBooks(Consumer<SortedMap<ActorId, ActorVersions>> consumer) {
-    writer.runLocal(replica -> consumer.accept(replica.engine().storedBooks()));
+  public void storedVersionVector(Consumer<SortedMap<ActorId, ActorVersions>> consumer) {
+    writer.runLocal(replica -> consumer.accept(replica.engine().storedActorVersions()));
   }
 
   @Override
@@ -262,12 +262,12 @@ public final class Store
   }
 
   @Override
-  public void remember(List<RememberedMember> members) {
+  public void saveMembers(List<PersistedMember> members) {
     writer.runLocal(replica -> replica.saveMembers(members));
   }
 
   @Override
-  public List<RememberedMember> remembered() {
+  public List<PersistedMember> loadMembers() {
     return reads.readInternal(reader -> reader.members().load());
   }
 
@@ -282,17 +282,17 @@ public final class Store
   }
 
   @Override
-  public TombstoneGcState standing() {
+  public TombstoneGcState loadGcState() {
     return writer.callLocal(Deadline.NONE, replica -> replica.tombstones().loadState());
   }
 
   @Override
-  public void keep(TombstoneGcState state) {
+  public void saveGcState(TombstoneGcState state) {
     writer.runLocal(replica -> replica.tombstones().saveState(state));
   }
 
   @Override
-  public void forget(long beforeEpochSecond) {
+  public void allowTombstoneGc(long beforeEpochSecond) {
     tombstoneGc.allowRemovalBefore(beforeEpochSecond);
   }
 
@@ -302,7 +302,7 @@ public final class Store
   }
 
   @Override
-  public long beginLives(long causalLength) {
+  public long raiseInitialCausalLength(long causalLength) {
     return clusterWrites.raiseInitialCausalLength(causalLength);
   }
 
@@ -313,7 +313,7 @@ public final class Store
   }
 
   @Override
-  public SchemaResult govern(Deadline deadline, Ddl mode) {
+  public SchemaResult setDdlMode(Deadline deadline, Ddl mode) {
     return clusterWrites.setDdlMode(deadline, mode);
   }
 
@@ -323,7 +323,7 @@ public final class Store
   }
 
   @Override
-  public HiddenSchemaStats schemaStock() {
+  public HiddenSchemaStats hiddenSchemaStats() {
     return reads.readInternal(reader -> HiddenSchemaReader.read(reader.sql()));
   }
 
@@ -348,7 +348,7 @@ public final class Store
   }
 
   @Override
-  public DiskSpace room() {
+  public DiskSpace diskSpace() {
     return disk.space();
   }
 
@@ -385,7 +385,7 @@ public final class Store
   }
 
   @Override
-  public void tune(StoreConfig config) {
+  public void reconfigure(StoreConfig config) {
     WalPolicy wal = WalPolicy.of(config.walThresholdBytes());
     writer.call(
         replica -> {

@@ -18,7 +18,7 @@ public interface StoreListener {
 
   /// Called when the causal length of new rows has been raised, because tombstones may now be
   /// missing on this node.
-  default void livesBegin(long causalLength) {}
+  default void initialCausalLengthRaised(long causalLength) {}
 
   /// Called when the writer has stopped permanently because of a bug or an unusable database.
   default void stopped(Throwable cause) {}

@@ -10,7 +10,7 @@ public interface StoreMaintenance {
   Health health();
 
   /// Returns the free space on the database's disk. The value is up to one second old.
-  DiskSpace room();
+  DiskSpace diskSpace();
 
   StoreStats stats();
 
@@ -21,7 +21,7 @@ public interface StoreMaintenance {
   /// Applies the settings that can change at run time: page cache size, durability, write-ahead log
   /// threshold and tombstone retention. Connections already opened with [ChangeSource#openReader]
   /// keep their cache size.
-  void tune(StoreConfig config);
+  void reconfigure(StoreConfig config);
 
   /// Copies the write-ahead log into the database file and truncates it. Writes are blocked
   /// meanwhile.

@@ -7,7 +7,7 @@ package dev.verdigris.store;
 /// @param logPrunedBytes the bytes freed by removing or shrinking chunks of the version log
 public record StoreStats(
     Health health,
-    DiskSpace room,
+    DiskSpace diskSpace,
     long transactions,
     long groups,
     WalStats wal,

@@ -34,24 +34,24 @@ public interface Vacuum {
   /// The progress within a stage.
   ///
   /// @param doneBytes the bytes processed so far
-  /// @param allBytes the total to process, or 0 if the stage cannot be measured
-  record Progress(Stage stage, long doneBytes, long allBytes) {}
+  /// @param totalBytes the total to process, or 0 if the stage cannot be measured
+  record Progress(Stage stage, long doneBytes, long totalBytes) {}
 
   /// The result of a vacuum.
   sealed interface Outcome {
     /// The database was compacted.
     ///
-    /// @param isCut false if the file has not shrunk yet because a reader still uses the old
+    /// @param isTruncated false if the file has not shrunk yet because a reader still uses the old
     ///     contents; it then shrinks automatically later
-    record Done(long bytesBefore, long bytesNow, Duration writersWaited, boolean isCut)
+    record Done(long bytesBefore, long bytesAfter, Duration writersWaited, boolean isTruncated)
         implements Outcome {}
 
     /// The disk lacks space for the copy and an equally large write-ahead log. The database is
     /// unchanged.
-    record NoRoom(long neededBytes, long freeBytes) implements Outcome {}
+    record InsufficientSpace(long neededBytes, long freeBytes) implements Outcome {}
 
     /// The vacuum was stopped or would have blocked writes for too long. The database is unchanged.
-    record GivenUp(Progress progress) implements Outcome {}
+    record Abandoned(Progress progress) implements Outcome {}
   }
 
   /// Runs the vacuum and waits for it. May be called from any thread.

@@ -14,7 +14,7 @@ public record WalStats(
     long bytes,
     long checkpoints,
     long restarts,
-    long restartsHindered,
+    long blockedRestarts,
     int longReaders,
     long readersReported,
-    long readersEnded) {}
+    long readersInterrupted) {}

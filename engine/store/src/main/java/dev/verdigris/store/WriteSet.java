@@ -18,5 +18,5 @@ public interface WriteSet {
 
   /// Returns whether the transaction was rolled back after it was offered. The value is final once
   /// [Feed#finished] has reached [#number].
-  boolean isUndone();
+  boolean isRolledBack();
 }

@@ -7,7 +7,7 @@ import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportProgress;
-import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.SqlValue;
@@ -91,7 +91,7 @@ class CorrosionImportVectorsTest {
           CorrosionImport.run(
               new CorrosionImport.Request(from, to, null, ActorId.NIL, Timestamp.ZERO),
               ImportProgress.NONE);
-    } catch (ImportRefused e) {
+    } catch (ImportException e) {
       return "rejected: " + e.getMessage();
     }
     try (Connection imported = Connection.open(to, OpenMode.READ_WRITE)) {

@@ -63,7 +63,7 @@ final class VectorNode implements AutoCloseable {
     connection.exec("PRAGMA recursive_triggers = " + initialState.recursiveTriggers());
     ViewFunctions.register(connection);
     engine = Engine.open(connection, actor);
-    versionVector = engine.loadBook();
+    versionVector = engine.loadVersionVector();
     sites = new Sites(engine.sql());
     merger = merger();
   }
@@ -79,7 +79,7 @@ final class VectorNode implements AutoCloseable {
   private void replicate(String table) {
     write(
         () -> {
-          engine.writeClocksAtOnce();
+          engine.writeClocksImmediately();
           engine.alterations().replicate(table);
           engine.alterations().finish();
         });
@@ -99,7 +99,7 @@ final class VectorNode implements AutoCloseable {
   void alter(String table, List<Object> statements) {
     write(
         () -> {
-          engine.writeClocksAtOnce();
+          engine.writeClocksImmediately();
           for (Object statement : statements) {
             connection.exec(Json.string(Json.list(statement).getFirst()));
           }
@@ -120,10 +120,10 @@ final class VectorNode implements AutoCloseable {
       work.run();
       engine.endCapture();
       engine.refresh();
-      PendingVersionVector pending = versionVector.draft();
+      PendingVersionVector pending = versionVector.beginTransaction();
       if (engine.hasCaptured()) {
         engine.record(version, Timestamp.ZERO);
-        pending.ownStored(engine.actor(), version);
+        pending.recordLocalCommit(engine.actor(), version);
         engine.save(pending);
       }
       connection.exec("COMMIT");
@@ -132,7 +132,7 @@ final class VectorNode implements AutoCloseable {
     } catch (SqliteException e) {
       engine.endCapture();
       connection.exec("ROLLBACK");
-      engine.undone();
+      engine.onRollback();
       return false;
     }
   }
@@ -181,7 +181,7 @@ final class VectorNode implements AutoCloseable {
     failed |= !group.isEmpty() && !merge(group);
     connection.exec(failed && atomic ? "ROLLBACK" : "COMMIT");
     if (failed) {
-      engine.undone();
+      engine.onRollback();
     }
     return impact;
   }

@@ -8,7 +8,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
@@ -62,7 +62,7 @@ class CorrosionImportTest {
   }
 
   private static ActorVersions versionsOf(Replica replica, ActorId actor) {
-    return replica.books().getOrDefault(actor, ActorVersions.EMPTY);
+    return replica.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
   }
 
   private static String rows(Path file, String query) {
@@ -122,9 +122,9 @@ class CorrosionImportTest {
                   new TreeMap<>(
                       Map.of(
                           new DbVersion(6),
-                          new Partial(RangeSet.of(0, 3).plus(5, 5), new Seq(8)),
+                          new PartialVersion(RangeSet.of(0, 3).plus(5, 5), new Seq(8)),
                           new DbVersion(9),
-                          new Partial(RangeSet.of(0, 3), new Seq(8))))));
+                          new PartialVersion(RangeSet.of(0, 3), new Seq(8))))));
       assertThat(versionsOf(replica, ActorId.parse(ONE)).head()).isEqualTo(new DbVersion(1));
     }
   }
@@ -280,7 +280,7 @@ class CorrosionImportTest {
   }
 
   private static void sync(Replica from, Replica to) {
-    for (ActorId actor : from.books().keySet()) {
+    for (ActorId actor : from.versionVector().keySet()) {
       var changesets = new ArrayList<Changeset>();
       from.read(new Need.Whole(actor, VersionRange.of(1, 100)), changesets::add);
       to.apply(changesets);
@@ -316,7 +316,7 @@ class CorrosionImportTest {
     assertThat(anonymous.actor()).isEqualTo(NEW);
     assertThat(anonymous.isNewActor()).isTrue();
     try (Replica replica = open(to())) {
-      assertThat(replica.books().keySet()).containsExactly(ActorId.parse(ONE), ActorId.parse(TWO));
+      assertThat(replica.versionVector().keySet()).containsExactly(ActorId.parse(ONE), ActorId.parse(TWO));
     }
     Files.delete(to());
     assertThat(run(ONE).isNewActor()).isFalse();
@@ -378,7 +378,7 @@ class CorrosionImportTest {
     assertThat(report.tables())
         .containsExactly(
             new ImportReport.Table("odd \"name", 1, 1), new ImportReport.Table("t", 3, 0));
-    assertThat(report.plainTables()).isEqualTo(1);
+    assertThat(report.localTables()).isEqualTo(1);
     assertThat(report.reattributedRows()).isEqualTo(1);
     assertThat(rows(to(), "SELECT * FROM t")).isEqualTo("1,a1,1,7 2,a2,2,7 50,unseen,null,7");
     assertThat(rows(to(), "SELECT * FROM \"odd \"\"name\"")).isEqualTo("x,2.5,x");
@@ -419,7 +419,7 @@ class CorrosionImportTest {
 
   private void assertRejected(String... parts) throws IOException {
     assertThatThrownBy(() -> run(""))
-        .isInstanceOf(ImportRefused.class)
+        .isInstanceOf(ImportException.class)
         .hasMessageContainingAll(parts);
     try (Stream<Path> files = Files.list(directory)) {
       assertThat(files).allMatch(file -> file.equals(from()) || file.equals(to()));

@@ -167,7 +167,7 @@ class SpellingImportTest {
       late.applySchema(List.of("CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, a)"));
       for (int round = 0; round < 2; round++) {
         for (Replica from : replicas) {
-          replicas.forEach(to -> Peers.tellWhatIsMissing(from, to));
+          replicas.forEach(to -> Peers.sendMissing(from, to));
         }
       }
       assertThat(replicas)

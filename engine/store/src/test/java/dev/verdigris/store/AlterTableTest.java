@@ -28,7 +28,7 @@ class AlterTableTest {
         Replica.open(
             ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
             new HybridClock(() -> 1_000_000_000L));
-    replica.govern(Ddl.CLUSTER);
+    replica.setDdlMode(Ddl.CLUSTER);
     replicas.add(replica);
     return replica;
   }
@@ -55,7 +55,7 @@ class AlterTableTest {
   }
 
   private static void sendAll(Replica from, Replica to) {
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();

@@ -29,7 +29,7 @@ class ClusterForeignKeyTest {
         Replica.open(
             ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
             new HybridClock(() -> 1_000_000_000L));
-    replica.govern(ddl);
+    replica.setDdlMode(ddl);
     replicas.add(replica);
     return replica;
   }
@@ -62,20 +62,20 @@ class ClusterForeignKeyTest {
   @Test
   void foreignKeyIsEnforcedOnAllNodes() {
     run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)");
-    Peers.tellWhatIsMissing(a, b);
+    Peers.sendMissing(a, b);
     run(b, "INSERT INTO c VALUES (1, 1)");
     assertRejected(b, "INSERT INTO c VALUES (2, 2)", "FOREIGN KEY constraint failed");
     run(b, "DELETE FROM p");
-    Peers.tellWhatIsMissing(b, a);
+    Peers.sendMissing(b, a);
     assertThat(count(a, "c")).isZero();
   }
 
   @Test
   void foreignKeyMayReferenceTableCreatedLater() {
     run(a, CHILD, "INSERT INTO c VALUES (1, 1), (2, 2)", "ALTER TABLE c ADD COLUMN x");
-    Peers.tellWhatIsMissing(a, b);
+    Peers.sendMissing(a, b);
     run(b, PARENT, "INSERT INTO p VALUES (1)");
-    Peers.tellWhatIsMissing(b, a);
+    Peers.sendMissing(b, a);
     for (Replica replica : replicas) {
       assertThat(count(replica, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
       assertThat(count(replica, "verdigris_conflicts")).isEqualTo(1);
@@ -108,10 +108,10 @@ class ClusterForeignKeyTest {
         "INSERT INTO p VALUES (1)",
         "INSERT INTO c VALUES (1, 1)",
         "INSERT INTO k VALUES (1, 1)");
-    Peers.tellWhatIsMissing(a, b);
+    Peers.sendMissing(a, b);
     assertRejected(b, "DROP TABLE p", "FOREIGN KEY constraint failed");
     run(b, "DELETE FROM k", "DROP TABLE p");
-    Peers.tellWhatIsMissing(b, a);
+    Peers.sendMissing(b, a);
     for (Replica replica : replicas) {
       assertThat(count(replica, "c")).isZero();
       run(replica, "INSERT INTO c(p) VALUES (5)");
@@ -135,10 +135,10 @@ class ClusterForeignKeyTest {
       replica.applySchema(List.of(PARENT));
     }
     run(a, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)");
-    Peers.tellWhatIsMissing(a, b);
+    Peers.sendMissing(a, b);
     assertRejected(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
     run(b, "DELETE FROM p WHERE id = 1");
-    Peers.tellWhatIsMissing(b, a);
+    Peers.sendMissing(b, a);
     assertThat(count(a, "c")).isEqualTo(1);
     assertRejected(
         a,
@@ -150,7 +150,7 @@ class ClusterForeignKeyTest {
   void foreignKeyIsEnforcedOnceSchemaFileTableExists() {
     a.applySchema(List.of(PARENT));
     run(a, CHILD, "INSERT INTO p VALUES (1)");
-    Peers.tellWhatIsMissing(a, b);
+    Peers.sendMissing(a, b);
     run(b, "INSERT INTO c VALUES (1, 1), (2, 2)");
     b.applySchema(List.of(PARENT));
     b.core().schema().reconcileWithCluster();
@@ -173,13 +173,13 @@ class ClusterForeignKeyTest {
   void childStaysWritableWhileParentCannotBeCreatedLocally() {
     Replica local = replica(Ddl.LOCAL);
     run(local, "CREATE TABLE p(x)");
-    local.govern(Ddl.CLUSTER);
+    local.setDdlMode(Ddl.CLUSTER);
     run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
-    Peers.tellWhatIsMissing(a, local);
+    Peers.sendMissing(a, local);
     assertThat(count(local, "c")).isEqualTo(1);
     run(local, "INSERT INTO c VALUES (2, 1)");
     run(a, "INSERT INTO c VALUES (3, 1)");
-    Peers.tellWhatIsMissing(a, local);
+    Peers.sendMissing(a, local);
     assertThat(count(local, "c")).isEqualTo(3);
     run(local, "DROP TABLE p");
     assertRejected(local, "INSERT INTO c VALUES (4, 4)", "FOREIGN KEY constraint failed");
@@ -189,7 +189,7 @@ class ClusterForeignKeyTest {
   void foreignKeyToLocalTableIsRejected() {
     Replica plain = replica(Ddl.LOCAL);
     run(plain, PARENT);
-    plain.govern(Ddl.CLUSTER);
+    plain.setDdlMode(Ddl.CLUSTER);
     assertRejected(plain, CHILD, "which is a local table");
   }
 }

@@ -71,7 +71,7 @@ class ClusterSchemaConvergenceTest {
       }
       try (Replica first = open(ReplicaConfig.memory(new ActorId(9, 9)))) {
         first.transact(session -> session.execute("CREATE TABLE kept(id INTEGER PRIMARY KEY, x)"));
-        replicas.forEach(replica -> Peers.tellWhatIsMissing(first, replica));
+        replicas.forEach(replica -> Peers.sendMissing(first, replica));
       }
       for (int steps = 30 + random.nextInt(90); steps > 0; steps--) {
         step(random);
@@ -84,7 +84,7 @@ class ClusterSchemaConvergenceTest {
 
   private static Replica open(ReplicaConfig config) {
     Replica replica = Replica.open(config, new HybridClock(() -> 1_000_000_000L));
-    replica.govern(Ddl.CLUSTER);
+    replica.setDdlMode(Ddl.CLUSTER);
     return replica;
   }
 
@@ -189,12 +189,12 @@ class ClusterSchemaConvergenceTest {
 
   /// Sends a random subset of the changesets of `from` to `to`, in random order.
   private static void exchange(Replica from, Replica to, Random random) {
-    List<ActorId> actors = List.copyOf(from.books().keySet());
+    List<ActorId> actors = List.copyOf(from.versionVector().keySet());
     if (actors.isEmpty()) {
       return;
     }
     ActorId actor = any(actors, random);
-    long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
+    long head = from.versionVector().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
     from.read(
         new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
@@ -208,13 +208,13 @@ class ClusterSchemaConvergenceTest {
       for (Replica to : replicas) {
         var order = new ArrayList<>(replicas);
         Collections.shuffle(order, random);
-        order.forEach(from -> Peers.tellWhatIsMissing(from, to));
-        to.settleOrphans(Duration.ZERO);
+        order.forEach(from -> Peers.sendMissing(from, to));
+        to.resolveOrphans(Duration.ZERO);
       }
     }
     Replica first = replicas.getFirst();
     for (Replica replica : replicas) {
-      assertThat(replica.books()).isEqualTo(first.books());
+      assertThat(replica.versionVector()).isEqualTo(first.versionVector());
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
       assertThat(schema(replica)).isEqualTo(schema(first));
       assertThat(content(replica)).isEqualTo(content(first));

@@ -33,7 +33,7 @@ class ClusterSchemaTest {
         Replica.open(
             ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
             new HybridClock(() -> 1_000_000_000L));
-    replica.govern(ddl);
+    replica.setDdlMode(ddl);
     replicas.add(replica);
     return replica;
   }
@@ -56,7 +56,7 @@ class ClusterSchemaTest {
   /// Sends all changesets, and returns the definitions that `to` reports as overridden.
   private static List<String> sendAll(Replica from, Replica to) {
     var overridden = new ArrayList<String>();
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();
@@ -236,7 +236,7 @@ class ClusterSchemaTest {
               assertThatThrownBy(() -> session.execute(sql))
                   .isInstanceOfSatisfying(
                       SqliteException.class, e -> assertThat(e.isDenied()).isTrue());
-              return String.valueOf(session.refusal());
+              return String.valueOf(session.denialReason());
             })
         .value();
   }
@@ -324,16 +324,16 @@ class ClusterSchemaTest {
   void localTableWithSameNameBlocksClusterTableUntilDropped() {
     Replica local = replica(Ddl.LOCAL);
     run(local, "CREATE TABLE t(x)");
-    local.govern(Ddl.CLUSTER);
+    local.setDdlMode(Ddl.CLUSTER);
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
     sendAll(a, local);
     assertThat(columns(local, "t")).isEqualTo("x");
-    assertThat(SchemaView.read(local.sql()).refused().get("t"))
+    assertThat(SchemaView.read(local.sql()).failures().get("t"))
         .contains("local table with a different definition");
     run(local, "DROP TABLE t");
-    local.govern(Ddl.CLUSTER);
+    local.setDdlMode(Ddl.CLUSTER);
     assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2");
-    assertThat(SchemaView.read(local.sql()).refused()).isEmpty();
+    assertThat(SchemaView.read(local.sql()).failures()).isEmpty();
   }
 
   @Test
@@ -380,7 +380,7 @@ class ClusterSchemaTest {
     run(a, "DROP INDEX i", "DROP INDEX j", "CREATE INDEX i ON u(x)", "CREATE INDEX j ON t(x)");
     syncAll();
     assertThat(indexes(b)).isEqualTo("u.i t.j").isEqualTo(indexes(a));
-    assertThat(SchemaView.read(b.sql()).refused()).isEmpty();
+    assertThat(SchemaView.read(b.sql()).failures()).isEmpty();
   }
 
   @Test
@@ -402,7 +402,7 @@ class ClusterSchemaTest {
       assertThat(rows(replica, "SELECT s.id, v.id FROM s, v")).isEqualTo("1,2");
       assertThat(columns(replica, "t")).isEqualTo("id x y");
       assertThat(indexes(replica)).isEmpty();
-      assertThat(SchemaView.read(replica.sql()).refused()).isEmpty();
+      assertThat(SchemaView.read(replica.sql()).failures()).isEmpty();
     }
   }
 
@@ -451,13 +451,13 @@ class ClusterSchemaTest {
     Path file = directory.resolve("copy.db");
     var clock = new HybridClock(() -> 1_000_000_000L);
     try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(7, 7)), clock)) {
-      node.govern(Ddl.CLUSTER);
+      node.setDdlMode(Ddl.CLUSTER);
       run(node, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
     }
-    SnapshotFile.leaveIdentity(file, () -> false);
-    SnapshotFile.beginAnew(file, () -> false);
+    SnapshotFile.removeActorId(file, () -> false);
+    SnapshotFile.resetForNewCluster(file, () -> false);
     try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(8, 8)), clock)) {
-      node.govern(Ddl.CLUSTER);
+      node.setDdlMode(Ddl.CLUSTER);
       run(node, "ALTER TABLE t ADD COLUMN y");
       sendAll(node, a);
     }
@@ -475,7 +475,7 @@ class ClusterSchemaTest {
     sendAll(local, b);
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,5");
     assertThat(local.digest().clocks()).isEqualTo(a.digest().clocks());
-    local.govern(Ddl.CLUSTER);
+    local.setDdlMode(Ddl.CLUSTER);
     assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2,5");
     assertThat(local.digest()).isEqualTo(a.digest());
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import static dev.verdigris.store.Peers.tellWhatIsMissing;
+import static dev.verdigris.store.Peers.sendMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,7 +47,7 @@ class ColumnTypeTest {
   @AfterEach
   void assertConvergedAndClose() {
     for (Replica to : opened) {
-      opened.forEach(from -> tellWhatIsMissing(from, to));
+      opened.forEach(from -> sendMissing(from, to));
     }
     for (Replica replica : opened) {
       change(replica, TEXT);
@@ -89,7 +89,7 @@ class ColumnTypeTest {
   @Test
   void convertedValueIsRelayedAndRestoredAsWritten() {
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL), (2, 'x', NULL)");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     assertThat(rows(old, VISIBLE)).isEqualTo("1,7 2,'x'");
     assertThat(rows(old, "SELECT quote(val) FROM crsql_changes WHERE cid = 'v'"))
         .isEqualTo("'007' 'x'");
@@ -99,7 +99,7 @@ class ColumnTypeTest {
           .containsExactly(new HiddenSchemaStats.Altered("t", "v", 1));
     }
 
-    tellWhatIsMissing(old, third);
+    sendMissing(old, third);
     assertThat(rows(third, VISIBLE)).isEqualTo("1,'007' 2,'x'");
 
     change(old, TEXT);
@@ -116,11 +116,11 @@ class ColumnTypeTest {
         "WITH RECURSIVE n(i) AS "
             + "(SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 40) "
             + "INSERT INTO t SELECT i, NULL, 1 FROM n");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     assertThat(rows(old, VISIBLE + " WHERE id < 4")).isEqualTo("1,'' 2,'x' 3,''");
     assertThat(old.digest()).isEqualTo(upgraded.digest());
     write(old, "UPDATE t SET w = 2, v = v WHERE id = 1", "UPDATE t SET v = 'y' WHERE id = 3");
-    tellWhatIsMissing(old, third);
+    sendMissing(old, third);
     assertThat(rows(third, VISIBLE + " WHERE id < 4")).isEqualTo("1,NULL 2,'x' 3,'y'");
     change(old, TEXT);
     assertThat(rows(old, VISIBLE)).isEqualTo(rows(third, VISIBLE));
@@ -130,10 +130,10 @@ class ColumnTypeTest {
   void concurrentWritesAreResolvedByOriginalValues() {
     write(upgraded, "INSERT INTO t VALUES (1, '1', NULL)");
     write(third, "INSERT INTO t VALUES (1, '007', NULL)");
-    tellWhatIsMissing(third, old);
-    tellWhatIsMissing(upgraded, old); // '1' is greater than '007', but less than 7.
+    sendMissing(third, old);
+    sendMissing(upgraded, old); // '1' is greater than '007', but less than 7.
     assertThat(rows(old, VISIBLE)).isEqualTo("1,1");
-    tellWhatIsMissing(old, third);
+    sendMissing(old, third);
     assertThat(rows(third, VISIBLE)).isEqualTo("1,'1'");
   }
 
@@ -150,7 +150,7 @@ class ColumnTypeTest {
         upgraded,
         "INSERT INTO t VALUES (1, '01', 1), (2, '02', 2), (3, '03', 3), "
             + "(4, '04', 4), (5, '05', 5), (6, '06', 6)");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     write(
         old,
         "UPDATE t SET v = 8 WHERE id = 1",
@@ -161,10 +161,10 @@ class ColumnTypeTest {
         "UPDATE t SET id = 50, v = 55 WHERE id = 5");
     assertThat(rows(old, VISIBLE)).isEqualTo("1,8 2,2 3,9 6,6 40,4 50,55");
     assertThat(rows(old, ORIGINALS)).isEqualTo("'02' '06' '04'");
-    tellWhatIsMissing(old, upgraded);
+    sendMissing(old, upgraded);
     assertThat(rows(upgraded, VISIBLE)).isEqualTo("1,'8' 2,'02' 3,'9' 6,'06' 40,'04' 50,'55'");
     write(upgraded, "UPDATE t SET v = 'six' WHERE id = 6", "DELETE FROM t WHERE id = 2");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     assertThat(rows(old, ORIGINALS)).isEqualTo("'04'");
   }
 
@@ -173,7 +173,7 @@ class ColumnTypeTest {
     write(old, "INSERT INTO t VALUES (1, 7, NULL), (2, 1.5, NULL), (3, 'x', NULL)");
     change(old, TEXT);
     assertThat(rows(old, VISIBLE)).isEqualTo("1,'7' 2,'1.5' 3,'x'");
-    tellWhatIsMissing(old, upgraded);
+    sendMissing(old, upgraded);
     change(old, INTEGER);
     assertThat(rows(old, VISIBLE)).isEqualTo("1,7 2,1.5 3,'x'");
     assertThat(rows(old, ORIGINALS)).isEmpty();
@@ -184,14 +184,14 @@ class ColumnTypeTest {
   @Test
   void droppedColumnsAndTablesAreRestoredWithOriginalValues() {
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     change(old, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, w)");
     change(old, INTEGER);
     assertThat(rows(old, VISIBLE)).isEqualTo("1,7");
     change(old, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL)");
     change(old, INTEGER);
     assertThat(rows(old, VISIBLE)).isEqualTo("1,7");
-    tellWhatIsMissing(old, third);
+    sendMissing(old, third);
     assertThat(rows(third, VISIBLE)).isEqualTo("1,'007'");
   }
 
@@ -200,10 +200,10 @@ class ColumnTypeTest {
   void strictTableParksVersionWithWrongType() {
     Replica strict = open(4, INTEGER.replace("w)", "w ANY) STRICT"));
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
-    tellWhatIsMissing(upgraded, strict);
+    sendMissing(upgraded, strict);
     assertThat(rows(strict, VISIBLE)).isEqualTo("1,7");
     write(upgraded, "INSERT INTO t VALUES (2, 'x', NULL)");
-    tellWhatIsMissing(upgraded, strict);
+    sendMissing(upgraded, strict);
     assertThat(rows(strict, VISIBLE)).isEqualTo("1,7");
     assertThat(rows(strict, "SELECT count(*) FROM __vg_parked")).isEqualTo("1");
   }
@@ -222,20 +222,20 @@ class ColumnTypeTest {
     write(upgraded, "INSERT INTO k VALUES ('007', 'x')");
     write(upgraded, "INSERT INTO pair VALUES ('x', 7)");
     write(upgraded, "INSERT INTO pair VALUES ('x', 7.5)");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     assertThat(rows(old, "SELECT * FROM k")).isEmpty();
     assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7.5");
     assertThat(rows(old, "SELECT reason FROM __vg_parked"))
         .contains("would be converted to a different value");
 
     write(old, "DELETE FROM pair");
-    tellWhatIsMissing(old, upgraded);
+    sendMissing(old, upgraded);
     old.applySchema(SchemaText.all("test", List.of(TEXT, texts)), Permission.DESTRUCTIVE);
     assertThat(rows(old, "SELECT * FROM k")).isEqualTo("007,x");
     assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7");
 
     // A new table is rejected if its key type would convert keys that peers have already written.
-    tellWhatIsMissing(upgraded, third);
+    sendMissing(upgraded, third);
     assertThatThrownBy(() -> third.applySchema(List.of(TEXT, numbers)))
         .hasMessageContaining("peers have written the key 007 into table 'k'");
   }
@@ -245,10 +245,10 @@ class ColumnTypeTest {
   void fileFormatIsUpgradedOnceValueIsConverted() {
     String format = "SELECT value FROM __vg_state WHERE key = 'format'";
     write(upgraded, "INSERT INTO t VALUES (1, 'x', NULL)");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     assertThat(rows(old, format)).isEqualTo("5");
     write(upgraded, "INSERT INTO t VALUES (2, '2', NULL)");
-    tellWhatIsMissing(upgraded, old);
+    sendMissing(upgraded, old);
     assertThat(rows(old, format)).isEqualTo("6");
   }
 }

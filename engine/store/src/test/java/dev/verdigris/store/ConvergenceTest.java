@@ -8,7 +8,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
@@ -163,12 +163,12 @@ class ConvergenceTest {
   /// Sends a random subset of one actor's changesets from `from` to `to`, in random order and with
   /// duplicates.
   private static void exchange(Replica from, Replica to, Random random) {
-    List<ActorId> actors = List.copyOf(from.books().keySet());
+    List<ActorId> actors = List.copyOf(from.versionVector().keySet());
     if (actors.isEmpty()) {
       return;
     }
     ActorId actor = actors.get(random.nextInt(actors.size()));
-    long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
+    long head = from.versionVector().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     long first = 1 + random.nextLong(head);
     var changesets = new ArrayList<Changeset>();
     from.read(new Need.Whole(actor, VersionRange.of(first, head)), changesets::add);
@@ -209,20 +209,20 @@ class ConvergenceTest {
   }
 
   private static void syncMissing(Replica from, Replica to) {
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, sourceVersions) -> {
-              ActorVersions targetVersions = to.books().getOrDefault(actor, ActorVersions.EMPTY);
+              ActorVersions targetVersions = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
               sourceVersions
-                  .held()
-                  .minus(targetVersions.held())
+                  .completeVersions()
+                  .minus(targetVersions.completeVersions())
                   .ranges()
                   .forEach(
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, Partial> partial : targetVersions.partials().entrySet()) {
+              for (Map.Entry<DbVersion, PartialVersion> partial : targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
               var changesets = new ArrayList<Changeset>();
@@ -233,10 +233,10 @@ class ConvergenceTest {
 
   private void check(long seed) {
     for (Replica replica : replicas) {
-      assertThat(replica.books())
+      assertThat(replica.versionVector())
           .as("version vectors, seed %d", seed)
-          .isEqualTo(replicas.getFirst().books());
-      assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
+          .isEqualTo(replicas.getFirst().versionVector());
+      assertThat(replica.versionVector().values()).allMatch(ActorVersions::isComplete);
       assertThat(replica.digest())
           .as("digests, seed %d", seed)
           .isEqualTo(replicas.getFirst().digest());

@@ -21,6 +21,6 @@ class DiskSpaceTest {
       long free, long total, boolean isNearlyFull, boolean isCriticallyLow) {
     var space = new DiskSpace(free << 20, total << 20);
     assertThat(space.isNearlyFull()).isEqualTo(isNearlyFull);
-    assertThat(space.isAlmostGone()).isEqualTo(isCriticallyLow);
+    assertThat(space.isCriticallyLow()).isEqualTo(isCriticallyLow);
   }
 }

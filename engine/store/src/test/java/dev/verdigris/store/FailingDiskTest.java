@@ -36,13 +36,13 @@ class FailingDiskTest {
 
   private void assertVersionVectorHead(long head) {
     ActorVersions versions =
-        node.store.books().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
+        node.store.versionVector().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
     assertThat(versions.head()).isEqualTo(new DbVersion(head));
     node.assertConsistent();
     node.close();
     try (Replica stored =
         Replica.open(ReplicaConfig.file(node.file, null), new HybridClock(() -> 1_000_000_000L))) {
-      assertThat(stored.books().get(stored.actor())).isEqualTo(versions);
+      assertThat(stored.versionVector().get(stored.actor())).isEqualTo(versions);
     }
   }
 
@@ -80,7 +80,7 @@ class FailingDiskTest {
             SqliteException.class,
             failure -> assertThat(failure.code()).isEqualTo(ResultCode.FULL));
     node.write(2, LARGE);
-    assertThat(node.store.health()).isInstanceOf(Health.Well.class);
+    assertThat(node.store.health()).isInstanceOf(Health.Healthy.class);
   }
 
   @Test

@@ -119,7 +119,7 @@ class ForeignKeyConvergenceTest {
     Replica replica = replicas.get(which);
     switch (random.nextInt(12)) {
       case 0, 1, 2 -> exchange(any(replicas, random), replica, random);
-      case 3 -> replica.settleOrphans(Duration.ZERO);
+      case 3 -> replica.resolveOrphans(Duration.ZERO);
       case 4 -> {
         int choice = random.nextInt(6);
         if (choice == 1) {
@@ -230,12 +230,12 @@ class ForeignKeyConvergenceTest {
 
   /// Sends a random subset of the changesets of `from` to `to`, in random order.
   private static void exchange(Replica from, Replica to, Random random) {
-    List<ActorId> actors = List.copyOf(from.books().keySet());
+    List<ActorId> actors = List.copyOf(from.versionVector().keySet());
     if (actors.isEmpty()) {
       return;
     }
     ActorId actor = any(actors, random);
-    long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
+    long head = from.versionVector().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
     from.read(
         new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
@@ -252,11 +252,11 @@ class ForeignKeyConvergenceTest {
       assertThat(round).isLessThan(CONVERGENCE_ROUNDS_MAX);
       stable = true;
       for (Replica replica : replicas) {
-        replicas.forEach(from -> Peers.tellWhatIsMissing(from, replica));
-        stable &= replica.settleOrphans(Duration.ZERO) == null;
+        replicas.forEach(from -> Peers.sendMissing(from, replica));
+        stable &= replica.resolveOrphans(Duration.ZERO) == null;
       }
       for (Replica replica : replicas) {
-        stable &= replica.books().equals(first.books());
+        stable &= replica.versionVector().equals(first.versionVector());
       }
     }
     for (Replica replica : replicas) {

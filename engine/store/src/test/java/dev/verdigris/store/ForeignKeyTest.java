@@ -54,7 +54,7 @@ class ForeignKeyTest {
     Replica one = open(1, schema.toArray(String[]::new));
     Replica two = open(2, schema.toArray(String[]::new));
     write(one, "INSERT INTO p VALUES (1, 'x'), (2, 'y')");
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     write(one, "DELETE FROM p WHERE id = 1");
     write(two, "INSERT INTO c VALUES (7, 1, 'a')");
     return List.of(one, two);
@@ -117,13 +117,13 @@ class ForeignKeyTest {
     List<Replica> replicas = partitionedReplicas(onDelete);
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
-    Peers.tellWhatIsMissing(two, one);
+    Peers.sendMissing(two, one);
     assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
     assertThat(rows(one, "SELECT * FROM c")).isEqualTo("7,1,a");
 
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     assertThat(rows(two, "SELECT * FROM c")).isEqualTo(expected);
-    Peers.tellWhatIsMissing(two, one);
+    Peers.sendMissing(two, one);
     assertThat(rows(one, "SELECT * FROM c")).isEqualTo(expected);
     assertThat(conflicts(one) + conflicts(two)).isEmpty();
     assertThat(one.digest()).isEqualTo(two.digest());
@@ -133,11 +133,11 @@ class ForeignKeyTest {
   void otherNodesRunOnDeleteActionAfterGracePeriod() {
     List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
     Replica one = replicas.getFirst();
-    Peers.tellWhatIsMissing(replicas.getLast(), one);
+    Peers.sendMissing(replicas.getLast(), one);
     Duration gracePeriod = Duration.ofMinutes(1);
-    assertThat(one.settleOrphans(gracePeriod)).isNull();
+    assertThat(one.resolveOrphans(gracePeriod)).isNull();
     nanos.addAndGet(gracePeriod.toNanos());
-    assertThat(one.settleOrphans(gracePeriod)).isNotNull();
+    assertThat(one.resolveOrphans(gracePeriod)).isNotNull();
     assertThat(rows(one, "SELECT * FROM c")).isEmpty();
     assertThat(conflicts(one)).isEmpty();
   }
@@ -148,17 +148,17 @@ class ForeignKeyTest {
     List<Replica> replicas = partitionedReplicas(onDelete);
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
-    Peers.tellWhatIsMissing(two, one);
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(two, one);
+    Peers.sendMissing(one, two);
     nanos.addAndGet(Duration.ofDays(1).toNanos());
     for (Replica replica : replicas) {
-      assertThat(replica.settleOrphans(Duration.ZERO)).isNull();
+      assertThat(replica.resolveOrphans(Duration.ZERO)).isNull();
       assertThat(rows(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
       assertThat(conflicts(replica)).isEqualTo("reference,c,7,p,1,p,1");
     }
     write(one, "UPDATE c SET p = 2");
     assertThat(conflicts(one)).isEmpty();
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     assertThat(conflicts(two)).isEmpty();
   }
 
@@ -167,11 +167,11 @@ class ForeignKeyTest {
     List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
-    Peers.tellWhatIsMissing(two, one);
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(two, one);
+    Peers.sendMissing(one, two);
     write(one, "INSERT INTO p VALUES (1, 'again')");
     assertThat(conflicts(one)).isEmpty();
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     assertThat(conflicts(two)).isEmpty();
   }
 
@@ -184,12 +184,12 @@ class ForeignKeyTest {
     Replica two = open(2, PARENT, child);
     Replica three = open(3, PARENT, child);
     write(one, "INSERT INTO p VALUES (1, 'x')");
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     write(two, "INSERT INTO c VALUES (7, 1)");
     three.apply(Peers.writtenBy(two));
     assertThat(conflicts(three)).isEqualTo("reference,c,7,p,1,p,1");
     nanos.addAndGet(Duration.ofDays(1).toNanos());
-    assertThat(three.settleOrphans(Duration.ZERO)).isNull();
+    assertThat(three.resolveOrphans(Duration.ZERO)).isNull();
     three.apply(Peers.writtenBy(one));
     assertThat(conflicts(three)).isEmpty();
     assertThat(rows(three, "SELECT * FROM c")).isEqualTo("7,1");
@@ -205,8 +205,8 @@ class ForeignKeyTest {
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     write(two, "INSERT INTO g VALUES (1, 7), (2, 7)");
-    Peers.tellWhatIsMissing(one, two);
-    Peers.tellWhatIsMissing(two, one);
+    Peers.sendMissing(one, two);
+    Peers.sendMissing(two, one);
     assertThat(rows(one, "SELECT * FROM c, g")).isEmpty();
     assertThat(one.digest()).isEqualTo(two.digest());
   }
@@ -221,9 +221,9 @@ class ForeignKeyTest {
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     write(two, "INSERT INTO g VALUES (1, 7)", "INSERT INTO c VALUES (8, 1, 'b')");
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
-    Peers.tellWhatIsMissing(two, one);
+    Peers.sendMissing(two, one);
     assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
     assertThat(conflicts(two)).isEqualTo(conflicts(one));
   }
@@ -244,7 +244,7 @@ class ForeignKeyTest {
     Replica two = replicas.getLast();
     String plain = "CREATE TABLE plain(id, p INTEGER DEFAULT 2 REFERENCES p(id) " + onDelete + ")";
     write(two, plain, "INSERT INTO plain VALUES (9, 1)");
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(expected);
     assertThat(conflicts(two)).isEqualTo("reference,c,7,p,1,p,1");
   }
@@ -256,7 +256,7 @@ class ForeignKeyTest {
     Replica two = replicas.getLast();
     write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))", "INSERT INTO plain VALUES (1)");
     write(one, "INSERT INTO p VALUES (3, 'z')");
-    Peers.tellWhatIsMissing(one, two);
+    Peers.sendMissing(one, two);
     assertThat(rows(two, "SELECT id FROM p")).isEqualTo("1 2 3");
     assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
     write(two, "DROP TABLE plain");
@@ -290,7 +290,7 @@ class ForeignKeyTest {
     Replica retired = open(1, PARENT, child);
     write(retired, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
     Replica restarted = open(2, PARENT, child);
-    LocalWriteReplayer.writeAgain(retired, restarted.books(), restarted::transact);
+    LocalWriteReplayer.replay(retired, restarted.versionVector(), restarted::transact);
     assertThat(rows(restarted, "SELECT * FROM c")).isEqualTo("1,1 2,1");
     assertThat(conflicts(restarted)).isEmpty();
   }
@@ -299,10 +299,10 @@ class ForeignKeyTest {
   void newClusterFromBackupListsOrphans(@TempDir Path directory) throws IOException {
     List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
-    Peers.tellWhatIsMissing(replicas.getLast(), one);
+    Peers.sendMissing(replicas.getLast(), one);
     Path backup = directory.resolve("backup.db");
     Files.write(backup, one.image());
-    SnapshotFile.beginAnew(backup, () -> false);
+    SnapshotFile.resetForNewCluster(backup, () -> false);
     Replica restarted =
         Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(nanos::get));
     opened.add(restarted);
@@ -313,7 +313,7 @@ class ForeignKeyTest {
   void integrityCheckFindsUnlistedOrphans() {
     List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();
-    Peers.tellWhatIsMissing(replicas.getLast(), one);
+    Peers.sendMissing(replicas.getLast(), one);
     one.connection().exec("UPDATE verdigris_conflicts SET kind = 'lost'");
     assertThat(Checker.check(one.connection(), CheckProgress.NONE).findings())
         .extracting(Object::toString)

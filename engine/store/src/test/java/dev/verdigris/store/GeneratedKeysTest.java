@@ -79,8 +79,8 @@ class GeneratedKeysTest {
       write(one, "INSERT INTO guest(name) VALUES ('Ida')");
       write(two, "INSERT INTO guest(name) VALUES ('Tom')");
     }
-    Peers.tellWhatIsMissing(one, two);
-    Peers.tellWhatIsMissing(two, one);
+    Peers.sendMissing(one, two);
+    Peers.sendMissing(two, one);
     for (Replica replica : List.of(one, two)) {
       assertThat(texts(replica, "SELECT name || count(*) FROM guest GROUP BY name"))
           .containsExactly("Ida300", "Tom300");
@@ -108,9 +108,9 @@ class GeneratedKeysTest {
             + "INSERT INTO note(guest) VALUES (NEW.id); END");
     one.transact(
         session -> {
-          assertThat(session.pickedKey()).isNull();
+          assertThat(session.generatedKey()).isNull();
           session.execute("INSERT INTO guest(name) VALUES ('Ida'), ('Tom')");
-          assertThat(session.pickedKey())
+          assertThat(session.generatedKey())
               .isEqualTo(firstNumber(session, "SELECT max(id) FROM guest"));
           for (String other :
               List.of(
@@ -119,7 +119,7 @@ class GeneratedKeysTest {
                   "DELETE FROM guest WHERE id = 7",
                   "INSERT INTO guest(name) SELECT 'missing' WHERE 0")) {
             session.execute(other);
-            assertThat(session.pickedKey()).as(other).isNull();
+            assertThat(session.generatedKey()).as(other).isNull();
           }
           return true;
         });
@@ -163,7 +163,7 @@ class GeneratedKeysTest {
     seconds += 70L * 365 * 86_400;
     write(one, "INSERT INTO guest(name) VALUES ('too late')");
     seconds = YEAR_2027;
-    assertThat(clock.followBack()).isNotNull();
+    assertThat(clock.resetIfFarAhead()).isNotNull();
     write(one, "INSERT INTO guest(name) VALUES ('in time'), ('in time')");
     assertThat(texts(one, "SELECT name FROM guest ORDER BY id"))
         .containsExactly("in time", "in time", "too late");

@@ -109,11 +109,11 @@ class GroupCommitTest {
   }
 
   private void assertVersionVectorHead(long head) {
-    ActorVersions versions = replica.books().getOrDefault(replica.actor(), ActorVersions.EMPTY);
+    ActorVersions versions = replica.versionVector().getOrDefault(replica.actor(), ActorVersions.EMPTY);
     assertThat(versions.head()).isEqualTo(new DbVersion(head));
     var clock = new HybridClock(() -> 1_000_000_000L);
     try (Replica stored = Replica.open(ReplicaConfig.image(replica.image()), clock)) {
-      assertThat(replica.books()).isEqualTo(stored.books());
+      assertThat(replica.versionVector()).isEqualTo(stored.versionVector());
     }
   }
 
@@ -335,7 +335,7 @@ class GroupCommitTest {
           .isEqualTo(outcomes);
     }
     assertThat(rows(replica)).as("seed %d", seed).isEqualTo(rows(oneByOne));
-    assertThat(replica.books()).as("seed %d", seed).isEqualTo(oneByOne.books());
+    assertThat(replica.versionVector()).as("seed %d", seed).isEqualTo(oneByOne.versionVector());
     assertThat(replica.digest()).as("seed %d", seed).isEqualTo(oneByOne.digest());
   }
 

@@ -57,8 +57,8 @@ class Int32KeysTest {
       write(one, "INSERT INTO guest(name) VALUES ('Ida')");
       write(two, "INSERT INTO guest(name) VALUES ('Tom')");
     }
-    Peers.tellWhatIsMissing(one, two);
-    Peers.tellWhatIsMissing(two, one);
+    Peers.sendMissing(one, two);
+    Peers.sendMissing(two, one);
     for (Replica replica : List.of(one, two)) {
       assertThat(
               number(

@@ -35,7 +35,7 @@ class InteractiveTransactionTest {
     store.applySchema(
         Deadline.NONE,
         List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a INTEGER CHECK (a < 100))"));
-    transaction = store.dialogue();
+    transaction = store.beginInteractive();
   }
 
   @AfterEach
@@ -113,7 +113,7 @@ class InteractiveTransactionTest {
     writeConcurrently("INSERT INTO t VALUES (1, 10)");
     assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
     writeConcurrently("UPDATE t SET a = 11");
-    assertThatThrownBy(() -> run("UPDATE t SET a = 20")).isInstanceOf(TransactionChanged.class);
+    assertThatThrownBy(() -> run("UPDATE t SET a = 20")).isInstanceOf(SerializationFailureException.class);
     transaction.close();
     assertThat(read("SELECT a FROM t")).isEqualTo(11);
   }
@@ -170,7 +170,7 @@ class InteractiveTransactionTest {
     transaction.run(
         SOON, new Sql("INSERT INTO t VALUES (1, 10)", InteractiveTransaction.STEPS_BYTES_MAX + 1));
     writeConcurrently("INSERT INTO t VALUES (2, 20)");
-    assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(TransactionChanged.class);
+    assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(SerializationFailureException.class);
     transaction.close();
     assertThat(read("SELECT sum(a) FROM t")).isEqualTo(20);
   }
@@ -178,7 +178,7 @@ class InteractiveTransactionTest {
   @Test
   void severalStepsCanRunInOneWriterCall() {
     run("INSERT INTO t VALUES (1, 10)");
-    transaction.together(
+    transaction.runOnWriter(
         SOON,
         () -> {
           run("INSERT INTO t VALUES (2, 20)");

@@ -11,7 +11,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -67,7 +67,7 @@ class KeyCollationTest {
 
   private static void sendAll(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, versions) ->
                 from.read(
@@ -80,8 +80,8 @@ class KeyCollationTest {
   private void syncAll() {
     sendAll(one, two);
     sendAll(two, one);
-    assertThat(one.books().values()).allMatch(ActorVersions::isComplete);
-    assertThat(one.books()).isEqualTo(two.books());
+    assertThat(one.versionVector().values()).allMatch(ActorVersions::isComplete);
+    assertThat(one.versionVector()).isEqualTo(two.versionVector());
     assertThat(one.digest()).isEqualTo(two.digest());
     for (Replica replica : List.of(one, two)) {
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
@@ -207,7 +207,7 @@ class KeyCollationTest {
             () ->
                 one.applySchema(
                     List.of(T, "CREATE TABLE x(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL)")))
-        .isInstanceOf(SchemaRefused.class)
+        .isInstanceOf(SchemaException.class)
         .hasMessageContaining("the key Key");
     one.applySchema(List.of(T, "CREATE TABLE x(id TEXT PRIMARY KEY NOT NULL)"));
     assertThat(rows(one, "SELECT * FROM x")).isEqualTo("Key");
@@ -219,7 +219,7 @@ class KeyCollationTest {
     List<SchemaText> texts = SchemaText.all("test", List.of(T.replace(" COLLATE NOCASE", other)));
     assertThatThrownBy(() -> one.applySchema(texts, Permission.DESTRUCTIVE))
         .isInstanceOfSatisfying(
-            SchemaRefused.class,
-            rejection -> assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.KEY_REPLACED));
+            SchemaException.class,
+            rejection -> assertThat(rejection.code()).isEqualTo(SchemaException.Code.KEY_REPLACED));
   }
 }

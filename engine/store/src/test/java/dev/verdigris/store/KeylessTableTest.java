@@ -26,7 +26,7 @@ class KeylessTableTest {
         Replica.open(
             ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
             new HybridClock(() -> 1_798_761_600_000_000_000L));
-    replica.govern(Ddl.CLUSTER);
+    replica.setDdlMode(Ddl.CLUSTER);
     replicas.add(replica);
     return replica;
   }
@@ -63,7 +63,7 @@ class KeylessTableTest {
   }
 
   private static void sendAll(Replica from, Replica to) {
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();
@@ -206,7 +206,7 @@ class KeylessTableTest {
         .hasMessageContaining(
             "with a different primary key; rename the local table with ALTER TABLE … RENAME TO …");
     run(b, "ALTER TABLE t RENAME TO u", "ALTER TABLE u ADD PRIMARY KEY (id)");
-    b.govern(Ddl.CLUSTER);
+    b.setDdlMode(Ddl.CLUSTER);
     syncAll();
     for (Replica replica : replicas) {
       assertThat(rows(replica, "SELECT * FROM t")).isEqualTo("of a");

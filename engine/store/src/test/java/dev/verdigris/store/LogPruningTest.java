@@ -72,7 +72,7 @@ class LogPruningTest {
     Replica joiner = open(2);
     joiner.apply(all(replica));
     assertThat(joiner.digest()).isEqualTo(replica.digest());
-    assertThat(joiner.books()).isEqualTo(replica.books());
+    assertThat(joiner.versionVector()).isEqualTo(replica.versionVector());
     joiner.pruneLog();
     assertThat(all(joiner)).as("a peer serves the same after pruning").isEqualTo(before);
   }
@@ -132,7 +132,7 @@ class LogPruningTest {
 
     var setBack = new HybridClock(() -> 1_000L);
     try (Replica again = Replica.open(ReplicaConfig.image(replica.image()), setBack)) {
-      assertThat(again.books()).isEqualTo(replica.books());
+      assertThat(again.versionVector()).isEqualTo(replica.versionVector());
       LocalResult<Long> result =
           again.transact(session -> session.execute("INSERT INTO t VALUES (2, 2, 2)"));
       assertThat(result.commit())

@@ -382,7 +382,7 @@ class MergeTest {
     assertThat(result.parked()).allSatisfy(parked -> assertThat(parked.reason()).contains("no b"));
     assertThat(rows(two, "SELECT id FROM t UNION SELECT id FROM u")).isEqualTo("1 4 6");
     assertThat(result.touched().rows()).isEqualTo(3);
-    assertThat(two.books()).isEqualTo(one.books());
+    assertThat(two.versionVector()).isEqualTo(one.versionVector());
 
     write(two, "DROP TRIGGER rejects");
     SchemaResult schema =
@@ -517,7 +517,7 @@ class MergeTest {
           }
         }
         assertThat(two.digest()).as("seed %d", seed).isEqualTo(one.digest());
-        assertThat(two.books()).isEqualTo(one.books());
+        assertThat(two.versionVector()).isEqualTo(one.versionVector());
         assertThat(rows(two, "SELECT count(*) FROM __vg_buffer")).isEqualTo("0");
       } finally {
         two.close();
@@ -540,9 +540,9 @@ class MergeTest {
     }
     assertThat(rows(strict, "SELECT count(*) FROM t")).isEqualTo("0");
     assertThat(rows(strict, "SELECT version FROM __vg_parked")).isEqualTo("2");
-    assertThat(strict.books())
+    assertThat(strict.versionVector())
         .as("the version is stored and not fetched again")
-        .isEqualTo(one.books());
+        .isEqualTo(one.versionVector());
     var relayed = new ArrayList<Changeset>();
     strict.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), relayed::add);
     Replica three = open(3, SCHEMA);
@@ -561,7 +561,7 @@ class MergeTest {
               throw new IllegalStateException("the power fails");
             });
     assertThatThrownBy(() -> two.apply(all(one))).hasMessage("the power fails");
-    assertThat(two.books()).isEmpty();
+    assertThat(two.versionVector()).isEmpty();
     two.core().transactions().beforeCommit(() -> {});
     two.apply(all(one));
     assertThat(two.digest()).isEqualTo(one.digest());
@@ -585,7 +585,7 @@ class MergeTest {
                 + "'0')")) {
       assertThatThrownBy(() -> write(one, sql)).as(sql).isInstanceOf(SqliteException.class);
     }
-    assertThat(one.books().get(one.actor()))
+    assertThat(one.versionVector().get(one.actor()))
         .isNotNull()
         .satisfies(versions -> assertThat(versions.head()).isEqualTo(new DbVersion(1)));
   }

@@ -56,27 +56,27 @@ class NewActorTest {
             node,
             "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)",
             "INSERT INTO n VALUES ('Key')");
-        Peers.tellWhatIsMissing(node, peer);
+        Peers.sendMissing(node, peer);
         write(peer, "UPDATE t SET a = 'peer' WHERE id < 3");
-        Peers.tellWhatIsMissing(peer, node);
+        Peers.sendMissing(peer, node);
         write(node, "UPDATE t SET b = 'node' WHERE id > 1", "DELETE FROM t WHERE id = 3");
       }
       Files.copy(file, stored); // The state that survives the power failure.
       try (Replica node = Replica.open(ReplicaConfig.file(file, null), clock)) {
         write(node, "INSERT INTO t VALUES (4, 'lost here', 4)");
-        Peers.tellWhatIsMissing(node, peer);
+        Peers.sendMissing(node, peer);
       }
-      Replica.takeIdentity(stored, NEW_ACTOR, Long.MAX_VALUE);
+      Replica.assignNewActor(stored, NEW_ACTOR, Long.MAX_VALUE);
       assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
       try (Replica node = Replica.open(ReplicaConfig.file(stored, null), clock)) {
         assertThat(node.actor()).isEqualTo(NEW_ACTOR);
         write(node, "INSERT INTO t VALUES (5, 'new', 5)", "UPDATE t SET b = 0");
-        Peers.tellWhatIsMissing(node, peer);
-        Peers.tellWhatIsMissing(peer, node);
+        Peers.sendMissing(node, peer);
+        Peers.sendMissing(peer, node);
         assertThat(node.digest()).isEqualTo(peer.digest());
         assertThat(count(node)).isEqualTo(4);
-        assertThat(node.books()).isEqualTo(peer.books());
-        assertThat(node.books().get(PREVIOUS_ACTOR))
+        assertThat(node.versionVector()).isEqualTo(peer.versionVector());
+        assertThat(node.versionVector().get(PREVIOUS_ACTOR))
             .isNotNull()
             .satisfies(versions -> assertThat(versions.head()).isEqualTo(new DbVersion(3)));
       }
@@ -100,24 +100,24 @@ class NewActorTest {
         write(node, "INSERT INTO t VALUES (4, 'after the copy', 4)");
         write(node, "UPDATE t SET b = 'after the copy' WHERE id = 1");
         write(node, "DELETE FROM t WHERE id = 2");
-        Peers.tellWhatIsMissing(node, peer);
+        Peers.sendMissing(node, peer);
       }
       try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
         write(node, "INSERT INTO t VALUES (5, 'on the copy', 5)");
         write(node, "UPDATE t SET a = 'on the copy' WHERE id IN (1, 3)");
-        Peers.tellWhatIsMissing(node, peer);
+        Peers.sendMissing(node, peer);
         assertThat(count(peer)).as("the peer ignores the reused version numbers").isEqualTo(3);
       }
-      Replica.takeIdentity(copy, NEW_ACTOR, 2);
+      Replica.assignNewActor(copy, NEW_ACTOR, 2);
       assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
       try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
         write(node, "UPDATE t SET b = 'new' WHERE id = 5");
-        Peers.tellWhatIsMissing(node, peer);
-        Peers.tellWhatIsMissing(peer, node);
+        Peers.sendMissing(node, peer);
+        Peers.sendMissing(peer, node);
         assertThat(count(peer)).isEqualTo(4);
         assertThat(node.digest()).isEqualTo(peer.digest());
-        assertThat(node.books()).isEqualTo(peer.books());
-        assertThat(node.books().get(NEW_ACTOR))
+        assertThat(node.versionVector()).isEqualTo(peer.versionVector());
+        assertThat(node.versionVector().get(NEW_ACTOR))
             .isNotNull()
             .satisfies(versions -> assertThat(versions.head()).isEqualTo(new DbVersion(5)));
       }

@@ -90,7 +90,7 @@ final class OneRowStore implements AutoCloseable {
             () ->
                 assertThat(store.health())
                     .isInstanceOfSatisfying(
-                        Health.Unwell.class,
+                        Health.Unhealthy.class,
                         unhealthy ->
                             assertThat(unhealthy.reason())
                                 .startsWith("disk writes are failing for " + operation + ": ")));
@@ -104,7 +104,7 @@ final class OneRowStore implements AutoCloseable {
   }
 
   void awaitHealthy() {
-    Eventually.await().until(() -> store.health() instanceof Health.Well);
+    Eventually.await().until(() -> store.health() instanceof Health.Healthy);
   }
 
   /// Asserts that the writer has not stopped and that the database passes the integrity check.

@@ -44,9 +44,9 @@ class PeerSnapshotTest {
       sender.applySchema(SCHEMA);
       other.applySchema(SCHEMA);
       write(sender, "INSERT INTO t VALUES (1, 'sender'), (2, 'sender'), (3, 'sender')");
-      Peers.tellWhatIsMissing(sender, other);
+      Peers.sendMissing(sender, other);
       write(other, "UPDATE t SET a = 'other' WHERE id = 2");
-      Peers.tellWhatIsMissing(other, sender);
+      Peers.sendMissing(other, sender);
       write(sender, "DELETE FROM t WHERE id = 3");
       write(
           sender,
@@ -88,17 +88,17 @@ class PeerSnapshotTest {
 
   @Test
   void snapshotContainsReplicatedDataButNoLocalObjects() throws IOException {
-    assertThat(PeerSnapshot.hasLocal(database)).isTrue();
-    PeerSnapshot.make(database, snapshot, () -> false);
-    assertThat(PeerSnapshot.hasLocal(snapshot)).isFalse();
+    assertThat(PeerSnapshot.hasLocalObjects(database)).isTrue();
+    PeerSnapshot.create(database, snapshot, () -> false);
+    assertThat(PeerSnapshot.hasLocalObjects(snapshot)).isFalse();
     assertThat(Files.readString(snapshot, StandardCharsets.ISO_8859_1)).doesNotContain(SECRET);
     try (Replica sender = open(database, SENDER);
         Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
       assertThat(joiner.actor()).isEqualTo(NEW_ACTOR);
-      assertThat(joiner.books()).isEqualTo(sender.books());
+      assertThat(joiner.versionVector()).isEqualTo(sender.versionVector());
       assertThat(joiner.digest()).isEqualTo(sender.digest());
       write(joiner, "INSERT INTO t VALUES (3, 'joiner')", "UPDATE t SET a = 'joiner' WHERE id = 1");
-      Peers.tellWhatIsMissing(joiner, sender);
+      Peers.sendMissing(joiner, sender);
       assertThat(rows(sender)).isEqualTo("1joiner 2other 3joiner");
     }
     assertConsistent(snapshot);
@@ -106,7 +106,7 @@ class PeerSnapshotTest {
 
   @Test
   void versionsFromDuringTheDownloadAreCarriedOver() {
-    PeerSnapshot.make(database, snapshot, () -> false);
+    PeerSnapshot.create(database, snapshot, () -> false);
     Path before = directory.resolve("before.db");
     try (Replica joiner = open(before, JOINER);
         Replica sender = open(database, SENDER)) {
@@ -114,19 +114,19 @@ class PeerSnapshotTest {
       write(joiner, "INSERT INTO t VALUES (9, 'joiner')");
       write(joiner, "UPDATE t SET a = 'later' WHERE id = 9");
       write(sender, "INSERT INTO t VALUES (8, 'sender')");
-      Peers.tellWhatIsMissing(sender, joiner);
+      Peers.sendMissing(sender, joiner);
     }
     try (Replica fresh = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
-      PeerSnapshot.takeOver(fresh, before);
+      PeerSnapshot.copyMissingState(fresh, before);
       assertThat(rows(fresh)).isEqualTo("1sender 2other 8sender 9later");
-      assertThat(fresh.books().get(JOINER)).isNotNull();
+      assertThat(fresh.versionVector().get(JOINER)).isNotNull();
     }
     assertConsistent(snapshot);
   }
 
   @Test
   void triggersInSnapshotAreRecreated() {
-    PeerSnapshot.make(database, snapshot, () -> false);
+    PeerSnapshot.create(database, snapshot, () -> false);
     try (Connection forger = Connection.open(snapshot, OpenMode.READ_WRITE)) {
       forger.exec(
           "DROP TRIGGER t__vg_insert; CREATE TRIGGER t__vg_insert AFTER INSERT ON t"
@@ -142,7 +142,7 @@ class PeerSnapshotTest {
 
   @Test
   void corruptSnapshotIsRejected() throws IOException {
-    PeerSnapshot.make(database, snapshot, () -> false);
+    PeerSnapshot.create(database, snapshot, () -> false);
     byte[] bytes = Files.readAllBytes(snapshot);
     int page = 4096;
     for (int at = 3 * page; at < bytes.length; at++) {

@@ -19,14 +19,14 @@ public final class Peers {
   }
 
   /// Sends the versions that `to` is missing, as sync does.
-  public static void tellWhatIsMissing(Replica from, Replica to) {
+  public static void sendMissing(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, versions) -> {
-              var stored = to.books().getOrDefault(actor, ActorVersions.EMPTY).held();
+              var stored = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
               versions
-                  .held()
+                  .completeVersions()
                   .minus(stored)
                   .ranges()
                   .forEach(

@@ -64,8 +64,8 @@ class ReaperTest {
   }
 
   private static void syncAll(Replica a, Replica b) {
-    Peers.tellWhatIsMissing(a, b);
-    Peers.tellWhatIsMissing(b, a);
+    Peers.sendMissing(a, b);
+    Peers.sendMissing(b, a);
   }
 
   /// Scans twice, because a tombstone with a higher causal length than any before survives the first
@@ -99,9 +99,9 @@ class ReaperTest {
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
     assertConsistent(one);
     Replica joiner = open(3);
-    Peers.tellWhatIsMissing(one, joiner);
+    Peers.sendMissing(one, joiner);
     assertThat(text(joiner, "SELECT id FROM t")).isEqualTo("5000");
-    assertThat(joiner.books()).isEqualTo(one.books());
+    assertThat(joiner.versionVector()).isEqualTo(one.versionVector());
   }
 
   @Test
@@ -148,9 +148,9 @@ class ReaperTest {
     Replica joiner = open(3);
     write(joiner, "INSERT INTO t VALUES (1, 'early', 3)");
     write(joiner, "INSERT INTO t(id) VALUES (2)");
-    Peers.tellWhatIsMissing(one, joiner);
-    joiner.beginLives(one.firstLife());
-    assertThat(joiner.claimAll()).hasSize(1);
+    Peers.sendMissing(one, joiner);
+    joiner.raiseInitialCausalLength(one.initialCausalLength());
+    assertThat(joiner.upgradeLocalRows()).hasSize(1);
     syncAll(joiner, one);
     syncAll(joiner, two);
     syncAll(one, two);
@@ -173,7 +173,7 @@ class ReaperTest {
         write(opened.get(random.nextInt(3)), statement(random));
       }
       int a = random.nextInt(3);
-      Peers.tellWhatIsMissing(opened.get(a), opened.get((a + 1) % 3));
+      Peers.sendMissing(opened.get(a), opened.get((a + 1) % 3));
       if (random.nextInt(4) == 0) {
         for (int i = 0; i < 3; i++) {
           syncAll(opened.get(i), opened.get((i + 1) % 3));
@@ -192,7 +192,7 @@ class ReaperTest {
       assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
       assertConsistent(replica);
     }
-    assertThat(one.firstLife()).as("tombstones were removed").isGreaterThan(3);
+    assertThat(one.initialCausalLength()).as("tombstones were removed").isGreaterThan(3);
   }
 
   private static String statement(SplittableRandom random) {

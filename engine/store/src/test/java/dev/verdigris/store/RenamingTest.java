@@ -25,7 +25,7 @@ class RenamingTest {
         Replica.open(
             ReplicaConfig.memory(new ActorId(1, id)),
             new HybridClock(() -> 1_798_761_600_000_000_000L));
-    replica.govern(Ddl.CLUSTER);
+    replica.setDdlMode(Ddl.CLUSTER);
     return replica;
   }
 
@@ -51,8 +51,8 @@ class RenamingTest {
 
   private void syncAll() {
     for (int round = 0; round < 2; round++) {
-      Peers.tellWhatIsMissing(a, b);
-      Peers.tellWhatIsMissing(b, a);
+      Peers.sendMissing(a, b);
+      Peers.sendMissing(b, a);
     }
   }
 

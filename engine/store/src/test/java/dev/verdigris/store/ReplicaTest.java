@@ -11,7 +11,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -21,8 +21,8 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
@@ -100,7 +100,7 @@ class ReplicaTest {
 
   /// Returns the version vector entry that `replica` has for the first replica.
   private ActorVersions versionsOfFirst(Replica replica) {
-    return replica.books().getOrDefault(one.actor(), ActorVersions.EMPTY);
+    return replica.versionVector().getOrDefault(one.actor(), ActorVersions.EMPTY);
   }
 
   @Test
@@ -131,7 +131,7 @@ class ReplicaTest {
             commit -> {
               assertThat(commit.version()).isEqualTo(new DbVersion(1));
               assertThat(commit.lastSeq()).isEqualTo(new Seq(1));
-              assertThat(commit.book()).isEqualTo(versionsOfFirst(one));
+              assertThat(commit.actorVersions()).isEqualTo(versionsOfFirst(one));
             });
   }
 
@@ -220,7 +220,7 @@ class ReplicaTest {
                               () -> session.execute("INSERT OR ROLLBACK INTO t VALUES (1, 'y', 0)"))
                           .isInstanceOf(SqliteException.class);
                       assertThatThrownBy(() -> session.execute("UPDATE t SET a = 'astray'"))
-                          .isInstanceOf(TransactionLost.class);
+                          .isInstanceOf(TransactionRolledBackException.class);
                       return update.step();
                     }))
         .isInstanceOf(SqliteException.class)
@@ -248,12 +248,12 @@ class ReplicaTest {
                 "SELECT (SELECT count(*) FROM t), (SELECT count(*) FROM t__vg_clock), "
                     + "(SELECT count(*) FROM __vg_log), (SELECT count(*) FROM __vg_book)"))
         .isEqualTo("0,0,0,0");
-    assertThat(two.books()).isEmpty();
+    assertThat(two.versionVector()).isEmpty();
 
     two.core().transactions().beforeCommit(() -> {});
     two.apply(all(one));
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,x,2");
-    assertThat(two.books()).isEqualTo(one.books());
+    assertThat(two.versionVector()).isEqualTo(one.versionVector());
   }
 
   @Test
@@ -309,7 +309,7 @@ class ReplicaTest {
                       try {
                         return session.execute(sql);
                       } finally {
-                        assertThat(session.refusal()).as(sql).isNotNull();
+                        assertThat(session.denialReason()).as(sql).isNotNull();
                       }
                     }))
         .isInstanceOf(SqliteException.class)
@@ -342,12 +342,12 @@ class ReplicaTest {
             () ->
                 one.transact(
                     session -> {
-                      session.keepSchema("only for some");
+                      session.forbidSchemaChanges("only for some");
                       session.execute("INSERT INTO mine VALUES (1, 2)");
                       try {
                         return session.execute(sql);
                       } finally {
-                        assertThat(session.refusal()).as(sql).isEqualTo("only for some");
+                        assertThat(session.denialReason()).as(sql).isEqualTo("only for some");
                       }
                     }))
         .isInstanceOf(SqliteException.class)
@@ -370,7 +370,7 @@ class ReplicaTest {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     write(one, "UPDATE t SET b = 3");
     try (Replica again = Replica.open(ReplicaConfig.image(one.image()), clock)) {
-      assertThat(again.books()).isEqualTo(one.books());
+      assertThat(again.versionVector()).isEqualTo(one.versionVector());
       Commit next = again.transact(session -> session.execute("DELETE FROM t")).commit();
       assertThat(next).isNotNull().extracting(Commit::version).isEqualTo(new DbVersion(3));
     }
@@ -388,7 +388,7 @@ class ReplicaTest {
       restored.apply(all(two));
       restored.apply(all(one));
       try (Replica again = Replica.open(ReplicaConfig.image(restored.image()), clock)) {
-        assertThat(again.books()).isEqualTo(restored.books());
+        assertThat(again.versionVector()).isEqualTo(restored.versionVector());
         assertThat(versionsOfFirst(again).head()).isEqualTo(new DbVersion(3));
       }
     }
@@ -409,7 +409,7 @@ class ReplicaTest {
     assertThat(versionsOfFirst(two).partials()).hasSize(1);
     two.apply(List.of(chunks.getFirst()));
     assertThat(rows(two, "SELECT count(*), sum(b) FROM t")).isEqualTo("10000,50005000");
-    assertThat(two.books()).isEqualTo(one.books());
+    assertThat(two.versionVector()).isEqualTo(one.versionVector());
     assertThat(two.digest()).isEqualTo(one.digest());
     assertThat(rows(two, "SELECT count(*) FROM __vg_buffer")).isEqualTo("0");
   }
@@ -433,7 +433,7 @@ class ReplicaTest {
     assertThat(three.digest()).isEqualTo(one.digest());
   }
 
-  private Partial partial(Replica replica) {
+  private PartialVersion partial(Replica replica) {
     return versionsOfFirst(replica).partials().firstEntry().getValue();
   }
 
@@ -448,7 +448,7 @@ class ReplicaTest {
         .contains(new Changeset.Cleared(one.actor(), VersionRange.of(1, 2)));
     two.apply(changesets);
     assertThat(two.digest()).isEqualTo(one.digest());
-    assertThat(two.books()).isEqualTo(one.books());
+    assertThat(two.versionVector()).isEqualTo(one.versionVector());
   }
 
   @Test
@@ -477,7 +477,7 @@ class ReplicaTest {
     assertThat(rows(two, "SELECT * FROM t"))
         .as("rows of known tables are visible")
         .isEqualTo("1,x,1 2,y,2");
-    assertThat(two.books()).isEqualTo(one.books());
+    assertThat(two.versionVector()).isEqualTo(one.versionVector());
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
     assertThat(read(two, new Need.Whole(one.actor(), VersionRange.of(1, 2)))).isEqualTo(all(one));
 
@@ -519,7 +519,7 @@ class ReplicaTest {
               assertThat(parked.reason()).as("not a broken constraint").contains("malformed JSON");
             });
     assertThat(rows(strict, "SELECT id FROM t")).isEqualTo("1 4");
-    assertThat(strict.books()).as("it is not fetched again").isEqualTo(one.books());
+    assertThat(strict.versionVector()).as("it is not fetched again").isEqualTo(one.versionVector());
     assertThat(read(strict, new Need.Whole(one.actor(), VersionRange.of(1, 3))))
         .as("it is relayed")
         .isEqualTo(all(one));
@@ -569,7 +569,7 @@ class ReplicaTest {
   void unreplicableSchemaIsRejected(String sql) {
     assertThatThrownBy(
             () -> one.applySchema(List.of("CREATE TABLE fine(id TEXT PRIMARY KEY NOT NULL)", sql)))
-        .isInstanceOf(SchemaRefused.class);
+        .isInstanceOf(SchemaException.class);
     assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name LIKE 'fine%'"))
         .isEqualTo("0");
     assertThat(write(one, "INSERT INTO t VALUES (1, 'x', 2)").commit()).isNotNull();
@@ -596,7 +596,7 @@ class ReplicaTest {
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "INSERT INTO t VALUES (2, 'x', 1)");
     var member =
-        new RememberedMember(
+        new PersistedMember(
             new MemberUpdate(
                 new Identity(
                     new ActorId(1, 2),
@@ -616,18 +616,18 @@ class ReplicaTest {
       replica.apply(all(one).reversed());
       replica.apply(List.of(part));
       write(replica, "UPDATE t SET a = 'mine'");
-      replica.remember(List.of(member));
+      replica.saveMembers(List.of(member));
       assertThat(replica.clusterId()).isZero();
       replica.setClusterId(40_000);
       digest = replica.digest();
-      versionVector.putAll(replica.books());
+      versionVector.putAll(replica.versionVector());
     }
     try (Replica replica = Replica.open(ReplicaConfig.file(file, null), clock)) {
       assertThat(replica.actor()).isEqualTo(new ActorId(0, 9));
       assertThat(replica.clusterId()).isEqualTo(40_000);
       assertThat(replica.digest()).isEqualTo(digest);
-      assertThat(replica.books()).isEqualTo(versionVector);
-      assertThat(replica.remembered()).containsExactly(member);
+      assertThat(replica.versionVector()).isEqualTo(versionVector);
+      assertThat(replica.loadMembers()).containsExactly(member);
       try (Replica copy = Replica.open(ReplicaConfig.image(replica.image()), clock)) {
         assertThat(copy.digest()).isEqualTo(digest);
       }

@@ -11,8 +11,8 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
-import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
@@ -80,10 +80,10 @@ class SchemaChangeTest {
     }
   }
 
-  private static SchemaRefused rejection(Replica replica, Permission permission, String... schema) {
+  private static SchemaException rejection(Replica replica, Permission permission, String... schema) {
     return Objects.requireNonNull(
         catchThrowableOfType(
-            SchemaRefused.class,
+            SchemaException.class,
             () -> replica.applySchema(SchemaText.all("test", List.of(schema)), permission)));
   }
 
@@ -101,7 +101,7 @@ class SchemaChangeTest {
 
   private static void sendAll(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
-    for (ActorId actor : from.books().keySet()) {
+    for (ActorId actor : from.versionVector().keySet()) {
       from.read(new Need.Whole(actor, VersionRange.of(1, 1_000)), changesets::add);
     }
     assertThat(to.apply(changesets).parked()).isEmpty();
@@ -205,7 +205,7 @@ class SchemaChangeTest {
   void destructiveChangeIsListedAndNotApplied() {
     one.applySchema(List.of("CREATE TABLE gone(id TEXT PRIMARY KEY NOT NULL)"));
     write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', NULL)");
-    SchemaRefused rejection =
+    SchemaException rejection =
         rejection(
             one,
             Permission.ADDITIVE,
@@ -297,7 +297,7 @@ class SchemaChangeTest {
     assertThat(rows(one, "SELECT * FROM seen")).isEqualTo("1");
     assertThat(rows(one, "SELECT name FROM pragma_index_list('t')")).isEqualTo("t_a");
 
-    SchemaRefused rejection =
+    SchemaException rejection =
         rejection(
             one,
             Permission.DESTRUCTIVE,
@@ -338,7 +338,7 @@ class SchemaChangeTest {
         "CREATE TRIGGER mine AFTER INSERT ON t BEGIN " + "INSERT INTO seen VALUES (NEW.a); END",
         "CREATE TRIGGER other AFTER DELETE ON seen BEGIN DELETE FROM t; END");
     String withoutA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b)";
-    SchemaRefused rejection = rejection(one, Permission.DESTRUCTIVE, withoutA);
+    SchemaException rejection = rejection(one, Permission.DESTRUCTIVE, withoutA);
     assertThat(rejection.code()).isEqualTo(Code.TRIGGER_BREAKS);
     assertThat(rejection).hasMessageContaining("mine: no such column: NEW.a");
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,7,2");
@@ -450,15 +450,15 @@ class SchemaChangeTest {
     one.read(new Need.Whole(one.actor(), VersionRange.of(1, 20_000)), changesets::add);
     RemoteResult result = strict.apply(changesets);
     assertThat(result.parked()).hasSize(10_001);
-    assertThat(result.parked().getLast().held()).isFalse();
-    assertThat(Objects.requireNonNull(strict.books().get(one.actor())).gaps())
+    assertThat(result.parked().getLast().isStored()).isFalse();
+    assertThat(Objects.requireNonNull(strict.versionVector().get(one.actor())).gaps())
         .isEqualTo(RangeSet.of(10_001, 10_001));
     assertThat(rows(strict, "SELECT id FROM t")).as("others are merged").isEqualTo("-1");
 
     applyDestructively(strict, T);
     strict.apply(changesets);
     assertThat(strict.digest()).isEqualTo(one.digest());
-    assertThat(strict.books()).isEqualTo(one.books());
+    assertThat(strict.versionVector()).isEqualTo(one.versionVector());
   }
 
   /// SQLite allows at most 2,000 columns.
@@ -506,7 +506,7 @@ class SchemaChangeTest {
     if (keyCount > 1) {
       assertThat(rejection(one, Permission.ADDITIVE, longer))
           .hasMessageContaining("has " + (keyCount + 1) + " columns, but the limit is " + keyCount)
-          .extracting(SchemaRefused::code)
+          .extracting(SchemaException::code)
           .isEqualTo(Code.KEY_TOO_LONG);
     }
   }
@@ -622,9 +622,9 @@ class SchemaChangeTest {
           """)
   void everyRejectionHasCodeAndLocationAndChangesNothing(String sql, Code code) {
     write(one, "CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, a)");
-    SchemaRefused rejection = rejection(one, Permission.ADDITIVE, T + ";\n\n" + sql);
+    SchemaException rejection = rejection(one, Permission.ADDITIVE, T + ";\n\n" + sql);
     assertThat(rejection.code()).isEqualTo(code);
-    assertThat(rejection.place())
+    assertThat(rejection.location())
         .isNotNull()
         .satisfies(location -> assertThat(location.line()).isEqualTo(3));
     assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name IN ('x', 'i')"))
@@ -697,7 +697,7 @@ class SchemaChangeTest {
   void identicalDuplicateDefinitionNeedsIfNotExists() {
     one.applySchema(List.of(T, T.replace("TABLE t", "TABLE IF NOT EXISTS t")));
     assertThatThrownBy(() -> one.applySchema(List.of(T, T)))
-        .isInstanceOf(SchemaRefused.class)
+        .isInstanceOf(SchemaException.class)
         .hasMessageContaining("already exists");
   }
 }

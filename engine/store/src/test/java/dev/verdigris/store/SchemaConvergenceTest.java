@@ -8,11 +8,11 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.time.HybridClock;
 import java.util.ArrayList;
@@ -193,8 +193,8 @@ class SchemaConvergenceTest {
     List<SchemaText> texts = SchemaText.all("test", schema);
     try {
       replica.applySchema(texts, Permission.DESTRUCTIVE);
-    } catch (SchemaRefused rejection) {
-      assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.ROWS_DO_NOT_FIT);
+    } catch (SchemaException rejection) {
+      assertThat(rejection.code()).isEqualTo(SchemaException.Code.ROWS_DO_NOT_FIT);
       replica.transact(session -> session.execute("DELETE FROM u WHERE part <> 'p'"));
       replica.applySchema(texts, Permission.DESTRUCTIVE);
     }
@@ -308,12 +308,12 @@ class SchemaConvergenceTest {
   /// Sends a random subset of one actor's changesets from `from` to `to`, in random order and with
   /// duplicates.
   private static void exchange(Replica from, Replica to, Random random) {
-    List<ActorId> actors = List.copyOf(from.books().keySet());
+    List<ActorId> actors = List.copyOf(from.versionVector().keySet());
     if (actors.isEmpty()) {
       return;
     }
     ActorId actor = actors.get(random.nextInt(actors.size()));
-    long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
+    long head = from.versionVector().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
     from.read(
         new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
@@ -339,10 +339,10 @@ class SchemaConvergenceTest {
       syncAllMissing(random); // Rows with new keys are replicated as new versions.
     }
     for (Replica replica : replicas) {
-      assertThat(replica.books())
+      assertThat(replica.versionVector())
           .as("version vectors, seed %d", seed)
-          .isEqualTo(replicas.getFirst().books());
-      assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
+          .isEqualTo(replicas.getFirst().versionVector());
+      assertThat(replica.versionVector().values()).allMatch(ActorVersions::isComplete);
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
           .as("check, seed %d", seed)
           .isEmpty();
@@ -396,20 +396,20 @@ class SchemaConvergenceTest {
   }
 
   private static void syncMissing(Replica from, Replica to) {
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, sourceVersions) -> {
-              ActorVersions targetVersions = to.books().getOrDefault(actor, ActorVersions.EMPTY);
+              ActorVersions targetVersions = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
               sourceVersions
-                  .held()
-                  .minus(targetVersions.held())
+                  .completeVersions()
+                  .minus(targetVersions.completeVersions())
                   .ranges()
                   .forEach(
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, Partial> partial : targetVersions.partials().entrySet()) {
+              for (Map.Entry<DbVersion, PartialVersion> partial : targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
               var changesets = new ArrayList<Changeset>();

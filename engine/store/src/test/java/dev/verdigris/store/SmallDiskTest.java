@@ -54,9 +54,9 @@ class SmallDiskTest {
 
   @Test
   void nearlyFullDiskIsReportedWhileStillWritable() {
-    DiskSpace space = node.store.room();
-    assertThat(space.allBytes()).isEqualTo(disk.directory().toFile().getTotalSpace());
-    assertThat(node.store.health()).isInstanceOf(Health.Well.class);
+    DiskSpace space = node.store.diskSpace();
+    assertThat(space.totalBytes()).isEqualTo(disk.directory().toFile().getTotalSpace());
+    assertThat(node.store.health()).isInstanceOf(Health.Healthy.class);
     if (disk.isMounted()) { // Otherwise the free space depends on the test machine.
       assertThat(space.isNearlyFull()).isTrue();
     }
@@ -79,7 +79,7 @@ class SmallDiskTest {
       node.store.onWriter(
           replica -> replica.storage().checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1)));
     } catch (SqliteException failure) {
-      assertThat(failure.isOfDisk()).as(failure.message()).isTrue();
+      assertThat(failure.isDiskError()).as(failure.message()).isTrue();
     }
   }
 }

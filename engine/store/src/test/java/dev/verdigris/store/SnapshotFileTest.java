@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.ForeignDatabase;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
@@ -40,9 +40,9 @@ class SnapshotFileTest {
       node.applySchema(SCHEMA);
       peer.applySchema(SCHEMA);
       write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)");
-      Peers.tellWhatIsMissing(node, peer);
+      Peers.sendMissing(node, peer);
       write(peer, "UPDATE t SET a = 'peer' WHERE id < 3");
-      Peers.tellWhatIsMissing(peer, node);
+      Peers.sendMissing(peer, node);
       write(node, "DELETE FROM t WHERE id = 3");
       SnapshotFile.copy(database, snapshot, () -> false);
       write(node, "INSERT INTO t VALUES (4, 'later', 4)", "UPDATE t SET b = 'later'");
@@ -80,11 +80,11 @@ class SnapshotFileTest {
   @Test
   void nodesStartedFromOneSnapshotAreDistinctActorsAndConverge() throws Exception {
     assertThat(SnapshotFile.actor(snapshot)).isEqualTo(NODE);
-    SnapshotFile.leaveIdentity(snapshot, () -> false);
+    SnapshotFile.removeActorId(snapshot, () -> false);
     assertThat(SnapshotFile.actor(snapshot)).isNull();
     assertConsistent(snapshot);
     assertThatThrownBy(() -> Replica.open(ReplicaConfig.file(snapshot, null), clock))
-        .isInstanceOf(ForeignDatabase.class)
+        .isInstanceOf(IncompatibleDatabaseException.class)
         .hasMessageContaining("verdigris restore");
     Path second = directory.resolve("second.db");
     SnapshotFile.copy(snapshot, second, () -> false);
@@ -97,7 +97,7 @@ class SnapshotFileTest {
       write(two, "INSERT INTO t VALUES (6, 'two', 6)");
       for (Replica from : List.of(one, two, node)) {
         for (Replica to : List.of(one, two, node)) {
-          Peers.tellWhatIsMissing(from, to);
+          Peers.sendMissing(from, to);
         }
       }
       assertThat(rows(two)).isEqualTo("1peerlater 2peerlater 4laterlater 5one5 6two6");
@@ -108,25 +108,25 @@ class SnapshotFileTest {
 
   @Test
   void actorResumesInSnapshotWithItsLaterWrites() {
-    SnapshotFile.leaveIdentity(snapshot, () -> false);
+    SnapshotFile.removeActorId(snapshot, () -> false);
     assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
     assertConsistent(snapshot);
     try (Replica previous = open(database, NODE);
         Replica node = open(snapshot, OTHER)) {
       assertThat(node.actor()).isEqualTo(NODE);
       assertThat(node.digest()).isEqualTo(previous.digest());
-      assertThat(node.books()).isEqualTo(previous.books());
+      assertThat(node.versionVector()).isEqualTo(previous.versionVector());
       write(node, "INSERT INTO t VALUES (7, 7, 7)");
-      assertThat(node.books().getOrDefault(NODE, ActorVersions.EMPTY).head())
+      assertThat(node.versionVector().getOrDefault(NODE, ActorVersions.EMPTY).head())
           .isEqualTo(new DbVersion(4));
-      Peers.tellWhatIsMissing(node, previous);
+      Peers.sendMissing(node, previous);
       assertThat(rows(previous)).endsWith("777");
     }
   }
 
   @Test
   void actorUnknownToSnapshotCanResumeInIt() {
-    SnapshotFile.leaveIdentity(snapshot, () -> false);
+    SnapshotFile.removeActorId(snapshot, () -> false);
     assertThat(SnapshotFile.resume(snapshot, ANOTHER, OTHER, null, clock)).isTrue();
     assertThat(SnapshotFile.actor(snapshot)).isEqualTo(ANOTHER);
     assertConsistent(snapshot);
@@ -136,22 +136,22 @@ class SnapshotFileTest {
   void newClusterKeepsRowsButNoPreviousMetadata() {
     Path second = directory.resolve("second.db");
     SnapshotFile.copy(snapshot, second, () -> false);
-    assertThat(SnapshotFile.beginAnew(snapshot, () -> false)).isEqualTo(1);
-    assertThat(SnapshotFile.beginAnew(second, () -> false)).isEqualTo(1);
+    assertThat(SnapshotFile.resetForNewCluster(snapshot, () -> false)).isEqualTo(1);
+    assertThat(SnapshotFile.resetForNewCluster(second, () -> false)).isEqualTo(1);
     assertThat(SnapshotFile.actor(snapshot)).isNull();
     assertConsistent(snapshot);
     try (Replica first = open(snapshot, ANOTHER);
         Replica empty = Replica.open(ReplicaConfig.memory(PEER), clock)) {
       assertThat(rows(first)).isEqualTo("1peer1 2peer2");
       assertThat(first.clusterId()).isEqualTo(1);
-      assertThat(first.books()).hasSize(1).doesNotContainKeys(NODE, PEER, ANOTHER);
+      assertThat(first.versionVector()).hasSize(1).doesNotContainKeys(NODE, PEER, ANOTHER);
       try (Replica other = open(second, OTHER)) {
         assertThat(other.digest()).isEqualTo(first.digest());
-        assertThat(other.books()).isEqualTo(first.books());
+        assertThat(other.versionVector()).isEqualTo(first.versionVector());
       }
       write(first, "DELETE FROM t WHERE id = 1");
       empty.applySchema(SCHEMA);
-      Peers.tellWhatIsMissing(first, empty);
+      Peers.sendMissing(first, empty);
       assertThat(rows(empty)).isEqualTo("2peer2");
       assertThat(empty.digest()).isEqualTo(first.digest());
     }

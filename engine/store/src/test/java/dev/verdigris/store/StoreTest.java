@@ -15,7 +15,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.sqlite.SqliteException;
@@ -104,7 +104,7 @@ class StoreTest {
     assertThat(query(store, "SELECT count(*) FROM t")).isEqualTo("200");
     assertThat(committed)
         .isEqualTo(LongStream.rangeClosed(1, 200).mapToObj(DbVersion::new).toList());
-    assertThat(store.books().get(store.actor()))
+    assertThat(store.versionVector().get(store.actor()))
         .isNotNull()
         .matches(versions -> versions.head().equals(new DbVersion(200)));
   }
@@ -129,7 +129,7 @@ class StoreTest {
   void asyncTransactionReportsItsOutcome() throws Exception {
     Store store = open(1, JOBS_MAX);
     var outcomes = new LinkedBlockingQueue<Store.Outcome<Long, IOException>>();
-    store.begin(
+    store.transactAsync(
         Deadline.NONE,
         session -> session.execute("INSERT INTO t VALUES (1, 'x')"),
         true,
@@ -137,7 +137,7 @@ class StoreTest {
     assertThat(outcomes.take().get().commit())
         .isNotNull()
         .matches(commit -> commit.version().equals(new DbVersion(1)));
-    store.begin(
+    store.transactAsync(
         Deadline.NONE,
         session -> {
           session.execute("INSERT INTO t VALUES (2, 'x')");
@@ -160,16 +160,16 @@ class StoreTest {
                 "WITH RECURSIVE n(i)"
                     + " AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000000)"
                     + " SELECT max(i) FROM n");
-    Eventually.await().until(() -> Long.valueOf(7).equals(store.queryBriefly(quick)));
-    assertThat(store.queryBriefly(slow)).isNull();
-    Eventually.await().until(() -> Long.valueOf(7).equals(store.queryBriefly(quick)));
+    Eventually.await().until(() -> Long.valueOf(7).equals(store.tryQueryInline(quick)));
+    assertThat(store.tryQueryInline(slow)).isNull();
+    Eventually.await().until(() -> Long.valueOf(7).equals(store.tryQueryInline(quick)));
     // A single slow query does not disable the pool.
     Eventually.await()
         .until(
             () ->
-                store.queryBriefly(quick) != null
-                    && store.queryBriefly(slow) == null
-                    && store.queryBriefly(quick) != null);
+                store.tryQueryInline(quick) != null
+                    && store.tryQueryInline(slow) == null
+                    && store.tryQueryInline(quick) != null);
     assertThat(store.query(Deadline.NONE, slow)).isEqualTo(1_000_000);
   }
 
@@ -246,9 +246,9 @@ class StoreTest {
             NodeAddress.of(new byte[] {127, 0, 0, 1}, 4001),
             new Timestamp(7),
             new ClusterId(3));
-    store.remember(
+    store.saveMembers(
         List.of(
-            new RememberedMember(
+            new PersistedMember(
                 new MemberUpdate(identity, 1, Liveness.SUSPECT), Duration.ofMillis(4))));
 
     assertThat(
@@ -389,7 +389,7 @@ class StoreTest {
         });
     done.await();
     assertThat(to.digest()).isEqualTo(from.digest());
-    assertThat(to.books()).isEqualTo(from.books());
+    assertThat(to.versionVector()).isEqualTo(from.versionVector());
   }
 
   @Test
@@ -406,7 +406,7 @@ class StoreTest {
     Store store = open(1, JOBS_MAX);
     assertThat(pragma(store, "synchronous")).isEqualTo(1);
     var file = new ReplicaConfig.Location.File(directory.resolve("1.db"));
-    store.tune(
+    store.reconfigure(
         new StoreConfig(
             new ReplicaConfig(file, null, 8_000, ReplicaConfig.Durability.FULL),
             2,
@@ -421,7 +421,7 @@ class StoreTest {
   @Test
   void childTableStaysWritableAfterSchemaFilesDropItsParent() {
     Store store = open(1, JOBS_MAX);
-    store.govern(Deadline.NONE, Ddl.CLUSTER);
+    store.setDdlMode(Deadline.NONE, Ddl.CLUSTER);
     execute(store, "CREATE TABLE c(id INTEGER PRIMARY KEY, t INTEGER REFERENCES t)");
     store.applySchema(Deadline.NONE, List.of(), Permission.DESTRUCTIVE);
     assertThat(execute(store, "INSERT INTO c VALUES (1, 1)")).isEqualTo(1);
@@ -438,8 +438,8 @@ class StoreTest {
       execute(store, "INSERT INTO t VALUES (1, 'x')");
       execute(store, "DELETE FROM t");
       seconds.set(1_000);
-      store.forget(500);
-      store.tune(
+      store.allowTombstoneGc(500);
+      store.reconfigure(
           config.with(
               new ReaperConfig(
                   Duration.ofMillis(10),
@@ -455,7 +455,7 @@ class StoreTest {
     Store store = open(1, JOBS_MAX);
     execute(store, "INSERT INTO t VALUES (1, 'x'), (2, 'y')");
     execute(store, "DELETE FROM t");
-    store.tune(
+    store.reconfigure(
         StoreConfig.of(ReplicaConfig.memory(new ActorId(0, 1)))
             .with(
                 new ReaperConfig(
@@ -463,7 +463,7 @@ class StoreTest {
                     ReaperConfig.ROWS_PER_STEP,
                     Collections.emptySortedMap(),
                     Duration.ofSeconds(60))));
-    Eventually.await().until(() -> store.stats().reaper().held() == 2);
+    Eventually.await().until(() -> store.stats().reaper().remaining() == 2);
   }
 
   private static long pragma(Store store, String name) {

@@ -8,7 +8,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.SqliteException;
@@ -67,7 +67,7 @@ class UniqueConvergenceTest {
       }
       for (int round = 0; round < 8; round++) {
         replicas.forEach(to -> replicas.forEach(from -> syncMissing(from, to)));
-        replicas.forEach(replica -> replica.settleOrphans(Duration.ZERO));
+        replicas.forEach(replica -> replica.resolveOrphans(Duration.ZERO));
       }
       replicas.forEach(to -> replicas.forEach(from -> syncMissing(from, to)));
       replicas.forEach(replica -> check(replica, seed));
@@ -161,12 +161,12 @@ class UniqueConvergenceTest {
 
   /// Sends a random subset of one actor's changesets from `from` to `to`, in random order.
   private static void exchange(Replica from, Replica to, Random random) {
-    List<ActorId> actors = List.copyOf(from.books().keySet());
+    List<ActorId> actors = List.copyOf(from.versionVector().keySet());
     if (actors.isEmpty()) {
       return;
     }
     ActorId actor = actors.get(random.nextInt(actors.size()));
-    long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
+    long head = from.versionVector().getOrDefault(actor, ActorVersions.EMPTY).head().value();
     var changesets = new ArrayList<Changeset>();
     from.read(
         new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), changesets::add);
@@ -176,20 +176,20 @@ class UniqueConvergenceTest {
   }
 
   private static void syncMissing(Replica from, Replica to) {
-    from.books()
+    from.versionVector()
         .forEach(
             (actor, sourceVersions) -> {
-              ActorVersions targetVersions = to.books().getOrDefault(actor, ActorVersions.EMPTY);
+              ActorVersions targetVersions = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
               sourceVersions
-                  .held()
-                  .minus(targetVersions.held())
+                  .completeVersions()
+                  .minus(targetVersions.completeVersions())
                   .ranges()
                   .forEach(
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, Partial> partial : targetVersions.partials().entrySet()) {
+              for (Map.Entry<DbVersion, PartialVersion> partial : targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
               var changesets = new ArrayList<Changeset>();

@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import static dev.verdigris.store.Peers.tellWhatIsMissing;
+import static dev.verdigris.store.Peers.sendMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.time.HybridClock;
@@ -41,7 +41,7 @@ class UniqueTest {
         Replica.open(
             ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
             new HybridClock(() -> seconds++ * 1_000_000_000L));
-    replica.govern(Ddl.CLUSTER);
+    replica.setDdlMode(Ddl.CLUSTER);
     replicas.add(replica);
     return replica;
   }
@@ -62,8 +62,8 @@ class UniqueTest {
   }
 
   private void syncAll() {
-    tellWhatIsMissing(a, b);
-    tellWhatIsMissing(b, a);
+    sendMissing(a, b);
+    sendMissing(b, a);
   }
 
   private static String rows(Replica replica, String sql) {
@@ -264,7 +264,7 @@ class UniqueTest {
     run(a, "INSERT INTO t VALUES (1, 'x'), (2, 'x')");
     assertThatThrownBy(
             () -> a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE))
-        .isInstanceOf(SchemaRefused.class)
+        .isInstanceOf(SchemaException.class)
         .hasMessageContaining("keys [2] and [1]");
     run(a, "DELETE FROM t WHERE id = 2");
     a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE);
@@ -281,7 +281,7 @@ class UniqueTest {
     syncAll();
     Path backup = directory.resolve("backup.db");
     Files.write(backup, a.image());
-    SnapshotFile.beginAnew(backup, () -> false);
+    SnapshotFile.resetForNewCluster(backup, () -> false);
     try (Replica restored =
         Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(() -> 0))) {
       assertThat(rows(restored, "SELECT id, email FROM person ORDER BY id"))
@@ -314,7 +314,7 @@ class UniqueTest {
   @Test
   void nothingIsResolvedWithoutUniqueConstraints() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)");
-    assertThat(a.settleOrphans(Duration.ZERO)).isNull();
+    assertThat(a.resolveOrphans(Duration.ZERO)).isNull();
   }
 
   /// The node that wrote the losing row deletes it in an ordinary local transaction.
@@ -343,7 +343,7 @@ class UniqueTest {
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
     syncAll();
     Replica late = replica();
-    tellWhatIsMissing(a, late);
+    sendMissing(a, late);
     assertThat(rows(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");
     assertThat(late.digest()).isEqualTo(a.digest());
   }

@@ -65,9 +65,9 @@ class VacuumTest {
         .isInstanceOfSatisfying(
             Vacuum.Outcome.Done.class,
             done -> {
-              assertThat(done.isCut()).isTrue();
+              assertThat(done.isTruncated()).isTrue();
               assertThat(done.bytesBefore()).isEqualTo(before);
-              assertThat(done.bytesNow()).isLessThan(before * 2 / 3);
+              assertThat(done.bytesAfter()).isLessThan(before * 2 / 3);
             });
     assertThat(fileBytes()).isLessThan(before * 2 / 3);
     assertThat(node.store.freePages().bytes()).isZero();
@@ -97,7 +97,7 @@ class VacuumTest {
   @Test
   void vacuumIsAbandonedAtWritePauseLimit() throws IOException {
     long before = fileBytes();
-    assertThat(node.store.vacuum(Duration.ZERO).run()).isInstanceOf(Vacuum.Outcome.GivenUp.class);
+    assertThat(node.store.vacuum(Duration.ZERO).run()).isInstanceOf(Vacuum.Outcome.Abandoned.class);
     assertThat(fileBytes()).isEqualTo(before);
     assertThat(node.file.resolveSibling("state.db-vacuum")).doesNotExist();
     node.write(100, 10);
@@ -110,7 +110,7 @@ class VacuumTest {
     Vacuum vacuum = node.store.vacuum(LONG, () -> new DiskSpace(1, 2));
     assertThat(vacuum.run())
         .isInstanceOfSatisfying(
-            Vacuum.Outcome.NoRoom.class,
+            Vacuum.Outcome.InsufficientSpace.class,
             rejection -> assertThat(rejection.neededBytes()).isGreaterThan(before));
     assertThat(fileBytes()).isEqualTo(before);
   }
@@ -126,7 +126,7 @@ class VacuumTest {
             rows.step();
             assertThat(node.store.vacuum(LONG).run())
                 .isInstanceOfSatisfying(
-                    Vacuum.Outcome.Done.class, done -> assertThat(done.isCut()).isFalse());
+                    Vacuum.Outcome.Done.class, done -> assertThat(done.isTruncated()).isFalse());
             assertThat(rows.columnLong(0)).isEqualTo(ROWS / 2);
           }
           return true;

@@ -72,7 +72,7 @@ class WalTest {
     }
     assertThat(longest).isLessThan(2 * RESTART_BYTES);
     assertThat(store.stats().wal().restarts()).isPositive();
-    assertThat(store.stats().wal().restartsHindered()).isZero();
+    assertThat(store.stats().wal().blockedRestarts()).isZero();
   }
 
   @Test
@@ -119,7 +119,7 @@ class WalTest {
               e -> assertThat(e.reason()).isEqualTo(StoreException.Reason.SNAPSHOT_TOO_OLD));
     }
     Eventually.await().untilAsserted(() -> assertThat(fileBytes()).isZero());
-    assertThat(store.stats().wal().readersEnded()).isOne();
+    assertThat(store.stats().wal().readersInterrupted()).isOne();
     write();
     long length =
         store.query(

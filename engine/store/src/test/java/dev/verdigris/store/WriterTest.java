@@ -64,7 +64,7 @@ class WriterTest {
   void transactionCompletesBeforeListenerIsNotified() {
     try (Store store = open()) {
       store.applySchema(Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)"));
-      store.begin(Deadline.NONE, WriterTest::write, false, _ -> events.add("completed"));
+      store.transactAsync(Deadline.NONE, WriterTest::write, false, _ -> events.add("completed"));
       Eventually.await().until(() -> events.size() == 2);
       assertThat(events).containsExactly("completed", "notified 1");
     }
@@ -74,10 +74,10 @@ class WriterTest {
   void notificationsArriveInVersionOrderFromAnyThread() {
     try (Store store = open()) {
       store.applySchema(Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)"));
-      store.transactPromptly(Deadline.NONE, WriterTest::write);
+      store.transactDeferringNotify(Deadline.NONE, WriterTest::write);
       store.transact(Deadline.NONE, WriterTest::write);
-      store.transactPromptly(Deadline.NONE, WriterTest::write);
-      store.announce();
+      store.transactDeferringNotify(Deadline.NONE, WriterTest::write);
+      store.notifyCommits();
       // The writer thread may still be delivering.
       Eventually.await().until(() -> events.size() == 3);
       assertThat(events).containsExactly("notified 1", "notified 2", "notified 3");
@@ -92,7 +92,7 @@ class WriterTest {
       store.transactAlone(
           Deadline.NONE,
           _ -> {
-            store.begin(
+            store.transactAsync(
                 Deadline.NONE,
                 _ -> Thread.currentThread(),
                 true,
@@ -132,7 +132,7 @@ class WriterTest {
   private static List<Thread> threadsOfSmallTransaction(Store store, String query) {
     var threads = new ArrayList<Thread>();
     var done = new CompletableFuture<List<Thread>>();
-    store.begin(
+    store.transactAsync(
         Deadline.NONE,
         session -> {
           threads.add(Thread.currentThread());

@@ -11,14 +11,14 @@ import java.nio.file.NotDirectoryException;
 public final class FileProblem {
   private FileProblem() {}
 
-  /// Like [#inWords], but starts with the name of the affected file if the exception has one.
-  public static String named(IOException failure) {
+  /// Like [#describe], but starts with the name of the affected file if the exception has one.
+  public static String describeWithPath(IOException failure) {
     return failure instanceof FileSystemException fileFailure && fileFailure.getFile() != null
-        ? fileFailure.getFile() + " " + inWords(failure)
+        ? fileFailure.getFile() + " " + describe(failure)
         : String.valueOf(failure.getMessage());
   }
 
-  public static String inWords(IOException failure) {
+  public static String describe(IOException failure) {
     return switch (failure) {
       case NoSuchFileException _ -> "does not exist";
       case AccessDeniedException _ -> "is not accessible to this user (permission denied)";

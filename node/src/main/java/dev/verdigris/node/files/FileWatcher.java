@@ -33,7 +33,7 @@ public final class FileWatcher {
 
   /// Forces a change to be reported, for files that may have changed before this watcher was
   /// created.
-  public FileWatcher asIfNew() {
+  public FileWatcher markChanged() {
     lastReported = List.of();
     return this;
   }
@@ -42,7 +42,7 @@ public final class FileWatcher {
   ///
   /// @return whether the files differ from the last reported state and are unchanged since the
   ///     previous poll
-  public boolean haveCome() {
+  public boolean pollForChange() {
     List<Stamp> now = stamps();
     boolean changed = !now.equals(lastReported) && now.equals(lastPolled);
     if (changed) {

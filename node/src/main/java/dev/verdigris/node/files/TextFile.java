@@ -49,7 +49,7 @@ public final class TextFile {
       throw new TextFileException(
           file.toString(),
           0,
-          Files.isDirectory(file) ? "is a directory, not a file" : FileProblem.inWords(failure));
+          Files.isDirectory(file) ? "is a directory, not a file" : FileProblem.describe(failure));
     }
     if (bytes.length > BYTES_MAX) {
       throw new TextFileException(

@@ -97,14 +97,14 @@ public final class Inbox {
     } finally {
       lock.unlock();
     }
-    put(new Item.ForNode(new Input.Produced(chunk)));
+    put(new Item.ForNode(new Input.LocalChunkRead(chunk)));
   }
 
   /// Reports that a batch of remote changes was applied. Blocks like [#put]. Wakes the event loop
   /// only if versions are missing or parked, or if the loop is waiting for this result.
   public void putApplied(Input.Applied applied) throws InterruptedException {
     boolean isUrgent = applied.parked();
-    for (ActorVersions versions : applied.books().values()) {
+    for (ActorVersions versions : applied.versions().values()) {
       isUrgent |= !versions.isComplete();
     }
     add(isUrgent, new Item.ForNode(applied));
@@ -220,7 +220,7 @@ public final class Inbox {
       Item next = inputs.remove();
       if (next instanceof Item.ForNode(Input.Committed(_, var changes))) {
         changesWaiting -= changes.size();
-      } else if (next instanceof Item.ForNode(Input.Produced(var chunk))) {
+      } else if (next instanceof Item.ForNode(Input.LocalChunkRead(var chunk))) {
         producedBytes -= chunk.estimatedBytes();
         producedTaken.signal();
       }

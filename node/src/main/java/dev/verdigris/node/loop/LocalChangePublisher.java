@@ -53,7 +53,7 @@ public final class LocalChangePublisher {
   public void committed(Commit commit) {
     Changeset.Full changes = commit.changes();
     try {
-      inbox.putCommit(commit.book(), changes);
+      inbox.putCommit(commit.actorVersions(), changes);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The store is closing, so no broadcast is needed.
     }

@@ -1,8 +1,8 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.net.BiStream;
-import dev.verdigris.net.MalformedFrame;
+import dev.verdigris.net.MalformedFrameException;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.Unreachable;
@@ -41,7 +41,7 @@ public final class PeerLink implements TransportHandler {
 
   @Override
   public void datagram(InetSocketAddress from, long connection, byte[] payload)
-      throws MalformedFrame {
+      throws MalformedFrameException {
     if (receive(payload, Message.SwimPacket.class) instanceof Message.SwimPacket packet) {
       onPeerPacket(packet, connection);
       inbox.offer(new Input.Received(packet));
@@ -49,7 +49,7 @@ public final class PeerLink implements TransportHandler {
   }
 
   @Override
-  public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrame {
+  public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException {
     Message push = receive(frame, Message.Push.class);
     if (push != null) {
       inbox.offer(new Input.Received(push));
@@ -60,13 +60,13 @@ public final class PeerLink implements TransportHandler {
   ///
   /// @return null if the message type belongs to a newer protocol version
   private static @Nullable Message receive(byte[] frame, Class<? extends Message> expected)
-      throws MalformedFrame {
+      throws MalformedFrameException {
     try {
       return switch (MessageCodec.decode(
           FrameCompressor.decompress(frame, WireFormat.PUSH_BYTES_MAX))) {
         case Decoded.Known<Message>(var message, _) -> {
           if (!expected.isInstance(message)) {
-            throw new MalformedFrame("message received on the wrong transport channel");
+            throw new MalformedFrameException("message received on the wrong transport channel");
           }
           yield message;
         }
@@ -75,8 +75,8 @@ public final class PeerLink implements TransportHandler {
           yield null;
         }
       };
-    } catch (MalformedMessage malformed) {
-      throw new MalformedFrame(String.valueOf(malformed.getMessage()));
+    } catch (MalformedMessageException malformed) {
+      throw new MalformedFrameException(String.valueOf(malformed.getMessage()));
     }
   }
 
@@ -90,7 +90,7 @@ public final class PeerLink implements TransportHandler {
     }
     InetSocketAddress address = Addresses.socket(packet.sender().address());
     if (restartDetector.hasRestarted(packet.sender(), connection)) {
-      currentTransport.renew(address);
+      currentTransport.reconnect(address);
     } else {
       currentTransport.retryNow(address);
     }
@@ -98,7 +98,7 @@ public final class PeerLink implements TransportHandler {
 
   @Override
   public void biStream(InetSocketAddress from, BiStream stream)
-      throws MalformedFrame, IOException, InterruptedException {
+      throws MalformedFrameException, IOException, InterruptedException {
     SyncSessions currentSessions = sessions;
     if (currentSessions != null) {
       currentSessions.accept(stream);
@@ -107,7 +107,7 @@ public final class PeerLink implements TransportHandler {
 
   @Override
   public void reachable(InetSocketAddress address) {
-    inbox.offer(new Input.Reached(Addresses.of(address)));
+    inbox.offer(new Input.Connected(Addresses.of(address)));
   }
 
   @Override
@@ -118,7 +118,7 @@ public final class PeerLink implements TransportHandler {
         address,
         failure.reason(),
         failure.detail());
-    inbox.offer(new Input.NotReached(Addresses.of(address), describe(failure)));
+    inbox.offer(new Input.ConnectionFailed(Addresses.of(address), describe(failure)));
   }
 
   private static String describe(Unreachable failure) {

@@ -36,13 +36,13 @@ final class PeerRestartDetector {
   synchronized boolean hasRestarted(Identity sender, long connection) {
     Generation previous = generations.get(sender.address());
     if (previous != null
-        && (previous.timestamp.isAfter(sender.birth())
-            || sender.birth().equals(previous.timestamp) && connection == previous.connection)) {
+        && (previous.timestamp.isAfter(sender.generation())
+            || sender.generation().equals(previous.timestamp) && connection == previous.connection)) {
       return false;
     }
-    generations.put(sender.address(), new Generation(sender.birth(), connection));
+    generations.put(sender.address(), new Generation(sender.generation(), connection));
     return previous != null
-        && sender.birth().isAfter(previous.timestamp)
+        && sender.generation().isAfter(previous.timestamp)
         && connection != previous.connection;
   }
 }

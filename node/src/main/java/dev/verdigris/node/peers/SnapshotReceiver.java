@@ -1,15 +1,15 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.node.settings.StorageSettings;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.FrameCompressor;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.PeerSnapshot;
 import dev.verdigris.store.Replica;
@@ -93,7 +93,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     if (new RetiredDatabases(database).hasPendingReplay()) {
       return Optional.of("writes made while this node was offline have not been replayed yet");
     }
-    return PeerSnapshot.hasLocal(database)
+    return PeerSnapshot.hasLocalObjects(database)
         ? Optional.of("the database has local-only tables, views or triggers")
         : Optional.empty();
   }
@@ -110,7 +110,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
 
     /// @param compressed the next part as received; may be empty
-    void add(byte[] compressed) throws IOException, MalformedMessage {
+    void add(byte[] compressed) throws IOException, MalformedMessageException {
       byte[] part =
           compressed.length == 0
               ? compressed
@@ -128,7 +128,7 @@ public final class SnapshotReceiver implements AutoCloseable {
           stagingArea =
               SnapshotStagingArea.createFor(
                   settings.database(), SnapshotStagingArea.Direction.FROM_PEER);
-        } catch (BackupRefused conflict) {
+        } catch (BackupRejectedException conflict) {
           throw new IOException(conflict.getMessage(), conflict);
         } finally {
           if (stagingArea == null) {
@@ -193,7 +193,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     try (Replica replica = PeerSnapshot.receive(snapshot, Stores.newActor(), clock, stop)) {
       schema.applyTo(replica);
       return Optional.empty();
-    } catch (SqliteException | IllegalStateException | SchemaRefused problem) {
+    } catch (SqliteException | IllegalStateException | SchemaException problem) {
       return Optional.of(String.valueOf(problem.getMessage()));
     }
   }
@@ -210,18 +210,18 @@ public final class SnapshotReceiver implements AutoCloseable {
     ready = null;
     Path database = settings.database();
     try (staged;
-        DatabaseLock lock = DatabaseLock.takeToReplace(database)) {
-      if (PeerSnapshot.hasLocal(database)) {
+        DatabaseLock lock = DatabaseLock.acquireForReplacement(database)) {
+      if (PeerSnapshot.hasLocalObjects(database)) {
         throw new IOException(
             "a local-only table, view or trigger was created during the download");
       }
       try (Replica replica = Replica.open(ReplicaConfig.file(staged.file(), null), clock)) {
-        PeerSnapshot.takeOver(replica, database);
+        PeerSnapshot.copyMissingState(replica, database);
       }
       staged.replaceDatabase();
       lock.databaseReplaced(settings.liveQueryDirectory());
       return true;
-    } catch (IOException | SqliteException | IllegalStateException | BackupRefused problem) {
+    } catch (IOException | SqliteException | IllegalStateException | BackupRejectedException problem) {
       LOG.log(
           Level.WARNING,
           "cannot install the snapshot; continuing with the existing database reason={0}",

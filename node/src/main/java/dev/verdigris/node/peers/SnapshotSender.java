@@ -1,7 +1,7 @@
 package dev.verdigris.node.peers;
 
 import dev.verdigris.net.BiStream;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.SyncMessage;
@@ -61,7 +61,7 @@ public final class SnapshotSender implements AutoCloseable {
 
   static boolean hasSpaceFor(long bytes, Path database) {
     DiskSpace space = DiskSpace.of(database.toFile());
-    return !new DiskSpace(space.freeBytes() - bytes, space.allBytes()).isNearlyFull();
+    return !new DiskSpace(space.freeBytes() - bytes, space.totalBytes()).isNearlyFull();
   }
 
   /// Sends a snapshot, or a message that none is available. Runs on a virtual thread.
@@ -74,7 +74,7 @@ public final class SnapshotSender implements AutoCloseable {
           SnapshotStagingArea.createFor(database, SnapshotStagingArea.Direction.TO_PEER)) {
         sent = sendSnapshot(stagingArea.file(), stream);
         LOG.log(Level.INFO, "sent a database snapshot to a peer bytes={0}", Long.toString(sent));
-      } catch (BackupRefused | SqliteException | IllegalStateException problem) {
+      } catch (BackupRejectedException | SqliteException | IllegalStateException problem) {
         LOG.log(
             Level.WARNING,
             "cannot create a snapshot; the peer will sync incrementally instead reason={0}",
@@ -91,7 +91,7 @@ public final class SnapshotSender implements AutoCloseable {
     SnapshotWork.run(
         stop -> {
           var pacer = new Pacer();
-          PeerSnapshot.make(
+          PeerSnapshot.create(
               database,
               snapshot,
               () -> {

@@ -2,10 +2,10 @@ package dev.verdigris.node.peers;
 
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.BiStream;
-import dev.verdigris.net.MalformedFrame;
+import dev.verdigris.net.MalformedFrameException;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.transport.Addresses;
@@ -100,13 +100,13 @@ public final class SyncSessions implements AutoCloseable {
   }
 
   /// Runs the server side of a session that a peer has opened.
-  void accept(BiStream stream) throws MalformedFrame, IOException, InterruptedException {
+  void accept(BiStream stream) throws MalformedFrameException, IOException, InterruptedException {
     byte[] frame = stream.read(FIRST_FRAME_TIMEOUT);
     if (frame == null) {
       return;
     }
     if (!(decode(frame) instanceof SyncMessage.Start start)) {
-      throw new MalformedFrame("the first message of a sync session is not Start");
+      throw new MalformedFrameException("the first message of a sync session is not Start");
     }
     var session = new Session(new SyncId(SyncId.Role.SERVER, accepted.incrementAndGet()), null);
     sessions.put(session.id, session);
@@ -155,7 +155,7 @@ public final class SyncSessions implements AutoCloseable {
     if (end == SyncEnd.TIMED_OUT && session.peerAddress != null) {
       // A network path may deliver requests but not responses, for example if it drops all large
       // packets.
-      transport.renew(session.peerAddress);
+      transport.reconnect(session.peerAddress);
     }
     switch (end) {
       case DONE, REJECTED -> enqueue(id, new Job.Finish());
@@ -170,15 +170,15 @@ public final class SyncSessions implements AutoCloseable {
     }
   }
 
-  private static @Nullable SyncMessage decode(byte[] frame) throws MalformedFrame {
+  private static @Nullable SyncMessage decode(byte[] frame) throws MalformedFrameException {
     try {
       return switch (SyncCodec.decode(
           FrameCompressor.decompress(frame, WireFormat.SYNC_BYTES_MAX))) {
         case Decoded.Known<SyncMessage>(var message, _) -> message;
         case Decoded.Unknown<SyncMessage> _ -> null;
       };
-    } catch (MalformedMessage malformed) {
-      throw new MalformedFrame(String.valueOf(malformed.getMessage()));
+    } catch (MalformedMessageException malformed) {
+      throw new MalformedFrameException(String.valueOf(malformed.getMessage()));
     }
   }
 
@@ -202,7 +202,7 @@ public final class SyncSessions implements AutoCloseable {
     private final @Nullable InetSocketAddress peerAddress;
 
     private final ArrayBlockingQueue<Job> jobs = new ArrayBlockingQueue<>(JOBS_MAX);
-    private final Semaphore credit = new Semaphore(Effect.GrantSync.BYTES_AT_START);
+    private final Semaphore credit = new Semaphore(Effect.GrantSyncCredit.INITIAL_CREDIT_BYTES);
 
     /// Set once the state machine has closed the session or has been notified of its end.
     private final AtomicBoolean detached = new AtomicBoolean();
@@ -260,7 +260,7 @@ public final class SyncSessions implements AutoCloseable {
         while (frame != null) {
           SyncMessage message = decode(frame);
           if (message instanceof SyncMessage.Changes changes) {
-            credit.acquire(Effect.GrantSync.costOf(changes));
+            credit.acquire(Effect.GrantSyncCredit.costOf(changes));
           }
           if (snapshotBytes > 0) {
             message = readSnapshot(open, message);
@@ -271,7 +271,7 @@ public final class SyncSessions implements AutoCloseable {
           frame = open.read(READ_TIMEOUT);
         }
         return SyncEnd.DONE;
-      } catch (MalformedFrame malformed) {
+      } catch (MalformedFrameException malformed) {
         open.reject(malformed);
         return SyncEnd.MALFORMED;
       } catch (IOException _) {
@@ -284,7 +284,7 @@ public final class SyncSessions implements AutoCloseable {
     /// @return the message for the state machine, or null if the node will restart from the
     ///     snapshot
     private @Nullable SyncMessage readSnapshot(BiStream open, @Nullable SyncMessage first)
-        throws MalformedFrame, IOException, InterruptedException {
+        throws MalformedFrameException, IOException, InterruptedException {
       SyncMessage message = first;
       try (SnapshotReceiver.Download download = snapshotReceiver.new Download(snapshotBytes)) {
         while (message instanceof SyncMessage.SnapshotPart(var bytes)) {
@@ -294,11 +294,11 @@ public final class SyncSessions implements AutoCloseable {
         }
         snapshotBytes = 0;
         if (!(message instanceof SyncMessage.SnapshotDone(var totalBytes))) {
-          throw new MalformedFrame("the snapshot ended without a SnapshotDone message");
+          throw new MalformedFrameException("the snapshot ended without a SnapshotDone message");
         }
         return download.finish(totalBytes) ? null : new SyncMessage.SnapshotDone(0);
-      } catch (MalformedMessage malformed) {
-        throw new MalformedFrame(String.valueOf(malformed.getMessage()));
+      } catch (MalformedMessageException malformed) {
+        throw new MalformedFrameException(String.valueOf(malformed.getMessage()));
       } catch (IOException failure) {
         LOG.log(
             System.Logger.Level.WARNING,
@@ -351,7 +351,7 @@ public final class SyncSessions implements AutoCloseable {
     }
 
     private void serve(BiStream open, List<Need> needs) throws IOException, InterruptedException {
-      try (FrameCompressor compressor = open.takesPacked() ? new FrameCompressor() : null) {
+      try (FrameCompressor compressor = open.acceptsCompression() ? new FrameCompressor() : null) {
         store.read(needs, new ChangesetWriter(open, compressor, chunkSize));
       }
       open.write(SyncCodec.encode(new SyncMessage.RequestDone()), WRITE_TIMEOUT);

@@ -16,7 +16,7 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
   /// Executes an effect, and ends the actor if the effect announces an event that requires it.
   void execute(Driver driver, Effect effect, long initialHead) {
     driver.accept(effect);
-    if (effect instanceof Effect.Announce(var event)) {
+    if (effect instanceof Effect.EmitEvent(var event)) {
       onEvent(event, initialHead);
     }
   }
@@ -28,7 +28,7 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
     if (event instanceof Event.HistoryLost) {
       endActor(initialHead);
       termination.requestActorEnd();
-    } else if (event instanceof Event.LeftBehind(_, _, var gcWatermark)) {
+    } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
       try {
         lock.markStale(gcWatermark);
         termination.requestActorEnd();

@@ -36,7 +36,7 @@ import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.statemachine.ProtocolStats;
-import dev.verdigris.statemachine.Unreached;
+import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
@@ -197,9 +197,9 @@ final class ActorRuntime implements NodeContext {
     return new NodeStateMachine(
         protocolConfig(settings),
         self,
-        store.books(),
-        store.remembered(),
-        store.standing(),
+        store.versionVector(),
+        store.loadMembers(),
+        store.loadGcState(),
         clock,
         random);
   }
@@ -214,8 +214,8 @@ final class ActorRuntime implements NodeContext {
   private static StabilityConfig stability(ReaperConfig tombstoneGc) {
     Duration slack = StabilityConfig.DEFAULT.slack();
     return Stream.concat(
-            Stream.ofNullable(tombstoneGc.others()),
-            tombstoneGc.tables().values().stream().map(ReaperConfig.Retention::least))
+            Stream.ofNullable(tombstoneGc.defaultRetention()),
+            tombstoneGc.tables().values().stream().map(ReaperConfig.Retention::minAge))
         .max(Comparator.naturalOrder())
         .map(
             longest ->
@@ -291,8 +291,8 @@ final class ActorRuntime implements NodeContext {
   }
 
   @Override
-  public List<Unreached> unreachablePeers() throws InterruptedException {
-    return inspectNow(NodeStateMachine::unreached);
+  public List<UnreachableTarget> unreachablePeers() throws InterruptedException {
+    return inspectNow(NodeStateMachine::unreachableTargets);
   }
 
   @Override
@@ -312,7 +312,7 @@ final class ActorRuntime implements NodeContext {
                         new PeerBehind(
                             peer.actor(),
                             peer.address(),
-                            machine.behind(peer.actor(), now).orElse(null)))
+                            machine.peerLag(peer.actor(), now).orElse(null)))
                 .toList());
   }
 
@@ -349,18 +349,18 @@ final class ActorRuntime implements NodeContext {
   @Override
   public void moveToCluster(int clusterId) throws InterruptedException {
     store().setClusterId(clusterId);
-    submit(new Input.MoveTo(new ClusterId(clusterId, memberId)));
+    submit(new Input.ChangeCluster(new ClusterId(clusterId, memberId)));
   }
 
   @Override
   public void reloadVersionVectors() {
     // The callback runs between two transactions, so later writes also reach the event loop later.
     store()
-        .storedBooks(
+        .storedVersionVector(
             stored -> {
               stored.remove(actor());
               try {
-                submit(new Input.BooksRead(stored));
+                submit(new Input.VersionsReloaded(stored));
               } catch (InterruptedException _) {
                 Thread.currentThread().interrupt(); // the node is stopping
               }
@@ -373,16 +373,16 @@ final class ActorRuntime implements NodeContext {
     GossipSettings gossip = next.gossip();
     try {
       switch (group) {
-        case STORAGE -> store().tune(Stores.config(next.storage(), next.tombstoneGc()));
-        case SCHEMA -> schema().use(next.schema());
+        case STORAGE -> store().reconfigure(Stores.config(next.storage(), next.tombstoneGc()));
+        case SCHEMA -> schema().reconfigure(next.schema());
         case PROTOCOL -> tuneProtocols(protocolConfig(next));
-        case COMPRESSION -> transport.takePacked(Transports.acceptsCompression(gossip));
-        case TRANSPORT -> transport.tune(Transports.config(gossip));
+        case COMPRESSION -> transport.setCompression(Transports.acceptsCompression(gossip));
+        case TRANSPORT -> transport.reconfigure(Transports.config(gossip));
         case CERTIFICATES -> certificates.reconfigure(gossip.tls());
         case BOOTSTRAP -> bootstrap.setPeers(gossip.bootstrap());
         case MEMBER_ID -> {
           memberId = gossip.memberId();
-          submit(new Input.MoveTo(new ClusterId(store().clusterId(), gossip.memberId())));
+          submit(new Input.ChangeCluster(new ClusterId(store().clusterId(), gossip.memberId())));
         }
       }
     } catch (InterruptedException _) {
@@ -393,7 +393,7 @@ final class ActorRuntime implements NodeContext {
   private void tuneProtocols(ProtocolConfig config) throws InterruptedException {
     loop.inspect(
         machine -> {
-          machine.tune(config);
+          machine.reconfigure(config);
           return true;
         });
   }

@@ -58,10 +58,10 @@ record ActorStorage(
     opened.set(store);
     if (lock.gcWatermark() > 0) {
       // A stale node joins again, and must not accept changes from other stale nodes.
-      store.keep(TombstoneGcState.joining(lock.gcWatermark(), Instant.now().getEpochSecond()));
+      store.saveGcState(TombstoneGcState.joining(lock.gcWatermark(), Instant.now().getEpochSecond()));
     }
     long initialHead =
-        store.books().getOrDefault(store.actor(), ActorVersions.EMPTY).head().value();
+        store.versionVector().getOrDefault(store.actor(), ActorVersions.EMPTY).head().value();
     publisher.start();
     resources.add("local change publisher", publisher::close);
     var schema = new SchemaReconciler(store, settings.schema());
@@ -81,7 +81,7 @@ record ActorStorage(
     var retired = new RetiredDatabases(settings.database());
     if (lock.gcWatermark() > 0) {
       retired.retireCurrent();
-      LiveQueries.forget(settings.liveQueryDirectory());
+      LiveQueries.deleteResults(settings.liveQueryDirectory());
     } else if (lock.actorEnded()) {
       Stores.assignNewActor(settings.database(), lock.lastVersionOfEndedActor());
     }

@@ -77,7 +77,7 @@ final class ChangeApplier {
     for (ParkedVersion parked : result.parked()) {
       LOG.log(
           Level.WARNING,
-          parked.held()
+          parked.isStored()
               ? "version parked until the schema changes actor={0} version={1} reason={2}"
               : "version rejected because too many are parked actor={0} version={1} reason={2}",
           parked.actor(),
@@ -85,7 +85,7 @@ final class ChangeApplier {
           parked.reason());
     }
     try {
-      inbox.putApplied(new Input.Applied(result.books(), result.hasParked()));
+      inbox.putApplied(new Input.Applied(result.updatedVersions(), result.hasParked()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -13,7 +13,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
@@ -69,28 +69,28 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.Apply(var batch) -> applier.apply(batch);
       case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
       case Effect.SendSync(var id, var message) -> sessions.send(id, message);
-      case Effect.Serve(var id, var needs) -> sessions.serve(id, needs);
-      case Effect.GiveSnapshot(var id) -> sessions.sendSnapshot(id);
-      case Effect.TakeSnapshot(var id, var bytes) -> sessions.requestSnapshot(id, bytes);
-      case Effect.GrantSync(var id, var bytes) -> sessions.grant(id, bytes);
+      case Effect.ServeChanges(var id, var needs) -> sessions.serve(id, needs);
+      case Effect.SendSnapshot(var id) -> sessions.sendSnapshot(id);
+      case Effect.ReceiveSnapshot(var id, var bytes) -> sessions.requestSnapshot(id, bytes);
+      case Effect.GrantSyncCredit(var id, var bytes) -> sessions.grant(id, bytes);
       case Effect.CloseSync(var id, var end) -> sessions.close(id, end);
-      case Effect.ProduceAgain(var version) -> publisher.republishLastChunk(version);
+      case Effect.Rebroadcast(var version) -> publisher.republishLastChunk(version);
       case Effect.ResolveBootstrap _ ->
           Thread.ofVirtual().name("bootstrap").start(() -> submit(bootstrap.resolve()));
-      case Effect.Remember(var members) ->
+      case Effect.SaveMembers(var members) ->
           Thread.ofVirtual().name("save-members").start(() -> saveMembers(members));
-      case Effect.KeepStanding(var gcState) ->
+      case Effect.SaveGcState(var gcState) ->
           Thread.ofVirtual().name("save-gc-state").start(() -> saveGcState(gcState));
-      case Effect.Forget(var before) -> store.forget(before);
-      case Effect.BeginLives(var from) ->
+      case Effect.AllowTombstoneGc(var before) -> store.allowTombstoneGc(before);
+      case Effect.RaiseInitialCausalLength(var from) ->
           Thread.ofVirtual()
               .name("raise-causal-length")
               .start(() -> raiseInitialCausalLength(from));
-      case Effect.Joined _ ->
+      case Effect.JoinCompleted _ ->
           Thread.ofPlatform()
               .name("replay-writes")
               .start(() -> retiredDatabases.replayWrites(store));
-      case Effect.Announce(var event) -> {
+      case Effect.EmitEvent(var event) -> {
         eventLog.accept(event);
         if (event instanceof Event.ClockBehind(var peer, var offset)) {
           applier.lag().setClockOffset(peer, offset);
@@ -120,7 +120,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       return;
     }
     InetSocketAddress address = Addresses.socket(to);
-    transport.sendUni(address, transport.takesPacked(address) ? compress(frame) : frame);
+    transport.sendUni(address, transport.acceptsCompression(address) ? compress(frame) : frame);
   }
 
   private byte[] compress(byte[] frame) {
@@ -138,9 +138,9 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     }
   }
 
-  private void saveMembers(List<RememberedMember> members) {
+  private void saveMembers(List<PersistedMember> members) {
     try {
-      store.remember(members);
+      store.saveMembers(members);
     } catch (StoreException failure) {
       LOG.log(Level.WARNING, "cannot save the member list reason={0}", failure.getMessage());
     }
@@ -148,7 +148,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
 
   private void saveGcState(TombstoneGcState gcState) {
     try {
-      store.keep(gcState);
+      store.saveGcState(gcState);
     } catch (StoreException failure) {
       LOG.log(Level.WARNING, "cannot save the tombstone GC state reason={0}", failure.getMessage());
     }
@@ -156,7 +156,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
 
   private void raiseInitialCausalLength(long from) {
     try {
-      submit(new Input.LivesBegin(store.beginLives(from)));
+      submit(new Input.InitialCausalLengthRaised(store.raiseInitialCausalLength(from)));
     } catch (StoreException failure) { // the next sync triggers a retry
       LOG.log(
           Level.WARNING,

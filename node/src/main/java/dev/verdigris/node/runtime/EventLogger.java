@@ -40,14 +40,14 @@ final class EventLogger {
                   + " {0} cluster={1}",
               memberFields(self),
               self.cluster().toString());
-      case Event.ActorShared(var other) ->
+      case Event.DuplicateActorId(var other) ->
           LOG.log(
               Level.ERROR,
               "another node is using the same actor ID on a copy of this database, and peers accept"
                   + " writes from only one of the two; stop the copy (see"
                   + " docs/operations/recovery.md) {0}",
               memberFields(other));
-      case Event.Left _ -> LOG.log(Level.INFO, "left the cluster");
+      case Event.LeftCluster _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
           LOG.log(
               Level.WARNING,
@@ -69,7 +69,7 @@ final class EventLogger {
           logPeerClockAhead(
               peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
       case Event.ClockBehind(var peer, var offset) -> logPeerClockBehind(peer, offset);
-      case Event.OwnClockWrong(var ahead) ->
+      case Event.LocalClockSkewed(var ahead) ->
           LOG.log(
               Level.ERROR,
               "the local clock is {0} the clocks of most peers; correct it and check time"
@@ -98,7 +98,7 @@ final class EventLogger {
               peer,
               Long.toString(peerVersion.value()),
               Long.toString(localVersion.value()));
-      case Event.LeftBehind(var peer, var unsent, _) ->
+      case Event.NodeStale(var peer, var unsent, _) ->
           LOG.log(
               Level.WARNING,
               "this node is stale: it was offline for longer than the tombstone retention and has"
@@ -107,7 +107,7 @@ final class EventLogger {
                   + " peer={0} unsent={1}",
               peer,
               Long.toString(unsent));
-      case Event.SaidLeftBehind(var peer) ->
+      case Event.StalenessReported(var peer) ->
           LOG.log(
               Level.WARNING,
               "a peer reports that this node is stale (offline for longer than the tombstone"
@@ -123,13 +123,13 @@ final class EventLogger {
               address,
               reason,
               seconds(since.toMillis()));
-      case Event.ReachedAgain(var address, var after) ->
+      case Event.ReachableAgain(var address, var after) ->
           LOG.log(
               Level.INFO,
               "peer reachable again address={0} seconds={1}",
               address,
               seconds(after.toMillis()));
-      case Event.Alone(var since, var attempts) ->
+      case Event.Isolated(var since, var attempts) ->
           LOG.log(
               Level.WARNING,
               "this node is isolated: it has not found any peer seconds={1} attempts={0}",
@@ -138,13 +138,13 @@ final class EventLogger {
     }
   }
 
-  private static String describeAttempt(Event.Attempt attempt) {
-    String reason = attempt.why();
+  private static String describeAttempt(Event.ConnectionAttempt attempt) {
+    String reason = attempt.failureReason();
     if (reason != null) {
-      return attempt.whom() + ": " + reason;
+      return attempt.target() + ": " + reason;
     }
-    return attempt.whom()
-        + (attempt.answers()
+    return attempt.target()
+        + (attempt.connected()
             ? ": responds but does not accept this node as a member (it has a different cluster ID"
                 + " or gossip.member_id, its clock differs by more than a year, or it cannot"
                 + " reach this node's advertised address)"

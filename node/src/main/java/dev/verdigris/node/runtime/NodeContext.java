@@ -9,7 +9,7 @@ import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
-import dev.verdigris.statemachine.Unreached;
+import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.store.Store;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.LagView;
@@ -50,7 +50,7 @@ public interface NodeContext {
   List<MemberView> members() throws InterruptedException;
 
   /// Returns the peers that this node is trying to reach without success.
-  List<Unreached> unreachablePeers() throws InterruptedException;
+  List<UnreachableTarget> unreachablePeers() throws InterruptedException;
 
   /// Returns how far this node is behind its peers.
   LagView lag() throws InterruptedException;

@@ -10,9 +10,9 @@ import dev.verdigris.store.StoreListener;
 record StoreEvents(LocalChangePublisher publisher, Inbox inbox, ActorResetHandler resets)
     implements StoreListener {
   @Override
-  public void livesBegin(long from) {
+  public void initialCausalLengthRaised(long from) {
     try {
-      inbox.put(new Inbox.Item.ForNode(new Input.LivesBegin(from)));
+      inbox.put(new Inbox.Item.ForNode(new Input.InitialCausalLengthRaised(from)));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -7,5 +7,5 @@ public interface BackupProgress {
 
   /// @param stage a description of the current stage @param done a count in the unit that `stage`
   ///     specifies, or 0 if it specifies none
-  void at(String stage, long done);
+  void report(String stage, long done);
 }

@@ -121,14 +121,14 @@ public final class DatabaseLock implements AutoCloseable {
   /// @param liveQueryDirectory the stored live query results, which belong to the previous database
   ///     and are deleted
   public void databaseReplaced(Path liveQueryDirectory) throws IOException {
-    LiveQueries.forget(liveQueryDirectory);
+    LiveQueries.deleteResults(liveQueryDirectory);
     clearOnClose = true;
   }
 
   /// Locks a database that is about to be replaced.
   ///
   /// @throws IOException if a node is using the database, or its directory is not writable
-  public static DatabaseLock takeToReplace(Path database) throws IOException {
+  public static DatabaseLock acquireForReplacement(Path database) throws IOException {
     return acquire(database, "stop it first");
   }
 
@@ -197,7 +197,7 @@ public final class DatabaseLock implements AutoCloseable {
               + database
               + " is not writable, but the node must create its write-ahead log and lock file"
               + " there: "
-              + FileProblem.named(e),
+              + FileProblem.describeWithPath(e),
           e);
     }
   }

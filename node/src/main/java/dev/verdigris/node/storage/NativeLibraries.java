@@ -1,6 +1,6 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.sqlite.UnpackFolder;
+import dev.verdigris.sqlite.UnpackDirectory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.DirectoryStream;
@@ -15,7 +15,7 @@ public final class NativeLibraries {
 
   /// The system properties from which the libraries read their extraction directory.
   private static final List<String> PROPERTIES =
-      List.of("io.netty.native.workdir", UnpackFolder.PROPERTY, "ZstdTempFolder");
+      List.of("io.netty.native.workdir", UnpackDirectory.PROPERTY, "ZstdTempFolder");
 
   private NativeLibraries() {}
 
@@ -29,8 +29,8 @@ public final class NativeLibraries {
     if (Files.isDirectory(fallback)) {
       clear(fallback);
     }
-    Path temporary = UnpackFolder.temporary();
-    Path directory = UnpackFolder.find(List.of(temporary, fallback));
+    Path temporary = UnpackDirectory.temporary();
+    Path directory = UnpackDirectory.find(List.of(temporary, fallback));
     if (directory.equals(temporary)) {
       return;
     }

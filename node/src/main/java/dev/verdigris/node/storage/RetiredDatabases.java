@@ -85,7 +85,7 @@ public final class RetiredDatabases {
 
   /// Resumes [#replayWrites] if the node stopped before the replay was complete.
   public void resumeReplay(Store store) {
-    if (hasPendingReplay() && store.standing().hasJoined()) {
+    if (hasPendingReplay() && store.loadGcState().hasJoined()) {
       Thread.ofPlatform().name("replay-writes").start(() -> replayWrites(store));
     }
   }
@@ -99,8 +99,8 @@ public final class RetiredDatabases {
         LocalWriteReplayer.Outcome outcome;
         try (Replica replica = open(retired)) {
           outcome =
-              LocalWriteReplayer.writeAgain(
-                  replica, store.books(), work -> store.transact(Deadline.NONE, work));
+              LocalWriteReplayer.replay(
+                  replica, store.versionVector(), work -> store.transact(Deadline.NONE, work));
         }
         Path done = retired.resolveSibling(retired.getFileName() + DONE_SUFFIX);
         Files.move(retired, done);
@@ -121,12 +121,12 @@ public final class RetiredDatabases {
         "replayed the writes made while this node was offline rows={0}" + " file={1}",
         Long.toString(outcome.written()),
         done);
-    if (outcome.refused() > 0) {
+    if (outcome.rejected() > 0) {
       LOG.log(
           Level.ERROR,
           "some rows written while this node was offline no longer match the schema and remain only"
               + " in the retired database rows={0} file={1} reason={2}",
-          Long.toString(outcome.refused()),
+          Long.toString(outcome.rejected()),
           done,
           String.valueOf(outcome.reason()));
     }

@@ -45,7 +45,7 @@ record SchemaFiles(List<SchemaText> texts, List<String> unreadable) {
     try (Stream<Path> entries = Files.list(path)) {
       return entries.filter(SchemaFiles::isSql).sorted().toList();
     } catch (IOException failure) {
-      unreadable.add(path + " " + FileProblem.inWords(failure));
+      unreadable.add(path + " " + FileProblem.describe(failure));
       return List.of();
     }
   }

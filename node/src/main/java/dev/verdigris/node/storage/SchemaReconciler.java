@@ -4,7 +4,7 @@ import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Replica;
@@ -30,8 +30,8 @@ public final class SchemaReconciler {
   private final boolean strict;
   private volatile List<Path> paths;
   private volatile Ddl ddl;
-  private final AtomicReference<@Nullable SchemaRefused> refusal = new AtomicReference<>();
-  private volatile Map<String, SourceLocation> places = Map.of();
+  private final AtomicReference<@Nullable SchemaException> rejection = new AtomicReference<>();
+  private volatile Map<String, SourceLocation> tableLocations = Map.of();
 
   public SchemaReconciler(SchemaAdministration store, SchemaSettings settings) {
     this.store = store;
@@ -41,7 +41,7 @@ public final class SchemaReconciler {
   }
 
   /// Switches to the schema paths and the DDL mode in `settings`.
-  public void use(SchemaSettings settings) {
+  public void reconfigure(SchemaSettings settings) {
     paths = settings.paths();
     ddl = settings.ddl();
   }
@@ -61,14 +61,14 @@ public final class SchemaReconciler {
   }
 
   /// Returns where each table is defined, by table name.
-  public Map<String, SourceLocation> places() {
-    return places;
+  public Map<String, SourceLocation> tableLocations() {
+    return tableLocations;
   }
 
   /// Returns why the last attempt was rejected, leaving an older schema in effect, or null if it
   /// succeeded.
-  public @Nullable SchemaRefused refusal() {
-    return refusal.get();
+  public @Nullable SchemaException rejection() {
+    return rejection.get();
   }
 
   /// Applies the schema files at startup. If they are rejected, the stored schema remains in
@@ -83,7 +83,7 @@ public final class SchemaReconciler {
             unreadableFilesError(applied.unreadable()).getMessage()
                 + "; the node cannot start because db.schema_strict is set");
       }
-    } catch (SchemaRefused rejected) {
+    } catch (SchemaException rejected) {
       if (strict) {
         throw new NodeException(
             "schema rejected: "
@@ -96,7 +96,7 @@ public final class SchemaReconciler {
 
   /// Rereads the schema files and applies them.
   ///
-  /// @throws SchemaRefused if the schema is rejected; nothing has been changed
+  /// @throws SchemaException if the schema is rejected; nothing has been changed
   public Applied apply(Permission permission) {
     SchemaFiles files = SchemaFiles.read(paths);
     try {
@@ -107,18 +107,18 @@ public final class SchemaReconciler {
         requireAllFiles(files);
       }
       SchemaResult result = store.applySchema(Deadline.after(TIMEOUT), files.texts(), permission);
-      places = result.outcome().places();
-      store.govern(Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : fallbackDdlMode());
+      tableLocations = result.outcome().locations();
+      store.setDdlMode(Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : fallbackDdlMode());
       result = files.texts().isEmpty() ? null : result;
       if (result != null) {
         LOG.log(Level.INFO, "schema applied changed={0}", result.changed());
       }
-      refusal.set(null);
+      rejection.set(null);
       return new Applied(result, files.unreadable());
-    } catch (SchemaRefused rejected) {
-      refusal.set(rejected);
+    } catch (SchemaException rejected) {
+      rejection.set(rejected);
       if (permission == Permission.ADDITIVE) {
-        store.govern(Deadline.after(TIMEOUT), fallbackDdlMode());
+        store.setDdlMode(Deadline.after(TIMEOUT), fallbackDdlMode());
       }
       LOG.log(
           Level.ERROR,
@@ -131,7 +131,7 @@ public final class SchemaReconciler {
 
   /// Applies the schema files to a replica that will replace the store's database.
   ///
-  /// @throws SchemaRefused if they cannot be applied, or if the replica has tables that this node
+  /// @throws SchemaException if they cannot be applied, or if the replica has tables that this node
   ///     would not have
   public void applyTo(Replica replica) {
     SchemaFiles files = SchemaFiles.read(paths);
@@ -141,8 +141,8 @@ public final class SchemaReconciler {
     List<String> undeclared =
         replica.applySchema(files.texts(), Permission.ADDITIVE).outcome().unnamed();
     if (ddl != Ddl.CLUSTER && !undeclared.isEmpty()) {
-      throw new SchemaRefused(
-          SchemaRefused.Code.DESTRUCTIVE,
+      throw new SchemaException(
+          SchemaException.Code.DESTRUCTIVE,
           "the snapshot has tables that no local schema file defines: "
               + String.join(", ", undeclared));
     }
@@ -161,16 +161,16 @@ public final class SchemaReconciler {
       throw unreadableFilesError(files.unreadable());
     }
     if (files.texts().isEmpty()) {
-      throw new SchemaRefused(
-          SchemaRefused.Code.UNREADABLE,
+      throw new SchemaException(
+          SchemaException.Code.UNREADABLE,
           "there are no schema files, so all tables would be dropped; list the files in"
               + " db.schema_paths");
     }
   }
 
-  private static SchemaRefused unreadableFilesError(List<String> paths) {
-    return new SchemaRefused(
-        SchemaRefused.Code.UNREADABLE,
+  private static SchemaException unreadableFilesError(List<String> paths) {
+    return new SchemaException(
+        SchemaException.Code.UNREADABLE,
         "schema files cannot be read: "
             + String.join("; ", paths)
             + ". Fix them, or remove them from db.schema_paths");

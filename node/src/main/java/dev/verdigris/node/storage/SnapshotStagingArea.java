@@ -32,14 +32,14 @@ public final class SnapshotStagingArea implements AutoCloseable {
     this.database = database;
   }
 
-  /// @throws BackupRefused if a transfer in this direction is already in progress
+  /// @throws BackupRejectedException if a transfer in this direction is already in progress
   public static SnapshotStagingArea createFor(Path database, Direction direction)
       throws IOException {
     Path resolved =
         Files.exists(database) // resolve a symbolic link so that it is not replaced
             ? database.toRealPath()
             : database.toAbsolutePath();
-    return new SnapshotStagingArea(StagingDirectory.beside(resolved, direction.suffix), resolved);
+    return new SnapshotStagingArea(StagingDirectory.createFor(resolved, direction.suffix), resolved);
   }
 
   /// Removes staging directories left behind by a killed node.
@@ -48,8 +48,8 @@ public final class SnapshotStagingArea implements AutoCloseable {
       Path resolved = Files.exists(database) ? database.toRealPath() : database.toAbsolutePath();
       if (Files.exists(resolved.resolveSibling(resolved.getFileName() + direction.suffix))) {
         try {
-          StagingDirectory.beside(resolved, direction.suffix).close();
-        } catch (BackupRefused conflict) {
+          StagingDirectory.createFor(resolved, direction.suffix).close();
+        } catch (BackupRejectedException conflict) {
           throw new IOException(conflict.getMessage(), conflict);
         }
       }
@@ -76,7 +76,7 @@ public final class SnapshotStagingArea implements AutoCloseable {
         return;
       }
     }
-    new Replacement(staging, database, (_, _) -> {}).by(file(), new ArrayList<>());
+    new DatabaseReplacer(staging, database, (_, _) -> {}).replaceWith(file(), new ArrayList<>());
   }
 
   /// Tries to leave WAL mode, which succeeds only if no other program has the database open.

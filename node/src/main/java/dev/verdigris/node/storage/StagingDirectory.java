@@ -29,7 +29,7 @@ public final class StagingDirectory implements AutoCloseable {
 
   /// @param suffix appended to the target's name to form the directory's name @throws BackupRefused
   ///     if another process or thread is using the directory
-  public static StagingDirectory beside(Path target, String suffix) throws IOException {
+  public static StagingDirectory createFor(Path target, String suffix) throws IOException {
     Path absolute = target.toAbsolutePath();
     Path directory = absolute.resolveSibling(absolute.getFileName() + suffix);
     Files.createDirectories(directory);
@@ -50,7 +50,7 @@ public final class StagingDirectory implements AutoCloseable {
       }
     }
     if (!locked) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "another process is working on " + target + "; wait for it to finish");
     }
     var staging = new StagingDirectory(absolute, directory, lock);

@@ -1,6 +1,6 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.store.types.ForeignDatabase;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.ResultCode;
@@ -31,7 +31,7 @@ public final class Stores {
     Path path = settings.database().toAbsolutePath();
     try {
       return Store.open(config(settings, tombstoneGc), clock, listener);
-    } catch (ForeignDatabase e) {
+    } catch (IncompatibleDatabaseException e) {
       throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
       throw new IOException("cannot open the database " + path + ": " + e.message() + advice(e), e);
@@ -57,7 +57,7 @@ public final class Stores {
   /// Assigns a new actor ID to the database. The previous actor's latest versions may have been
   /// lost locally, and their numbers must not be reused.
   ///
-  /// @param lastVersionOfPreviousActor see [Replica#takeIdentity]
+  /// @param lastVersionOfPreviousActor see [Replica#assignNewActor]
   public static void assignNewActor(Path database, long lastVersionOfPreviousActor)
       throws IOException {
     Path path = database.toAbsolutePath();
@@ -66,8 +66,8 @@ public final class Stores {
     }
     ActorId actor = newActor();
     try {
-      Replica.takeIdentity(path, actor, lastVersionOfPreviousActor);
-    } catch (ForeignDatabase e) {
+      Replica.assignNewActor(path, actor, lastVersionOfPreviousActor);
+    } catch (IncompatibleDatabaseException e) {
       throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
       throw new IOException(
@@ -83,7 +83,7 @@ public final class Stores {
   }
 
   private static String advice(SqliteException failure) {
-    if (failure.isOfDisk()) {
+    if (failure.isDiskError()) {
       return ". The node needs write access to the file and its directory";
     }
     if (failure.isBusy()) {

@@ -21,8 +21,8 @@ public final class CertificateExpiryWarner {
 
   private CertificateExpiryWarner() {}
 
-  public static void tell(TlsIdentity identity, Instant now) {
-    tell(identity.revocations(), now);
+  public static void logWarnings(TlsIdentity identity, Instant now) {
+    logWarnings(identity.revocations(), now);
     for (X509Certificate certificate : notYetValid(identity, now)) {
       LOG.log(
           Level.ERROR,
@@ -48,15 +48,15 @@ public final class CertificateExpiryWarner {
   }
 
   /// Logs the revocation lists that are overdue for renewal. They are still enforced.
-  public static void tell(Revocations revocations, Instant now) {
+  public static void logWarnings(Revocations revocations, Instant now) {
     for (RevocationList list : revocations.lists()) {
-      if (list.isLate(now)) {
+      if (list.isExpired(now)) {
         LOG.log(
             Level.ERROR,
             "a revocation list is out of date, so certificates revoked since it was issued are"
                 + " still accepted; replace it with the latest one file={0} next_update={1}",
             list.file(),
-            list.renewal());
+            list.nextUpdate());
       }
     }
   }

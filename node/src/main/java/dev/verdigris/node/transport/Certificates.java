@@ -24,7 +24,7 @@ public final class Certificates implements AutoCloseable {
   /// The interval between checks of the files.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  public static final Duration REMINDER = Duration.ofDays(1);
+  public static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
   private final Consumer<TlsIdentity> listener;
   private final InstantSource clock;
@@ -58,12 +58,12 @@ public final class Certificates implements AutoCloseable {
       TlsIdentity identity,
       InetAddress advertised,
       QuicTransport listener) {
-    return new Certificates(files, identity, advertised, listener::use, InstantSource.system())
+    return new Certificates(files, identity, advertised, listener::setIdentity, InstantSource.system())
         .start();
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
-    return files == null ? TlsIdentity.throwAway() : TlsIdentity.load(files);
+    return files == null ? TlsIdentity.ephemeral() : TlsIdentity.load(files);
   }
 
   private Certificates start() {
@@ -86,7 +86,7 @@ public final class Certificates implements AutoCloseable {
   }
 
   synchronized void poll() {
-    if (watcher.haveCome()) {
+    if (watcher.pollForChange()) {
       try {
         reload();
       } catch (ReloadFailedException problem) {
@@ -129,7 +129,7 @@ public final class Certificates implements AutoCloseable {
               + " configure gossip.tls address={0}",
           advertised.getHostAddress());
     }
-    for (String problem : CertificateValidator.ofPeers(identity, advertised)) {
+    for (String problem : CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
       LOG.log(Level.ERROR, "peers with the same gossip.tls.ca_file will reject {0}", problem);
     }
   }
@@ -137,8 +137,8 @@ public final class Certificates implements AutoCloseable {
   private void warnAboutExpiry() {
     Instant now = clock.instant();
     if (files != null && now.isAfter(nextWarningAt)) {
-      CertificateExpiryWarner.tell(identity, now);
-      nextWarningAt = now.plus(REMINDER);
+      CertificateExpiryWarner.logWarnings(identity, now);
+      nextWarningAt = now.plus(WARNING_INTERVAL);
     }
   }
 

@@ -3,7 +3,7 @@ package dev.verdigris.node.transport;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdException;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.wire.WireFormat;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
@@ -54,7 +54,7 @@ public final class FrameCompressor implements AutoCloseable {
       return frame;
     }
     var message = new byte[1 + compressed.length];
-    message[0] = WireFormat.PACKED;
+    message[0] = WireFormat.COMPRESSED;
     System.arraycopy(compressed, 0, message, 1, compressed.length);
     return message;
   }
@@ -73,29 +73,29 @@ public final class FrameCompressor implements AutoCloseable {
   /// Reverses [#compressPart]. Thread-safe.
   ///
   /// @param bytesMax the maximum decompressed size
-  public static byte[] decompressPart(byte[] compressed, int bytesMax) throws MalformedMessage {
+  public static byte[] decompressPart(byte[] compressed, int bytesMax) throws MalformedMessageException {
     return decompress(compressed, 0, Zstd.getFrameContentSize(compressed), bytesMax);
   }
 
   /// Reverses [#compress]. Thread-safe.
   ///
   /// @param bytesMax the maximum decompressed size @return `frame` itself if it is not compressed
-  public static byte[] decompress(byte[] frame, int bytesMax) throws MalformedMessage {
-    if (frame.length == 0 || frame[0] != WireFormat.PACKED) {
+  public static byte[] decompress(byte[] frame, int bytesMax) throws MalformedMessageException {
+    if (frame.length == 0 || frame[0] != WireFormat.COMPRESSED) {
       return frame;
     }
     int compressedBytes = frame.length - 1;
     long size = compressedBytes == 0 ? 0 : Zstd.getFrameContentSize(frame, 1, compressedBytes);
     if (size / RATIO_MAX > compressedBytes) {
-      throw new MalformedMessage("declared size of a compressed frame", size);
+      throw new MalformedMessageException("declared size of a compressed frame", size);
     }
     return decompress(frame, 1, size, bytesMax);
   }
 
   private static byte[] decompress(byte[] from, int offset, long size, int bytesMax)
-      throws MalformedMessage {
+      throws MalformedMessageException {
     if (size <= 0 || size > bytesMax) {
-      throw new MalformedMessage("declared size of a compressed frame", size);
+      throw new MalformedMessageException("declared size of a compressed frame", size);
     }
     int compressedBytes = from.length - offset;
     var decompressed = new byte[(int) size];
@@ -106,9 +106,9 @@ public final class FrameCompressor implements AutoCloseable {
       if (written == size) {
         return decompressed;
       }
-      throw new MalformedMessage("decompressed size of a frame", written);
+      throw new MalformedMessageException("decompressed size of a frame", written);
     } catch (ZstdException corrupt) {
-      throw new MalformedMessage(
+      throw new MalformedMessageException(
           "zstd frame (" + corrupt.getMessage() + ") of size", compressedBytes);
     }
   }

@@ -30,13 +30,13 @@ public record QueueSizes(long heapBytes) {
                         scaleBytes(push.peerBurstBytes()),
                         scaleBytes(push.peerWaitingBytesMax()),
                         push.pushBytesMax(),
-                        push.keptFor(),
-                        push.keptMax(),
-                        scaleBytes(push.keptBytesMax()),
-                        push.answersMax(),
+                        push.cacheTtl(),
+                        push.cacheEntriesMax(),
+                        scaleBytes(push.cacheBytesMax()),
+                        push.responsesMax(),
                         push.missingMax(),
                         push.missingPerPeerMax(),
-                        push.namesMax())))
+                        push.pendingIdsMax())))
         .with(
             new IntakeConfig(
                 intake.waitingChangesetsMax(),

@@ -1,7 +1,7 @@
 package dev.verdigris.node.transport;
 
 import dev.verdigris.net.TransportHandler;
-import dev.verdigris.net.TransportStart;
+import dev.verdigris.net.PreparedTransport;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.settings.GossipSettings;
@@ -13,7 +13,7 @@ import java.util.concurrent.FutureTask;
 /// account for most of a node's startup time.
 public final class TransportPreloader implements AutoCloseable {
   /// @param identity the TLS identity that the transport presents
-  public record Prepared(TlsIdentity identity, TransportStart start) {}
+  public record Prepared(TlsIdentity identity, PreparedTransport start) {}
 
   private final FutureTask<Prepared> task;
 

@@ -5,7 +5,7 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.TransportLimits;
-import dev.verdigris.net.TransportStart;
+import dev.verdigris.net.PreparedTransport;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.lifecycle.NodeException;
@@ -20,9 +20,9 @@ import java.util.Objects;
 public final class Transports {
   private Transports() {}
 
-  static TransportStart begin(GossipSettings config, TlsIdentity identity, TransportHandler handler)
+  static PreparedTransport begin(GossipSettings config, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
-    return TransportStart.begin(config(config), identity, handler);
+    return PreparedTransport.prepare(config(config), identity, handler);
   }
 
   public static boolean acceptsCompression(GossipSettings config) {
@@ -75,6 +75,6 @@ public final class Transports {
     return !bound.getAddress().isAnyLocalAddress()
         ? bound
         : new InetSocketAddress(
-            Addresses.selectAdvertised(bound.getAddress(), HostAddresses.now()), bound.getPort());
+            Addresses.selectAdvertised(bound.getAddress(), HostAddresses.current()), bound.getPort());
   }
 }

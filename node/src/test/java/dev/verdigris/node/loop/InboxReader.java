@@ -18,7 +18,7 @@ public final class InboxReader {
   /// @return null if nothing arrives within `limit`, or the inbox is closed and empty
   public static Inbox.@Nullable Item poll(Duration limit, Inbox inbox) throws InterruptedException {
     Inbox.Item item = next(limit, inbox);
-    return item instanceof Inbox.Item.ForNode(Input.Reached _) ? poll(limit, inbox) : item;
+    return item instanceof Inbox.Item.ForNode(Input.Connected _) ? poll(limit, inbox) : item;
   }
 
   private static Inbox.@Nullable Item next(Duration limit, Inbox inbox)

@@ -119,10 +119,10 @@ class InboxTest {
     Thread waiting = Thread.ofPlatform().start(second);
     await().atMost(InboxReader.TIMEOUT).until(() -> waiting.getState() == Thread.State.WAITING);
 
-    assertThat(take()).isEqualTo(item(new Input.Produced(large)));
+    assertThat(take()).isEqualTo(item(new Input.LocalChunkRead(large)));
 
     assertThat(second.get()).isTrue();
-    assertThat(take()).isEqualTo(item(new Input.Produced(version(2))));
+    assertThat(take()).isEqualTo(item(new Input.LocalChunkRead(version(2))));
   }
 
   @Test

@@ -58,7 +58,7 @@ class LocalChangePublisherTest {
       store.set(working);
       publisher.committed(commit);
       assertThat(input()).isInstanceOf(Input.Committed.class);
-      assertThat(input()).isInstanceOf(Input.Produced.class);
+      assertThat(input()).isInstanceOf(Input.LocalChunkRead.class);
       publisher.close();
     }
   }
@@ -77,7 +77,7 @@ class LocalChangePublisherTest {
       publisher.start();
 
       assertThat(input()).isInstanceOf(Input.Committed.class);
-      assertThat(((Input.Produced) input()).chunk().version()).isEqualTo(second.version());
+      assertThat(((Input.LocalChunkRead) input()).chunk().version()).isEqualTo(second.version());
       publisher.close();
     }
   }
@@ -97,7 +97,7 @@ class LocalChangePublisherTest {
       var publisher = new LocalChangePublisher(new AtomicReference<>(store), inbox);
       publisher.start();
       publisher.republishLastChunk(commit.version());
-      Changeset.Full chunk = ((Input.Produced) input()).chunk();
+      Changeset.Full chunk = ((Input.LocalChunkRead) input()).chunk();
       assertThat(chunk.seqs().last()).isEqualTo(chunk.lastSeq());
       assertThat(chunk.isWhole()).isFalse();
       publisher.close();

@@ -100,7 +100,7 @@ class CertificateRejectionLogTest {
   @Test
   void logsMissingClientCertificate() throws Exception {
     assertConnectLogs(
-        TlsIdentity.throwAway(),
+        TlsIdentity.ephemeral(),
         identity(authority, "127.0.0.1"),
         "requires a client certificate; set gossip.tls.client");
   }

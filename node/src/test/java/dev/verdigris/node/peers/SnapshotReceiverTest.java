@@ -66,7 +66,7 @@ class SnapshotReceiverTest {
       peer.transact(session -> session.execute("INSERT INTO t VALUES (1, 'of the peer')"));
     }
     Path snapshotFile = directory.resolve("made.db");
-    PeerSnapshot.make(database, snapshotFile, () -> false);
+    PeerSnapshot.create(database, snapshotFile, () -> false);
     return Files.readAllBytes(snapshotFile);
   }
 
@@ -99,7 +99,7 @@ class SnapshotReceiverTest {
     assertThat(receiver.install()).isTrue();
     try (Replica installed = Replica.open(ReplicaConfig.file(config.database(), null), clock)) {
       assertThat(installed.actor()).isNotEqualTo(store.actor());
-      assertThat(installed.books()).containsOnlyKeys(PEER, store.actor());
+      assertThat(installed.versionVector()).containsOnlyKeys(PEER, store.actor());
     }
     assertThat(directory.resolve("state.db.taking")).doesNotExist();
   }

@@ -10,7 +10,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -85,7 +85,7 @@ class SyncSessionsTest {
             QuicTransport.start(
                 new TransportConfig(
                     anyPort, anyPort, 0, TransportTimes.DEFAULT, TransportLimits.DEFAULT, true),
-                TlsIdentity.throwAway(),
+                TlsIdentity.ephemeral(),
                 link));
     sessions = resources.add("syncs", TestSyncSessions.withoutSnapshots(transport, store, inbox));
     link.attach(transport, sessions);
@@ -120,9 +120,9 @@ class SyncSessionsTest {
 
   @Test
   void encodingFailureEndsSessionOnBothSides() throws Exception {
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     for (long version = 1; version <= WireFormat.PARTIALS_PER_STATE_MAX + 1; version++) {
-      partials.put(new DbVersion(version), new Partial(RangeSet.EMPTY, Seq.ZERO));
+      partials.put(new DbVersion(version), new PartialVersion(RangeSet.EMPTY, Seq.ZERO));
     }
     var versions =
         new TreeMap<>(
@@ -142,7 +142,7 @@ class SyncSessionsTest {
     var client = new SyncId(SyncId.Role.CLIENT, 1);
     sessions.open(client, Addresses.of(transport.localAddress()), START);
     var server = ((Input.SyncAccepted) next()).session();
-    var large = changes(1, 3 * Effect.GrantSync.BYTES_AT_START);
+    var large = changes(1, 3 * Effect.GrantSyncCredit.INITIAL_CREDIT_BYTES);
     var small = changes(2, 10);
     sessions.send(server, large);
     sessions.send(server, small);
@@ -150,7 +150,7 @@ class SyncSessionsTest {
     assertThat(InboxReader.poll(Duration.ofMillis(200), inbox))
         .as("the credit is exhausted")
         .isNull();
-    sessions.grant(client, Effect.GrantSync.costOf(large.changeset()));
+    sessions.grant(client, Effect.GrantSyncCredit.costOf(large.changeset()));
     assertThat(next()).isEqualTo(new Input.SyncReceived(client, small));
   }
 

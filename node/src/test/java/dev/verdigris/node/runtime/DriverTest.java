@@ -83,7 +83,7 @@ class DriverTest {
             QuicTransport.start(
                 new TransportConfig(
                     anyPort, anyPort, 0, TransportTimes.DEFAULT, TransportLimits.DEFAULT, true),
-                TlsIdentity.throwAway(),
+                TlsIdentity.ephemeral(),
                 new PeerLink(inbox)));
     driver =
         new Driver(
@@ -156,13 +156,13 @@ class DriverTest {
     store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
 
     driver.accept(
-        new Effect.Announce(
+        new Effect.EmitEvent(
             new Event.MemberUp(
                 new Identity(RELAY, new NodeAddress(0, 1, 1), Timestamp.ZERO, ClusterId.DEFAULT))));
     store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
 
     assertThat(InboxReader.nextInput(inbox)).isInstanceOf(Input.Committed.class);
-    assertThat(InboxReader.nextInput(inbox)).isInstanceOf(Input.Produced.class);
+    assertThat(InboxReader.nextInput(inbox)).isInstanceOf(Input.LocalChunkRead.class);
   }
 
   @Test

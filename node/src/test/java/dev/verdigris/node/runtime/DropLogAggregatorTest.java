@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DropLogAggregatorTest {
-  private static final Event OTHER = new Event.Left();
+  private static final Event OTHER = new Event.LeftCluster();
 
   private final AtomicLong nanos = new AtomicLong(-7);
   private final List<Event> forwarded = new ArrayList<>();

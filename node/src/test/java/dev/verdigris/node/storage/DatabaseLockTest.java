@@ -20,7 +20,7 @@ class DatabaseLockTest {
     Path other = Files.createSymbolicLink(directory.resolve("other.db"), database);
     try (DatabaseLock lock = DatabaseLock.acquire(database)) {
       assertThat(lock.actorEnded()).isFalse();
-      assertThatThrownBy(() -> DatabaseLock.takeToReplace(link))
+      assertThatThrownBy(() -> DatabaseLock.acquireForReplacement(link))
           .hasMessageContaining("another node is running");
     }
     try (DatabaseLock lock = DatabaseLock.acquire(link)) {

@@ -8,7 +8,7 @@ import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
@@ -60,24 +60,24 @@ class SchemaReconcilerTest {
     write("b.sql", "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL)");
     var reconciler = new SchemaReconciler(store, config(false));
     reconciler.start();
-    assertThat(store.schemaStock().tables()).containsExactly("t", "u");
+    assertThat(store.hiddenSchemaStats().tables()).containsExactly("t", "u");
 
     write(
         "b.sql",
         "CREATE TABLE v(id INTEGER PRIMARY KEY NOT NULL);\n" + "CREATE VIEW w AS SELECT 1");
     new SchemaReconciler(store, config(false)).start();
     assertThatThrownBy(() -> reconciler.apply(Permission.ADDITIVE))
-        .isInstanceOf(SchemaRefused.class)
+        .isInstanceOf(SchemaException.class)
         .hasMessageContaining(schema.resolve("b.sql") + " line 2 (CREATE VIEW w");
-    SchemaRefused rejection = Objects.requireNonNull(reconciler.refusal());
-    assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.UNSUPPORTED_STATEMENT);
-    assertThat(Objects.requireNonNull(rejection.place()).line()).isEqualTo(2);
-    assertThat(store.schemaStock().tables()).containsExactly("t", "u");
+    SchemaException rejection = Objects.requireNonNull(reconciler.rejection());
+    assertThat(rejection.code()).isEqualTo(SchemaException.Code.UNSUPPORTED_STATEMENT);
+    assertThat(Objects.requireNonNull(rejection.location()).line()).isEqualTo(2);
+    assertThat(store.hiddenSchemaStats().tables()).containsExactly("t", "u");
 
     write("b.sql", "CREATE TABLE v(id INTEGER PRIMARY KEY NOT NULL)");
     var result = Objects.requireNonNull(reconciler.apply(Permission.ADDITIVE).result());
     assertThat(result.outcome().unnamed()).containsExactly("u");
-    assertThat(reconciler.refusal()).isNull();
+    assertThat(reconciler.rejection()).isNull();
   }
 
   @Test
@@ -103,19 +103,19 @@ class SchemaReconcilerTest {
     reconciler.start();
     Files.delete(schema.resolve("a.sql"));
     assertThatThrownBy(() -> reconciler.apply(Permission.DESTRUCTIVE))
-        .isInstanceOf(SchemaRefused.class)
+        .isInstanceOf(SchemaException.class)
         .hasMessageContaining("no schema files");
     Files.delete(schema);
     assertThatThrownBy(() -> reconciler.apply(Permission.DESTRUCTIVE))
-        .isInstanceOf(SchemaRefused.class)
+        .isInstanceOf(SchemaException.class)
         .hasMessageContaining("cannot be read");
-    assertThat(store.schemaStock().tables()).containsExactly("t");
+    assertThat(store.hiddenSchemaStats().tables()).containsExactly("t");
 
     Files.createDirectory(schema);
     write("b.sql", "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL)");
     reconciler.apply(Permission.DESTRUCTIVE);
-    assertThat(store.schemaStock().tables()).containsExactly("u");
-    assertThat(store.schemaStock().absent())
+    assertThat(store.hiddenSchemaStats().tables()).containsExactly("u");
+    assertThat(store.hiddenSchemaStats().absent())
         .singleElement()
         .satisfies(absent -> assertThat(absent.table()).isEqualTo("t"));
   }

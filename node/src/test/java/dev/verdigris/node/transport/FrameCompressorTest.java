@@ -3,7 +3,7 @@ package dev.verdigris.node.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.wire.WireFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -50,12 +50,12 @@ class FrameCompressorTest {
   private static byte[] random(int bytes) {
     var noise = new byte[bytes];
     new SplittableRandom(1).nextBytes(noise);
-    noise[0] = WireFormat.PACKED + 1;
+    noise[0] = WireFormat.COMPRESSED + 1;
     return noise;
   }
 
   @Test
-  void compressedFrameRoundTrips() throws MalformedMessage {
+  void compressedFrameRoundTrips() throws MalformedMessageException {
     assertThat(compress(ROWS)).hasSizeLessThan(ROWS.length / 2);
     assertThat(FrameCompressor.decompress(compress(ROWS), BYTES_MAX)).isEqualTo(ROWS);
     assertThat(FrameCompressor.decompress(HexFormat.of().parseHex(COMPRESSED_HEX), BYTES_MAX))
@@ -63,7 +63,7 @@ class FrameCompressorTest {
   }
 
   @Test
-  void smallOrIncompressibleFramesAreSentUncompressed() throws MalformedMessage {
+  void smallOrIncompressibleFramesAreSentUncompressed() throws MalformedMessageException {
     byte[] small = Arrays.copyOf(ROWS, FrameCompressor.FRAME_BYTES_MIN - 1);
     byte[] noise = random(100_000);
     assertThat(compress(small)).isSameAs(small);
@@ -79,12 +79,12 @@ class FrameCompressorTest {
         .isSameAs(zeros);
     byte[] bomb = com.github.luben.zstd.Zstd.compress(zeros);
     var message = new byte[1 + bomb.length];
-    message[0] = WireFormat.PACKED;
+    message[0] = WireFormat.COMPRESSED;
     System.arraycopy(bomb, 0, message, 1, bomb.length);
     assertThatThrownBy(() -> FrameCompressor.decompress(message, BYTES_MAX))
-        .isInstanceOf(MalformedMessage.class);
+        .isInstanceOf(MalformedMessageException.class);
     assertThatThrownBy(() -> FrameCompressor.decompress(compress(ROWS), ROWS.length - 1))
-        .isInstanceOf(MalformedMessage.class);
+        .isInstanceOf(MalformedMessageException.class);
   }
 
   @Test
@@ -96,11 +96,11 @@ class FrameCompressorTest {
       for (int flips = random.nextInt(4); flips >= 0; flips--) {
         corrupt[random.nextInt(corrupt.length)] ^= (byte) (1 << random.nextInt(8));
       }
-      corrupt[0] = WireFormat.PACKED;
+      corrupt[0] = WireFormat.COMPRESSED;
       try {
         assertThat(FrameCompressor.decompress(corrupt, BYTES_MAX))
             .hasSizeLessThanOrEqualTo(FrameCompressor.RATIO_MAX * (corrupt.length + 1));
-      } catch (MalformedMessage _) {
+      } catch (MalformedMessageException _) {
         // Expected for most corruptions.
       }
     }

@@ -21,7 +21,7 @@ class QueueSizesTest {
 
     assertThat(
             push.pendingBytesMax()
-                + push.keptBytesMax()
+                + push.cacheBytesMax()
                 + node.intake().waitingBytesMax()
                 + 2 * perPeer)
         .isLessThan(sizes.heapBytes() / 4);

@@ -27,7 +27,7 @@ public final class Identities {
   }
 
   /// Replaces the users and notifies the listeners.
-  public void use(List<User> users) {
+  public void replaceUsers(List<User> users) {
     registry = index(users);
     listeners.forEach(Runnable::run);
   }
@@ -56,7 +56,7 @@ public final class Identities {
   /// Returns the current identity of an existing login, whose role may have changed.
   ///
   /// @return null if the credential or its user was removed
-  public @Nullable Identity now(Login login) {
+  public @Nullable Identity revalidate(Login login) {
     if (login.credential() instanceof Credential.None) {
       return trust(login.identity().name()).identity();
     }
@@ -80,7 +80,7 @@ public final class Identities {
   }
 
   /// Returns whether any user has a token. If not, clients cannot be required to send one.
-  public boolean haveTokens() {
+  public boolean hasTokens() {
     return !registry.tokens().isEmpty();
   }
 

@@ -4,7 +4,7 @@ package dev.verdigris.access;
 ///
 /// @param name the user's name in the configuration
 public record Identity(String name, Role role) {
-  public boolean may(Role needed) {
+  public boolean hasRole(Role needed) {
     return role.includes(needed);
   }
 }

@@ -43,23 +43,23 @@ class IdentitiesTest {
     Login one = login("one");
     Login two = login("two");
 
-    identities.use(
+    identities.replaceUsers(
         List.of(
             new User("reader", Role.WRITE, List.of(), List.of(TokenHash.of("two")), List.of())));
 
-    assertThat(identities.now(one)).isNull();
-    assertThat(identities.now(two)).isEqualTo(new Identity("reader", Role.WRITE));
+    assertThat(identities.revalidate(one)).isNull();
+    assertThat(identities.revalidate(two)).isEqualTo(new Identity("reader", Role.WRITE));
   }
 
   @Test
   void listenersRunAfterTheChangeTakesEffect() {
     var tokens = new AtomicInteger();
     Runnable removeListener =
-        identities.onChange(() -> tokens.addAndGet(identities.haveTokens() ? 1 : 10));
+        identities.onChange(() -> tokens.addAndGet(identities.hasTokens() ? 1 : 10));
 
-    identities.use(List.of());
+    identities.replaceUsers(List.of());
     removeListener.run();
-    identities.use(List.of(READER));
+    identities.replaceUsers(List.of(READER));
 
     assertThat(tokens).hasValue(10);
   }

@@ -124,7 +124,7 @@ class ScramServerTest {
   void rejectsUserRemovedDuringLogin() throws ScramException {
     ScramServer server = server("user", null);
     server.challenge("SCRAM-SHA-256", FIRST);
-    identities.use(List.of());
+    identities.replaceUsers(List.of());
 
     assertThat(server.finish(FINAL)).isNull();
   }

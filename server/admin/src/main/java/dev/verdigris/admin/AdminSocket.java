@@ -98,7 +98,7 @@ public final class AdminSocket implements AutoCloseable {
           "cannot listen on the admin socket "
               + socketPath
               + ": "
-              + FileProblem.named(failure)
+              + FileProblem.describeWithPath(failure)
               + ". Set admin.uds_path to another path",
           failure);
     }

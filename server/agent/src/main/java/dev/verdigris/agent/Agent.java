@@ -6,7 +6,7 @@ import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.Telemetry;
 import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -103,8 +103,8 @@ public final class Agent implements AutoCloseable {
     try {
       int alive = components.node().protocolStats().swim().alive();
       return switch (components.node().store().health()) {
-        case Health.Well _ -> "serving; other nodes up: " + alive;
-        case Health.Unwell(var since, var reason) -> "cannot write since " + since + ": " + reason;
+        case Health.Healthy _ -> "serving; other nodes up: " + alive;
+        case Health.Unhealthy(var since, var reason) -> "cannot write since " + since + ": " + reason;
       };
     } catch (NodeStoppingException _) {
       return "restarting or shutting down";
@@ -123,7 +123,7 @@ public final class Agent implements AutoCloseable {
   /// Handles an uncaught exception; meant as the process's default handler. A violated invariant
   /// fails the node. Any other exception is logged.
   public void threadDied(Thread thread, Throwable cause) {
-    if (cause instanceof InvariantViolation) {
+    if (cause instanceof InvariantViolationError) {
       supervisor.fail(cause);
     } else {
       LOG.log(

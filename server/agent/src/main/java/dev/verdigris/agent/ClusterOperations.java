@@ -8,7 +8,7 @@ import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.statemachine.NodeStateMachine;
-import dev.verdigris.statemachine.Unreached;
+import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.PeerLag;
 import java.io.IOException;
@@ -47,7 +47,7 @@ record ClusterOperations(NodeContext node) {
   }
 
   void listUnreachablePeers(Replies replies) throws IOException, InterruptedException {
-    for (Unreached peer : node.unreachablePeers()) {
+    for (UnreachableTarget peer : node.unreachablePeers()) {
       replies.json(unreachablePeerJson(peer));
     }
   }
@@ -70,7 +70,7 @@ record ClusterOperations(NodeContext node) {
     state.put("last_sync_ts", lastSync == null ? null : lastSync.ntp64());
     state.put("member_id", member.identity().cluster().memberId());
     state.put("ring", member.ring());
-    state.put("ts", member.identity().birth().ntp64());
+    state.put("ts", member.identity().generation().ntp64());
     var json = new TreeMap<String, @Nullable Object>();
     json.put("id", member.identity().actor().toUuidString());
     json.put(
@@ -82,11 +82,11 @@ record ClusterOperations(NodeContext node) {
     return json;
   }
 
-  private static Map<String, Object> unreachablePeerJson(Unreached peer) {
+  private static Map<String, Object> unreachablePeerJson(UnreachableTarget peer) {
     var json = new LinkedHashMap<String, Object>();
-    json.put("addr", peer.whom());
-    json.put("why", peer.why());
-    json.put("seconds", peer.since().toSeconds());
+    json.put("addr", peer.target());
+    json.put("why", peer.reason());
+    json.put("seconds", peer.duration().toSeconds());
     return json;
   }
 
@@ -98,7 +98,7 @@ record ClusterOperations(NodeContext node) {
     json.put("addr", peer.address().toString());
     json.put("versions", behind == null ? null : behind.versions());
     json.put("seconds", behind == null ? null : behind.age().toMillis() / 1e3);
-    json.put("told_seconds_ago", behind == null ? null : behind.told().toMillis() / 1e3);
+    json.put("told_seconds_ago", behind == null ? null : behind.reportAge().toMillis() / 1e3);
     return json;
   }
 
@@ -109,7 +109,7 @@ record ClusterOperations(NodeContext node) {
     id.put("cluster_id", identity.cluster().value());
     id.put("id", identity.actor().toUuidString());
     id.put("member_id", identity.cluster().memberId());
-    id.put("ts", identity.birth().ntp64());
+    id.put("ts", identity.generation().ntp64());
     var json = new TreeMap<String, @Nullable Object>();
     json.put("id", id);
     json.put("incarnation", member.incarnation());

@@ -145,11 +145,11 @@ final class ComponentSet implements ComponentContext {
   @Override
   public Health health() {
     Health database = node.store().health();
-    if (database instanceof Health.Well) {
+    if (database instanceof Health.Healthy) {
       for (Entry<?> entry : entries) {
         List<HealthProblem> problems = entry.component().healthProblems();
         if (!problems.isEmpty()) {
-          return new Health.Unwell(problems.getFirst().since(), problems.getFirst().reason());
+          return new Health.Unhealthy(problems.getFirst().since(), problems.getFirst().reason());
         }
       }
     }

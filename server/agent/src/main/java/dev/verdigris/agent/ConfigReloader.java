@@ -7,7 +7,7 @@ import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -91,10 +91,10 @@ final class ConfigReloader implements AutoCloseable {
     this.initial = initial;
     this.schema = schema;
     this.current = initial;
-    this.files = new FileWatcher(initial.files()).asIfNew();
+    this.files = new FileWatcher(initial.files()).markChanged();
     on(
         List.of("db.schema_paths", "db.schema_strict", "db.ddl"),
-        next -> schema.use(NodeSettingsMapper.of(next).schema()));
+        next -> schema.reconfigure(NodeSettingsMapper.of(next).schema()));
     on(List.of("paths"), _ -> {}); // a change shows up as changes of the resolved paths
   }
 
@@ -195,7 +195,7 @@ final class ConfigReloader implements AutoCloseable {
     try {
       return Optional.of(reload());
     } catch (ConfigException problem) {
-      files.asIfNew();
+      files.markChanged();
       lastError = problem.getMessage();
       if (Objects.equals(lastError, previousError)) {
         return Optional.empty();
@@ -205,7 +205,7 @@ final class ConfigReloader implements AutoCloseable {
   }
 
   private synchronized boolean haveFilesChanged() {
-    return files.haveCome();
+    return files.pollForChange();
   }
 
   /// Reloads the configuration and the schema files, and logs the result.
@@ -225,7 +225,7 @@ final class ConfigReloader implements AutoCloseable {
           Level.ERROR,
           "configuration reload failed, the previous configuration remains in effect: {0}",
           problem.getMessage());
-    } catch (SchemaRefused _) {
+    } catch (SchemaException _) {
       // SchemaReconciler has already logged the error.
     }
   }
@@ -238,7 +238,7 @@ final class ConfigReloader implements AutoCloseable {
     var watcher = new FileWatcher(names);
     Config next = current.source().read(current.schema());
     Outcome outcome = applyChanges(next);
-    files = next.files().equals(names) ? watcher : new FileWatcher(next.files()).asIfNew();
+    files = next.files().equals(names) ? watcher : new FileWatcher(next.files()).markChanged();
     return outcome;
   }
 

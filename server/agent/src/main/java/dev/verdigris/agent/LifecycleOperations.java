@@ -55,7 +55,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
   void checkHealth(Replies replies) throws IOException, InterruptedException {
     Health health = components.health();
     replies.json(healthJson(health));
-    if (health instanceof Health.Unwell(_, var reason)) {
+    if (health instanceof Health.Unhealthy(_, var reason)) {
       throw new IllegalStateException("the node is unhealthy: " + reason);
     }
   }
@@ -87,7 +87,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
     ProtocolStats stats = node.protocolStats();
     var json =
         new LinkedHashMap<String, @Nullable Object>(
-            StatsOperations.health(health, node.store().room()));
+            StatsOperations.health(health, node.store().diskSpace()));
     var members = new LinkedHashMap<String, Object>();
     members.put("alive", stats.swim().alive());
     members.put("suspected", stats.swim().suspected());

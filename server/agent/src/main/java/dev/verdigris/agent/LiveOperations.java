@@ -50,7 +50,7 @@ record LiveOperations(LiveQueries live) {
     json.put("id", query.id().toString());
     json.put("hash", query.hash());
     json.put("rows", query.rows());
-    json.put("followers", query.followers());
+    json.put("followers", query.subscribers());
     json.put("strategy", query.strategy().name().toLowerCase(Locale.ROOT));
     json.put("ms_per_sec_cost", query.costMillisPerSecond());
     return json;

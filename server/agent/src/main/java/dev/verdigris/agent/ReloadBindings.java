@@ -31,7 +31,7 @@ final class ReloadBindings {
     bind(reloader, node, ReloadableSettings.MEMBER_ID, "gossip.member_id");
     reloader.on(
         List.of("access", "api.authorization"),
-        next -> identities.use(next.get(AccessConfig.class).users()));
+        next -> identities.replaceUsers(next.get(AccessConfig.class).users()));
   }
 
   private static void bind(

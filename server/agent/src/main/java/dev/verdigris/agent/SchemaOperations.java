@@ -12,7 +12,7 @@ import java.io.IOException;
 record SchemaOperations(
     ConfigReloader config, SchemaReconciler schema, SchemaAdministration store) {
   void reportState(Replies replies) throws IOException {
-    replies.json(SchemaReport.of(schema, store.schemaStock(), store.schemaView()));
+    replies.json(SchemaReport.of(schema, store.hiddenSchemaStats(), store.schemaView()));
   }
 
   void reportSql(Replies replies) throws IOException {

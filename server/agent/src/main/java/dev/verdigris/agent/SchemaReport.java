@@ -2,7 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.node.storage.SchemaReconciler;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.schema.SourceLocation;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ final class SchemaReport {
   static Map<String, @Nullable Object> of(
       SchemaReconciler reconciler, HiddenSchemaStats stats, SchemaView view) {
     var json = new LinkedHashMap<String, @Nullable Object>();
-    SchemaRefused rejection = reconciler.refusal();
+    SchemaException rejection = reconciler.rejection();
     json.put("paths", reconciler.paths().stream().map(Path::toString).toList());
     json.put("ddl", reconciler.ddl().name().toLowerCase(Locale.ROOT));
     json.put("refused", rejection == null ? null : rejectionJson(rejection));
@@ -27,7 +27,7 @@ final class SchemaReport {
     var origins = new LinkedHashMap<String, @Nullable Object>();
     view.tables().forEach(table -> origins.put(table.name(), origin(reconciler, table)));
     json.put("origins", origins);
-    json.put("unlike_cluster", view.refused());
+    json.put("unlike_cluster", view.failures());
     json.put("overruled", view.overruled());
     json.put("absent", stats.absent().stream().map(SchemaReport::absent).toList());
     json.put("altered", stats.altered().stream().map(SchemaReport::altered).toList());
@@ -38,10 +38,10 @@ final class SchemaReport {
   /// Returns where the table is defined: a file and line, or `cluster`. Returns null if it is no
   /// longer defined anywhere.
   private static @Nullable String origin(SchemaReconciler reconciler, SchemaView.Table table) {
-    SourceLocation location = reconciler.places().get(table.name());
+    SourceLocation location = reconciler.tableLocations().get(table.name());
     return location != null
         ? location.origin() + " line " + location.line()
-        : table.isOfCluster() ? "cluster" : null;
+        : table.isClusterTable() ? "cluster" : null;
   }
 
   /// Returns the schema as the text of a schema file, with the origin of each table as a comment.
@@ -58,8 +58,8 @@ final class SchemaReport {
     return text.toString();
   }
 
-  private static Map<String, @Nullable Object> rejectionJson(SchemaRefused rejection) {
-    SourceLocation location = rejection.place();
+  private static Map<String, @Nullable Object> rejectionJson(SchemaException rejection) {
+    SourceLocation location = rejection.location();
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("code", rejection.code().name());
     json.put("file", location == null ? null : location.origin());

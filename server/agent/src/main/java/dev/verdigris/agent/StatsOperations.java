@@ -7,7 +7,7 @@ import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.stability.Blocker;
+import dev.verdigris.stability.GcBlocker;
 import dev.verdigris.stability.Stability;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
@@ -46,21 +46,21 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
         "deletions",
         this.node.inspect(
             machine ->
-                tombstoneGc(machine.stability(), store.stats().reaper(), protocol.pushesBehind())));
+                tombstoneGc(machine.stability(), store.stats().reaper(), protocol.stalePushes())));
     return json;
   }
 
   private static Map<String, @Nullable Object> store(StoreStats stats) {
-    var json = new LinkedHashMap<String, @Nullable Object>(health(stats.health(), stats.room()));
+    var json = new LinkedHashMap<String, @Nullable Object>(health(stats.health(), stats.diskSpace()));
     json.put("transactions", stats.transactions());
     json.put("commit_groups", stats.groups());
     json.put("wal_bytes", stats.wal().bytes());
     json.put("checkpoints", stats.wal().checkpoints());
     json.put("wal_restarts", stats.wal().restarts());
-    json.put("wal_restarts_hindered", stats.wal().restartsHindered());
+    json.put("wal_restarts_hindered", stats.wal().blockedRestarts());
     json.put("long_readers", stats.wal().longReaders());
     json.put("readers_reported", stats.wal().readersReported());
-    json.put("readers_ended", stats.wal().readersEnded());
+    json.put("readers_ended", stats.wal().readersInterrupted());
     json.put("log_pruned_bytes", stats.logPrunedBytes());
     return json;
   }
@@ -70,8 +70,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
   static Map<String, Object> health(Health health, DiskSpace diskSpace) {
     var json = new LinkedHashMap<String, Object>();
     switch (health) {
-      case Health.Well() -> json.put("health", "well");
-      case Health.Unwell(var since, var reason) -> {
+      case Health.Healthy() -> json.put("health", "well");
+      case Health.Unhealthy(var since, var reason) -> {
         json.put("health", "unwell");
         json.put("unwell_since", since.toString());
         json.put("unwell_reason", reason);
@@ -86,8 +86,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     var json = new LinkedHashMap<String, Object>();
     json.put("ahead", clocks.ahead());
     json.put("behind", clocks.behind());
-    json.put("ours_wrong", clocks.oursIsWrong());
-    json.put("ours_unset", clocks.oursIsUnset());
+    json.put("ours_wrong", clocks.localIsSkewed());
+    json.put("ours_unset", clocks.localIsUnset());
     return json;
   }
 
@@ -95,17 +95,17 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
   private static Map<String, @Nullable Object> tombstoneGc(
       Stability stability, ReaperStats reaper, long stalePushes) {
     var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("remembered", reaper.held() < 0 ? null : reaper.held());
+    json.put("remembered", reaper.remaining() < 0 ? null : reaper.remaining());
     json.put("forgotten", reaper.removed());
     json.put(
         "known_before",
-        stability.forgettable() == 0
+        stability.collectibleBefore() == 0
             ? null
-            : Instant.ofEpochSecond(stability.forgettable()).toString());
-    Blocker blocker = stability.blocker();
+            : Instant.ofEpochSecond(stability.collectibleBefore()).toString());
+    GcBlocker blocker = stability.blocker();
     json.put("waits_for", blocker == null ? null : blocker.member().toString());
-    json.put("waits_why", blocker == null ? null : blocker.why().name().toLowerCase(Locale.ROOT));
-    json.put("waits_away_seconds", blocker == null ? null : blocker.absent().toSeconds());
+    json.put("waits_why", blocker == null ? null : blocker.reason().name().toLowerCase(Locale.ROOT));
+    json.put("waits_away_seconds", blocker == null ? null : blocker.offlineFor().toSeconds());
     json.put("pushes_refused", stalePushes);
     return json;
   }
@@ -115,7 +115,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("alive", stats.alive());
     json.put("suspected", stats.suspected());
     json.put("down", stats.down());
-    json.put("missed", stats.missed());
+    json.put("missed", stats.failed());
     json.put("ups", stats.ups());
     json.put("suspicions", stats.suspicions());
     json.put("accusations", stats.accusations());
@@ -125,10 +125,10 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("rejoins", stats.rejoins());
     json.put("pauses", stats.pauses());
     json.put("health", stats.health());
-    json.put("news_waiting", stats.newsWaiting());
-    json.put("news_dropped", stats.newsDropped());
-    json.put("news_held_back", stats.newsHeldBack());
-    json.put("members_refused", stats.membersRefused());
+    json.put("news_waiting", stats.updatesPending());
+    json.put("news_dropped", stats.updatesDropped());
+    json.put("news_held_back", stats.updatesSuppressed());
+    json.put("members_refused", stats.membersRejected());
     json.put("other_cluster", stats.otherCluster());
     json.put("implausible", stats.implausible());
     return json;
@@ -146,13 +146,13 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("messages_sent", stats.messagesSent());
     json.put("dropped", stats.dropped());
     json.put("pending", stats.pending());
-    json.put("asked", stats.asked());
-    json.put("answered", stats.answered());
-    json.put("refused", stats.refused());
+    json.put("asked", stats.requested());
+    json.put("answered", stats.served());
+    json.put("refused", stats.rejected());
     json.put("missing", stats.missing());
-    json.put("missing_refused", stats.missingRefused());
-    json.put("kept", stats.kept());
-    json.put("kept_bytes", stats.keptBytes());
+    json.put("missing_refused", stats.missingRejected());
+    json.put("kept", stats.cached());
+    json.put("kept_bytes", stats.cachedBytes());
     json.put("commits_skipped", commitsSkipped);
     return json;
   }
@@ -166,7 +166,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("dropped", stats.dropped() + droppedBefore);
     json.put("batches_failed", stats.batchesFailed());
     json.put("waiting", stats.waiting());
-    json.put("actors_refused", stats.actorsRefused());
+    json.put("actors_refused", stats.actorsRejected());
     return json;
   }
 
@@ -176,7 +176,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("sessions", stats.clientSessions());
     json.put("changesets_received", stats.changesetsReceived());
     json.put("served", stats.served());
-    json.put("turned_away", stats.turnedAway());
+    json.put("turned_away", stats.rejected());
     json.put("malformed", stats.malformed());
     return json;
   }

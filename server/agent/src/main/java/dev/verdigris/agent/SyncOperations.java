@@ -60,7 +60,7 @@ record SyncOperations(NodeContext node) {
     var heads = new LinkedHashMap<String, Long>();
     var need = new LinkedHashMap<String, @Nullable Object>();
     var partialNeed = new LinkedHashMap<String, @Nullable Object>();
-    for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
+    for (Map.Entry<ActorId, ActorVersions> entry : state.actors().entrySet()) {
       String actor = entry.getKey().toUuidString();
       ActorVersions actorVersions = entry.getValue();
       heads.put(actor, actorVersions.head().value());

@@ -46,20 +46,20 @@ final class VacuumOperation {
           replies.log(
               "the database file was "
                   + mib(done.bytesBefore())
-                  + (done.isCut()
+                  + (done.isTruncated()
                       ? " and is now "
                       : " and, once the open read transactions end, will be ")
-                  + mib(done.bytesNow())
+                  + mib(done.bytesAfter())
                   + "; writes waited for "
                   + "%.1f s".formatted(done.writersWaited().toMillis() / 1e3));
-      case Vacuum.Outcome.NoRoom(var needed, var free) ->
+      case Vacuum.Outcome.InsufficientSpace(var needed, var free) ->
           throw new IllegalStateException(
               "not enough disk space for the vacuum: "
                   + mib(free)
                   + " is free, but it temporarily needs "
                   + mib(needed)
                   + " (twice the size of the data). The database is unchanged");
-      case Vacuum.Outcome.GivenUp(var progress) ->
+      case Vacuum.Outcome.Abandoned(var progress) ->
           throw new IllegalStateException(
               "vacuum cancelled because writes were blocked for too long while "
                   + describeStage(progress)
@@ -77,7 +77,7 @@ final class VacuumOperation {
   }
 
   private static String describeBytes(Vacuum.Progress progress) {
-    return mib(progress.doneBytes()) + " of " + mib(progress.allBytes());
+    return mib(progress.doneBytes()) + " of " + mib(progress.totalBytes());
   }
 
   private static String mib(long bytes) {
@@ -88,7 +88,7 @@ final class VacuumOperation {
     return new VacuumProgress(
             progress.stage().name().toLowerCase(Locale.ROOT),
             progress.doneBytes(),
-            progress.allBytes())
+            progress.totalBytes())
         .toJson();
   }
 }

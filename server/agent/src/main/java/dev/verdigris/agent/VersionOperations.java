@@ -6,7 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.protocol.Need;
@@ -41,13 +41,13 @@ record VersionOperations(NodeContext node, Replication store) {
       List<ActorId> different) {}
 
   private Comparison compare() throws InterruptedException {
-    SortedMap<ActorId, ActorVersions> stored = store.storedBooks();
+    SortedMap<ActorId, ActorVersions> stored = store.storedVersionVector();
     var different = new ArrayList<ActorId>();
     for (int attempt = 0; ; attempt++) {
       SortedMap<ActorId, ActorVersions> inMemory =
-          node.inspect(NodeStateMachine::syncState).books();
+          node.inspect(NodeStateMachine::syncState).actors();
       SortedMap<ActorId, ActorVersions> before = stored;
-      stored = store.storedBooks();
+      stored = store.storedVersionVector();
       var actors = new TreeSet<>(inMemory.keySet());
       actors.addAll(stored.keySet());
       actors.remove(store.actor()); // the state machine learns of local commits with a short delay
@@ -123,7 +123,7 @@ record VersionOperations(NodeContext node, Replication store) {
   }
 
   private ActorVersions versionsInMemory(ActorId actor) throws InterruptedException {
-    ActorVersions versions = node.inspect(machine -> machine.book(actor));
+    ActorVersions versions = node.inspect(machine -> machine.versionsOf(actor));
     if (versions.equals(ActorVersions.EMPTY)) {
       throw new IllegalArgumentException("unknown actor " + actor.toUuidString());
     }
@@ -133,7 +133,7 @@ record VersionOperations(NodeContext node, Replication store) {
   void mergeParked(ActorId actor, DbVersion version, Replies replies)
       throws IOException, InterruptedException {
     ActorVersions versions = versionsInMemory(actor);
-    Partial partial = versions.partials().get(version);
+    PartialVersion partial = versions.partials().get(version);
     if (partial != null) {
       throw new IllegalArgumentException(
           "version "
@@ -142,7 +142,7 @@ record VersionOperations(NodeContext node, Replication store) {
               + partial.missing()
               + " are missing and will be requested from peers");
     }
-    if (!versions.holds(version)) {
+    if (!versions.contains(version)) {
       throw new IllegalArgumentException("version " + version + " has not been received");
     }
     RemoteResult retried = store.retryParked();
@@ -162,23 +162,23 @@ record VersionOperations(NodeContext node, Replication store) {
 
   /// Returns the state of a version in Corrosion's format, including its misspelling of "unknown".
   private @Nullable Object state(ActorVersions versions, ActorId actor, DbVersion version) {
-    Partial partial = versions.partials().get(version);
+    PartialVersion partial = versions.partials().get(version);
     if (partial != null) {
       return Map.of(
           "partial",
           Map.of(
               "seqs",
-                  partial.held().ranges().stream()
+                  partial.received().ranges().stream()
                       .map(range -> List.of(range.first(), range.last()))
                       .toList(),
               "last_seq", partial.lastSeq().value(),
               "ts",
-                  readChunks(new Need.Part(actor, version, partial.held()))
+                  readChunks(new Need.Part(actor, version, partial.received()))
                       .getFirst()
                       .timestamp()
                       .ntp64()));
     }
-    if (!versions.holds(version)) {
+    if (!versions.contains(version)) {
       return null;
     }
     List<Changeset.Full> chunks = readChunks(new Need.Whole(actor, VersionRange.single(version)));

@@ -10,7 +10,7 @@ import java.util.List;
 /// `[admin]`: the admin socket.
 final class AdminSection implements Section<Config.Admin> {
   private static final Key<Path> UDS_PATH =
-      Key.of("admin.uds_path", Types.PATH).or("admin.path").orElse(Config.Admin.UDS_PATH);
+      Key.of("admin.uds_path", Types.PATH).withAliases("admin.path").orElse(Config.Admin.UDS_PATH);
 
   @Override
   public Class<Config.Admin> type() {

@@ -16,19 +16,19 @@ import java.util.List;
 final class DbSection implements Section<Db> {
   private static final Key<Path> FILE = Key.of("db.path", PATH).required();
   private static final Key<List<Path>> SCHEMA_PATHS =
-      Key.of("db.schema_paths", Types.listOf(PATH)).orElse(List.of()).live();
+      Key.of("db.schema_paths", Types.listOf(PATH)).orElse(List.of()).reloadable();
   private static final Key<Boolean> SCHEMA_STRICT =
-      Key.of("db.schema_strict", FLAG).orElse(false).live();
-  private static final Key<Ddl> DDL = Key.of("db.ddl", Types.choice(Ddl.class)).live();
+      Key.of("db.schema_strict", FLAG).orElse(false).reloadable();
+  private static final Key<Ddl> DDL = Key.of("db.ddl", Types.choice(Ddl.class)).reloadable();
   private static final Key<Path> SUBSCRIPTIONS_PATH = Key.of("db.subscriptions_path", PATH);
   private static final Key<Long> CACHE_SIZE =
       Key.of("db.cache_size_kib", Types.number(Integer.MIN_VALUE, Integer.MAX_VALUE))
           .orElse(Db.CACHE_SIZE_KIB)
-          .live();
+          .reloadable();
   private static final Key<Db.Synchronous> SYNCHRONOUS =
       Key.of("db.synchronous", Types.choice(Db.Synchronous.class))
           .orElse(Db.Synchronous.NORMAL)
-          .live();
+          .reloadable();
 
   @Override
   public Class<Db> type() {

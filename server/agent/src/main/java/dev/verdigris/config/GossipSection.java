@@ -22,45 +22,45 @@ import org.jspecify.annotations.Nullable;
 /// `[gossip]`: peer discovery, peer authentication and the transport between nodes.
 final class GossipSection implements Section<Gossip> {
   private static final Key<InetSocketAddress> BIND_ADDR =
-      Key.of("gossip.bind_addr", ADDRESS).or("gossip.addr").required();
+      Key.of("gossip.bind_addr", ADDRESS).withAliases("gossip.addr").required();
   private static final Key<InetSocketAddress> EXTERNAL_ADDR =
       Key.of("gossip.external_addr", ADDRESS);
   private static final Key<InetSocketAddress> CLIENT_ADDR = Key.of("gossip.client_addr", ADDRESS);
   private static final Key<List<String>> BOOTSTRAP =
-      Key.of("gossip.bootstrap", Types.listOf(Types.TEXT)).orElse(List.of()).live();
+      Key.of("gossip.bootstrap", Types.listOf(Types.TEXT)).orElse(List.of()).reloadable();
   private static final Key<Boolean> PLAINTEXT =
-      Key.of("gossip.plaintext", FLAG).orElse(false).live();
+      Key.of("gossip.plaintext", FLAG).orElse(false).reloadable();
   private static final Key<Long> MAX_MTU =
-      Key.of("gossip.max_mtu", number(Gossip.MTU_MIN_BYTES, 65_527)).live();
+      Key.of("gossip.max_mtu", number(Gossip.MTU_MIN_BYTES, 65_527)).reloadable();
   private static final Key<Duration> IDLE_TIMEOUT =
       Key.of("gossip.idle_timeout_secs", Types.seconds(1, 86_400))
           .orElse(Gossip.IDLE_TIMEOUT)
-          .live();
-  private static final Key<Long> MEMBER_ID = Key.of("gossip.member_id", number(0, 65_535)).live();
+          .reloadable();
+  private static final Key<Long> MEMBER_ID = Key.of("gossip.member_id", number(0, 65_535)).reloadable();
   private static final Key<Gossip.Broadcast> BROADCAST =
       Key.of("gossip.broadcast", Types.choice(Gossip.Broadcast.class))
           .orElse(Gossip.Broadcast.PLUMTREE)
-          .live();
+          .reloadable();
   private static final Key<Boolean> COMPRESSION =
-      Key.of("gossip.compression", FLAG).or("gossip.compression.enabled").orElse(false).live();
+      Key.of("gossip.compression", FLAG).withAliases("gossip.compression.enabled").orElse(false).reloadable();
 
   private static final String TLS = "gossip.tls";
-  private static final Key<Path> CERT_FILE = Key.of("gossip.tls.cert_file", PATH).live();
-  private static final Key<Path> KEY_FILE = Key.of("gossip.tls.key_file", PATH).live();
+  private static final Key<Path> CERT_FILE = Key.of("gossip.tls.cert_file", PATH).reloadable();
+  private static final Key<Path> KEY_FILE = Key.of("gossip.tls.key_file", PATH).reloadable();
   private static final Key<String> KEY_PASSWORD =
-      Key.of("gossip.tls.key_password", Types.TEXT).secret().live();
-  private static final Key<Path> CA_FILE = Key.of("gossip.tls.ca_file", PATH).live();
+      Key.of("gossip.tls.key_password", Types.TEXT).secret().reloadable();
+  private static final Key<Path> CA_FILE = Key.of("gossip.tls.ca_file", PATH).reloadable();
   private static final Key<List<Path>> CRL_FILE =
-      Key.of("gossip.tls.crl_file", Types.listOf(PATH)).orElse(List.of()).live();
+      Key.of("gossip.tls.crl_file", Types.listOf(PATH)).orElse(List.of()).reloadable();
   private static final Key<Boolean> INSECURE =
-      Key.of("gossip.tls.insecure", FLAG).orElse(false).live();
+      Key.of("gossip.tls.insecure", FLAG).orElse(false).reloadable();
   private static final String TLS_CLIENT = "gossip.tls.client";
   private static final Key<Path> CLIENT_CERT_FILE =
-      Key.of("gossip.tls.client.cert_file", PATH).live();
+      Key.of("gossip.tls.client.cert_file", PATH).reloadable();
   private static final Key<Path> CLIENT_KEY_FILE =
-      Key.of("gossip.tls.client.key_file", PATH).live();
+      Key.of("gossip.tls.client.key_file", PATH).reloadable();
   private static final Key<String> CLIENT_KEY_PASSWORD =
-      Key.of("gossip.tls.client.key_password", Types.TEXT).secret().live();
+      Key.of("gossip.tls.client.key_password", Types.TEXT).secret().reloadable();
 
   @Override
   public Class<Gossip> type() {

@@ -15,14 +15,14 @@ final class LogSection implements Section<Config.Log> {
   }
 
   private static final Key<Format> FORMAT =
-      Key.of("log.format", Types.choice(Format.class)).orElse(Format.PLAINTEXT).live();
+      Key.of("log.format", Types.choice(Format.class)).orElse(Format.PLAINTEXT).reloadable();
 
   /// Has no default, so that only a terminal gets colors. Corrosion also writes colors to files
   /// whenever a `[log]` section exists.
-  private static final Key<Boolean> COLORS = Key.of("log.colors", Types.FLAG).live();
+  private static final Key<Boolean> COLORS = Key.of("log.colors", Types.FLAG).reloadable();
 
   private static final Key<String> LEVEL =
-      Key.of("log.level", Types.TEXT).orElse(LogFilter.DEFAULT.text()).live();
+      Key.of("log.level", Types.TEXT).orElse(LogFilter.DEFAULT.text()).reloadable();
 
   @Override
   public Class<Config.Log> type() {

@@ -13,7 +13,7 @@ final class PathsSection implements Section<PathsConfig> {
   static final Key<RelativeTo> RELATIVE_TO =
       Key.of("paths.relative_to", Types.choice(RelativeTo.class))
           .orElse(RelativeTo.WORKING_FOLDER)
-          .live();
+          .reloadable();
 
   @Override
   public Class<PathsConfig> type() {

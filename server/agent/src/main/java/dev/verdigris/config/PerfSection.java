@@ -12,7 +12,7 @@ final class PerfSection implements Section<Config.Perf> {
   private static final Key<Long> WAL_THRESHOLD =
       Key.of("perf.wal_threshold_mb", number(1, 1 << 20))
           .orElse(Config.Perf.WAL_THRESHOLD_MIB)
-          .live();
+          .reloadable();
 
   @Override
   public Class<Config.Perf> type() {

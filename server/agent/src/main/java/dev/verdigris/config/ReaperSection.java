@@ -40,17 +40,17 @@ final class ReaperSection implements Section<Reaper> {
   private static final Duration RETENTION_MAX = Duration.ofDays(100 * 365);
 
   private static final Key<Duration> RETENTION =
-      Key.of("reaper.retention", ReaperSection::retention).live();
+      Key.of("reaper.retention", ReaperSection::retention).reloadable();
   private static final Key<Duration> TABLE_RETENTION =
-      Key.of(TABLES + ".*.retention", ReaperSection::retention).required().live();
+      Key.of(TABLES + ".*.retention", ReaperSection::retention).required().reloadable();
   private static final Key<String> MATCH_FILTER =
-      Key.of(TABLES + ".*.match_filter", Types.TEXT).live();
+      Key.of(TABLES + ".*.match_filter", Types.TEXT).reloadable();
   private static final Key<Duration> CHECK_INTERVAL =
       Key.of("reaper.check_interval", Types.seconds(1, 31_536_000))
           .orElse(Reaper.CHECK_INTERVAL)
-          .live();
+          .reloadable();
   private static final Key<Long> ROW_LIMIT =
-      Key.of("reaper.row_limit", number(1, 1_000_000)).orElse(Reaper.ROW_LIMIT).live();
+      Key.of("reaper.row_limit", number(1, 1_000_000)).orElse(Reaper.ROW_LIMIT).reloadable();
 
   @Override
   public Class<Reaper> type() {

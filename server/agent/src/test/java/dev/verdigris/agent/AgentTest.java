@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -36,7 +36,7 @@ class AgentTest {
   @Timeout(60)
   void invariantViolationOnAnyThreadFailsTheNode(@TempDir Path directory) throws Exception {
     try (Agent agent = start(directory, "admin.uds_path = '" + directory + "/admin.sock'")) {
-      agent.threadDied(Thread.currentThread(), new InvariantViolation("one is two"));
+      agent.threadDied(Thread.currentThread(), new InvariantViolationError("one is two"));
       agent.awaitFailure();
     }
   }

@@ -58,10 +58,10 @@ class CertificateRevocationTest {
   void rejectsClientWithRevokedCertificate() throws Exception {
     Instant now = Instant.now();
     CertificateAuthority authority = CertificateAuthority.create(now);
-    authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
+    authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.FAIL);
     Credentials node =
         authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now);
-    CertificateFiles.writeCertificates(file("node.pem"), node.chain(), Existing.REFUSE);
+    CertificateFiles.writeCertificates(file("node.pem"), node.chain(), Existing.FAIL);
     Files.write(file("node.key"), encrypted(node.key(), "s3cret"));
     Files.writeString(file("password"), "s3cret\n");
     issueClientCertificate(authority, "good");
@@ -78,7 +78,7 @@ class CertificateRevocationTest {
   private Credentials issueClientCertificate(CertificateAuthority authority, String name)
       throws Exception {
     Credentials client = authority.issueClient(name, Instant.now());
-    CertificateFiles.writeCertificates(file(name + ".pem"), client.chain(), Existing.REFUSE);
+    CertificateFiles.writeCertificates(file(name + ".pem"), client.chain(), Existing.FAIL);
     Files.write(file(name + ".pk8"), client.key().getEncoded());
     return client;
   }

@@ -46,7 +46,7 @@ class ComponentTest {
   /// A component with one key, which it reports as a metric, as its health and on the admin socket.
   private static final class Tank implements ComponentType<Tank.Settings> {
     private static final Key<Long> LEVEL =
-        Key.of("tank.level", Types.number(0, 100)).orElse(50L).live();
+        Key.of("tank.level", Types.number(0, 100)).orElse(50L).reloadable();
 
     record Settings(long level) {}
 

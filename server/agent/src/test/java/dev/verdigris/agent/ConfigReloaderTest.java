@@ -173,7 +173,7 @@ class ConfigReloaderTest {
       assertThat(levels).isEmpty();
       reloader.poll();
       assertThat(levels).containsExactly("debug");
-      assertThat(store.schemaStock().tables()).containsExactly("t");
+      assertThat(store.hiddenSchemaStats().tables()).containsExactly("t");
 
       write("log.level = ");
       reloader.poll();
@@ -348,7 +348,7 @@ class ConfigReloaderTest {
       assertThat(last.gossip().broadcast()).isEqualTo(BroadcastConfig.Mode.GOSSIP);
       assertThat(last.gossip().link())
           .isEqualTo(new GossipSettings.Link(1300, Duration.ofSeconds(9), true));
-      assertThat(last.tombstoneGc().others()).isEqualTo(Duration.ofDays(30));
+      assertThat(last.tombstoneGc().defaultRetention()).isEqualTo(Duration.ofDays(30));
     }
   }
 

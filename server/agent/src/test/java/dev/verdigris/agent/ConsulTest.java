@@ -117,13 +117,13 @@ class ConsulTest {
 
   private void createCertificates() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-    authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
+    authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.FAIL);
     authority
         .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
-        .save(file("server.pem"), file("server.key"), Existing.REFUSE);
+        .save(file("server.pem"), file("server.key"), Existing.FAIL);
     authority
         .issueClient(Instant.now())
-        .save(file("client.pem"), file("client.key"), Existing.REFUSE);
+        .save(file("client.pem"), file("client.key"), Existing.FAIL);
   }
 
   private Path file(String name) {
@@ -165,6 +165,6 @@ class ConsulTest {
 
   /// Returns the last version that the node has written.
   private static long head(Agent agent) {
-    return agent.store().books().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
+    return agent.store().versionVector().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
   }
 }

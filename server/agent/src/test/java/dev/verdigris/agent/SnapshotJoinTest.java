@@ -91,7 +91,7 @@ class SnapshotJoinTest {
   }
 
   private static List<Object> digest(Store store) {
-    return List.of(store.digest(), store.books());
+    return List.of(store.digest(), store.versionVector());
   }
 
   @Test

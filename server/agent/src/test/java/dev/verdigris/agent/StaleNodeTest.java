@@ -68,12 +68,12 @@ class StaleNodeTest {
       replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
     }
     long now = System.currentTimeMillis() / 1_000;
-    replica.keep(
+    replica.saveGcState(
         new TombstoneGcState(
             now,
             now - 1,
             0,
-            replica.firstLife(),
+            replica.initialCausalLength(),
             false,
             Duration.ofDays(9),
             Collections.emptySortedMap()));

@@ -57,20 +57,20 @@ final class TestCluster implements AutoCloseable {
         .save(
             directory.resolve("ca.pem"),
             directory.resolve("ca.key"),
-            CertificateFiles.Existing.REFUSE);
+            CertificateFiles.Existing.FAIL);
     List<InetAddress> hosts = IntStream.range(0, nodes).mapToObj(TestCluster::proxyHost).toList();
     authority
         .issueServer(hosts, List.of(), Instant.now())
         .save(
             directory.resolve("server.pem"),
             directory.resolve("server.key"),
-            CertificateFiles.Existing.REFUSE);
+            CertificateFiles.Existing.FAIL);
     authority
         .issueClient(Instant.now())
         .save(
             directory.resolve("client.pem"),
             directory.resolve("client.key"),
-            CertificateFiles.Existing.REFUSE);
+            CertificateFiles.Existing.FAIL);
   }
 
   private static InetAddress host(int node) {

@@ -2,7 +2,7 @@ package dev.verdigris.backup;
 
 import dev.verdigris.store.types.Finding;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseFiles;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.ResultCode;
@@ -50,7 +50,7 @@ public final class Backup {
   /// @param stop polled frequently; the backup is cancelled once it returns true
   /// @return the problems that the database check found in the snapshot, which the node's database
   ///     also has
-  /// @throws BackupRefused if the backup is not possible; no file was created or replaced
+  /// @throws BackupRejectedException if the backup is not possible; no file was created or replaced
   /// @throws IOException if a file could not be written; no file was created or replaced
   public static List<Finding> run(
       Path database,
@@ -66,7 +66,7 @@ public final class Backup {
     if (directory != null) {
       Files.createDirectories(directory);
     }
-    try (StagingDirectory staging = StagingDirectory.beside(target, ".partial")) {
+    try (StagingDirectory staging = StagingDirectory.createFor(target, ".partial")) {
       Path snapshot = staging.file("snapshot.db");
       List<Finding> findings = createVerified(database, snapshot, clocks, progress, stop);
       requireUsableTarget(database, target, replace);
@@ -90,7 +90,7 @@ public final class Backup {
             long now = System.nanoTime();
             if (now - lastReportNanos >= PROGRESS_INTERVAL_NANOS) {
               lastReportNanos = now;
-              progress.at(
+              progress.report(
                   "MiB copied of at most " + "%,d".formatted(maxBytes / MIB + 1),
                   snapshot.toFile().length() / MIB);
             }
@@ -100,16 +100,16 @@ public final class Backup {
     try {
       boolean hasActor = SnapshotFile.actor(database) != null;
       SnapshotFile.copy(database, snapshot, progressReportingStop);
-      progress.at("removing the actor ID", 0);
+      progress.report("removing the actor ID", 0);
       if (clocks == Clocks.RESET) {
-        SnapshotFile.beginAnew(snapshot, stop);
+        SnapshotFile.resetForNewCluster(snapshot, stop);
       } else if (hasActor) {
-        SnapshotFile.leaveIdentity(snapshot, stop);
+        SnapshotFile.removeActorId(snapshot, stop);
       }
     } catch (SqliteException e) {
       throw backupFailure(database, e);
     } catch (IllegalStateException e) {
-      throw new BackupRefused("cannot back up " + database + ": " + e.getMessage());
+      throw new BackupRejectedException("cannot back up " + database + ": " + e.getMessage());
     }
     DatabaseFiles.copyPermissions(database, snapshot);
     throwIfCancelled(stop);
@@ -118,18 +118,18 @@ public final class Backup {
         "the copy of " + database,
         (stage, done) -> {
           throwIfCancelled(stop);
-          progress.at(stage, done);
+          progress.report(stage, done);
         });
   }
 
   private static void throwIfCancelled(BooleanSupplier stop) {
     if (stop.getAsBoolean()) {
-      throw new BackupRefused(INTERRUPTED);
+      throw new BackupRejectedException(INTERRUPTED);
     }
   }
 
-  private static BackupRefused backupFailure(Path database, SqliteException e) {
-    return new BackupRefused(
+  private static BackupRejectedException backupFailure(Path database, SqliteException e) {
+    return new BackupRejectedException(
         e.isInterrupted()
             ? INTERRUPTED
             : "cannot back up "
@@ -150,28 +150,28 @@ public final class Backup {
   private static void requireUsableTarget(Path database, Path target, boolean replace)
       throws IOException {
     if (Files.isDirectory(target)) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           target + " is a directory; specify a file, such as " + target.resolve("backup.db"));
     }
     Snapshots.requireReplaceable(target);
     if (Files.exists(target) && Files.isSameFile(database, target)) {
-      throw new BackupRefused(target + " is the node's database itself; specify a different file");
+      throw new BackupRejectedException(target + " is the node's database itself; specify a different file");
     }
     for (String suffix : DATABASE_SIBLING_SUFFIXES) {
       Path sibling = siblingOf(database, suffix);
       if (target.toAbsolutePath().normalize().equals(sibling.toAbsolutePath().normalize())) {
-        throw new BackupRefused(
+        throw new BackupRejectedException(
             target + " belongs to the node's database; specify a different file");
       }
     }
     if (Files.exists(target) && Files.size(target) > 0 && !replace) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           target + " already exists; specify a different file, or use --force to overwrite it");
     }
     for (String suffix : JOURNAL_SUFFIXES) {
       Path sibling = siblingOf(target, suffix);
       if (Files.exists(sibling)) {
-        throw new BackupRefused(
+        throw new BackupRejectedException(
             target
                 + " appears to be a database in use, because "
                 + sibling.getFileName()

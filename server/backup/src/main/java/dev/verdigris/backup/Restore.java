@@ -1,15 +1,15 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.store.types.Finding;
-import dev.verdigris.store.types.ForeignDatabase;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.importer.CorrosionImport;
-import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseFiles;
-import dev.verdigris.node.storage.Replacement;
+import dev.verdigris.node.storage.DatabaseReplacer;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.SnapshotFile;
@@ -65,7 +65,7 @@ public final class Restore {
   /// Restores a snapshot. Must be called on a platform thread.
   ///
   /// @param snapshot a Verdigris or Corrosion backup, or a copy of a stopped node's database
-  /// @throws BackupRefused if the restore is not possible; nothing was changed
+  /// @throws BackupRejectedException if the restore is not possible; nothing was changed
   /// @throws IOException if a file could not be read or written; the previous database is intact
   public static Report run(Path snapshot, Path database, Identity identity, BackupProgress progress)
       throws IOException {
@@ -86,7 +86,7 @@ public final class Restore {
           case Identity.Of(var given) -> given;
         };
     Files.createDirectories(Objects.requireNonNull(database.getParent()));
-    try (StagingDirectory staging = StagingDirectory.beside(database, ".restoring")) {
+    try (StagingDirectory staging = StagingDirectory.createFor(database, ".restoring")) {
       Path staged = staging.file("restored.db");
       boolean isReseed = identity instanceof Identity.NewCluster;
       if (!prepare(staged) && (isReseed || actor != null)) {
@@ -104,13 +104,13 @@ public final class Restore {
         resume(staged, actor);
       }
       if (isReseed) {
-        progress.at("resetting the CRDT metadata", 0);
-        addClusterNotes(SnapshotFile.beginAnew(staged, () -> false));
+        progress.report("resetting the CRDT metadata", 0);
+        addClusterNotes(SnapshotFile.resetForNewCluster(staged, () -> false));
       }
-      new Replacement(staging, database, progress).by(from, notes);
+      new DatabaseReplacer(staging, database, progress).replaceWith(from, notes);
       return new Report(notes);
     } catch (SqliteException e) {
-      throw new BackupRefused("cannot restore " + snapshot + ": " + e.message());
+      throw new BackupRejectedException("cannot restore " + snapshot + ": " + e.message());
     }
   }
 
@@ -137,12 +137,12 @@ public final class Restore {
   private void rejectCorrosionDatabase() {
     boolean isCorrosion;
     try {
-      isCorrosion = Files.isRegularFile(database) && SnapshotFile.isOfCorrosion(database);
+      isCorrosion = Files.isRegularFile(database) && SnapshotFile.isCorrosionDatabase(database);
     } catch (SqliteException _) {
       return; // the database is corrupt, which may be the reason for the restore
     }
     if (isCorrosion) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "the database "
               + database
               + " is a Corrosion database and may be in use; set db.path to a different file, or"
@@ -154,13 +154,13 @@ public final class Restore {
   ///
   /// @return whether a converted copy was written to `staged`
   private boolean prepare(Path staged) throws IOException {
-    progress.at("inspecting the backup", 0);
+    progress.report("inspecting the backup", 0);
     ActorId snapshotActor;
     try {
       snapshotActor = SnapshotFile.actor(snapshot);
-    } catch (ForeignDatabase e) {
-      if (!SnapshotFile.isOfCorrosion(snapshot)) {
-        throw new BackupRefused(snapshot + " is not a backup: " + e.getMessage());
+    } catch (IncompatibleDatabaseException e) {
+      if (!SnapshotFile.isCorrosionDatabase(snapshot)) {
+        throw new BackupRejectedException(snapshot + " is not a backup: " + e.getMessage());
       }
       importFromCorrosion(staged);
       snapshotActor = SnapshotFile.actor(staged);
@@ -176,7 +176,7 @@ public final class Restore {
       }
     }
     if (snapshotActor != null) {
-      SnapshotFile.leaveIdentity(staged, () -> false);
+      SnapshotFile.removeActorId(staged, () -> false);
     }
     return true;
   }
@@ -187,19 +187,19 @@ public final class Restore {
           CorrosionImport.run(
               new CorrosionImport.Request(
                   snapshot, staged, null, Snapshots.newActor(), Snapshots.clock().now()),
-              progress::at);
+              progress::report);
       notes.add(
           "imported %,d rows in %,d tables from a Corrosion backup"
               .formatted(report.rows(), report.tables().size()));
       notes.addAll(report.notes());
-    } catch (ImportRefused e) {
-      throw new BackupRefused(String.valueOf(e.getMessage()));
+    } catch (ImportException e) {
+      throw new BackupRejectedException(String.valueOf(e.getMessage()));
     }
   }
 
   private ActorId currentActor() {
     if (!Files.exists(database)) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "there is no database at "
               + database
               + " to take the actor ID from; omit --self-actor-id to restore with a new actor ID");
@@ -210,21 +210,21 @@ public final class Restore {
         return actor;
       }
     } catch (SqliteException | IllegalStateException e) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "the database "
               + database
               + " has no readable actor ID ("
               + e.getMessage()
               + "); omit --self-actor-id to restore with a new actor ID");
     }
-    throw new BackupRefused(
+    throw new BackupRejectedException(
         "the database " + database + " has no actor ID yet; omit --self-actor-id");
   }
 
   /// Assigns the actor ID and carries over the actor's transactions since the backup, which peers
   /// may not have received yet.
   private void resume(Path staged, ActorId actor) {
-    progress.at("copying the node's writes since the backup", 0);
+    progress.report("copying the node's writes since the backup", 0);
     boolean isComplete;
     try {
       isComplete =
@@ -237,7 +237,7 @@ public final class Restore {
                   : null,
               Snapshots.clock());
     } catch (SqliteException | IllegalStateException e) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "cannot read the node's writes since the backup from "
               + database
               + " ("
@@ -245,7 +245,7 @@ public final class Restore {
               + "); restore without specifying an actor ID, so that the node gets a new one");
     }
     if (!isComplete) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "the backup is missing transactions of this actor, and peers do not send a node its own"
               + " transactions; restore without specifying an actor ID, so that the node gets a new"
               + " one and receives all of them");

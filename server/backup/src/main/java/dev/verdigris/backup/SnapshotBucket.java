@@ -2,7 +2,7 @@ package dev.verdigris.backup;
 
 import dev.verdigris.store.types.Finding;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.StagingDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -165,7 +165,7 @@ public final class SnapshotBucket implements BackupTarget {
                         .uploadId()));
     pendingAborts.removeIf(this::tryAbort);
     boolean sent = false;
-    try (StagingDirectory staging = StagingDirectory.beside(database, ".uploading")) {
+    try (StagingDirectory staging = StagingDirectory.createFor(database, ".uploading")) {
       Path snapshot = staging.file("snapshot.db");
       List<Finding> findings =
           Backup.createVerified(database, snapshot, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
@@ -199,7 +199,7 @@ public final class SnapshotBucket implements BackupTarget {
     var parts = new ArrayList<CompletedPart>();
     for (long from = 0; from < fileBytes; from += partBytes) {
       if (stop.getAsBoolean()) {
-        throw new BackupRefused(Backup.INTERRUPTED);
+        throw new BackupRejectedException(Backup.INTERRUPTED);
       }
       long begin = from;
       long length = Math.min(partBytes, fileBytes - from);

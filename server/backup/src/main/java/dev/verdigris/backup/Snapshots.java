@@ -4,7 +4,7 @@ import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.store.types.Finding;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.time.HybridClock;
@@ -27,17 +27,17 @@ final class Snapshots {
   /// Checks a file with SQLite's integrity check and the engine's consistency checks.
   ///
   /// @return the engine's findings, which also apply to the source database
-  /// @throws BackupRefused if the file itself is corrupt
+  /// @throws BackupRejectedException if the file itself is corrupt
   static List<Finding> verify(Path file, String name, BackupProgress progress) {
     CheckReport report;
     try {
-      report = DatabaseCheck.run(file, (stage, done) -> progress.at("checking " + stage, done));
+      report = DatabaseCheck.run(file, (stage, done) -> progress.report("checking " + stage, done));
     } catch (SqliteException | IllegalStateException e) {
-      throw new BackupRefused(name + " cannot be read: " + e.getMessage());
+      throw new BackupRejectedException(name + " cannot be read: " + e.getMessage());
     }
     for (Finding finding : report.findings()) {
       if (finding.part() == Finding.Part.FILE) {
-        throw new BackupRefused(name + " is damaged: " + firstProblem(finding.message()));
+        throw new BackupRejectedException(name + " is damaged: " + firstProblem(finding.message()));
       }
     }
     return report.findings();
@@ -51,12 +51,12 @@ final class Snapshots {
   /// Checks free space before an unattended backup, because a full disk would stop the node from
   /// writing.
   ///
-  /// @throws BackupRefused if the directory has less free space than the backup may need
+  /// @throws BackupRejectedException if the directory has less free space than the backup may need
   static void requireFreeSpace(Path database, Path directory) throws IOException {
     long needed = (Files.size(database) >> 20) + RESERVE_MIB;
     long free = directory.toFile().getUsableSpace() >> 20;
     if (free < needed) {
-      throw new BackupRefused(
+      throw new BackupRejectedException(
           "only %,d MiB are free in %s, but a backup may need up to %,d MiB"
               .formatted(free, directory, needed));
     }
@@ -66,7 +66,7 @@ final class Snapshots {
   /// host.
   static void requireReplaceable(Path file) {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw new BackupRefused(file + " is a device, pipe or socket; specify a regular file");
+      throw new BackupRejectedException(file + " is a device, pipe or socket; specify a regular file");
     }
   }
 

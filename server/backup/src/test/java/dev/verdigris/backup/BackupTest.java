@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.backup.Backup.Clocks;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -91,7 +91,7 @@ class BackupTest {
     assertThat(Files.getPosixFilePermissions(file("backup.db")))
         .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
     assertThatThrownBy(() -> backUp(file("state.db"), file("backup.db"), false))
-        .isInstanceOf(BackupRefused.class)
+        .isInstanceOf(BackupRejectedException.class)
         .hasMessageContaining("--force");
     assertThatThrownBy(() -> backUp(file("state.db"), file("state.db"), true))
         .hasMessageContaining("the node's database itself");
@@ -123,13 +123,13 @@ class BackupTest {
     try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       socket.bind(UnixDomainSocketAddress.of(device));
       assertThatThrownBy(() -> backUp(file("state.db"), device, true))
-          .isInstanceOf(BackupRefused.class)
+          .isInstanceOf(BackupRejectedException.class)
           .hasMessageContaining("is a device");
       assertThatThrownBy(
               () ->
                   Restore.run(
                       file("state.db"), device, new Restore.Identity.Fresh(), BackupProgress.NONE))
-          .isInstanceOf(BackupRefused.class)
+          .isInstanceOf(BackupRejectedException.class)
           .hasMessageContaining("is a device");
     }
     assertThat(Files.isRegularFile(device)).isFalse();
@@ -150,7 +150,7 @@ class BackupTest {
     Files.writeString(
         file("text.db"), "no database at all, but long enough to look like one. ".repeat(20));
     assertThatThrownBy(() -> backUp(file("text.db"), file("backup.db"), false))
-        .isInstanceOf(BackupRefused.class)
+        .isInstanceOf(BackupRejectedException.class)
         .hasMessageContaining("cannot back up");
     assertThat(files()).containsExactly("text.db");
   }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.backup.Restore.Identity;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import java.io.IOException;
@@ -69,7 +69,7 @@ class RestoreTest {
     assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first");
     Files.delete(database);
     assertThatThrownBy(() -> restore(new Identity.Own()))
-        .isInstanceOf(BackupRefused.class)
+        .isInstanceOf(BackupRejectedException.class)
         .hasMessageContaining("omit --self-actor-id");
     restore(new Identity.Of(NODE));
     assertThat(startAndDescribe(database)).isEqualTo("the node: 1first");
@@ -162,9 +162,9 @@ class RestoreTest {
       bytes[at] ^= 0x55;
     }
     Files.write(backup, bytes);
-    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
+    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRejectedException.class);
     Files.writeString(backup, "something else");
-    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
+    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRejectedException.class);
     assertThat(startAndDescribe(database)).isEqualTo("the node: 1first 2later");
   }
 

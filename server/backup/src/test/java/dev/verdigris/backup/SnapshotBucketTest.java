@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,7 +92,7 @@ class SnapshotBucketTest {
     acceptedMethods = Set.of("POST", "DELETE");
     requests.removeIf(request -> !request.startsWith("POST"));
     assertThatThrownBy(() -> bucket.add(database, "state.db", () -> true))
-        .isInstanceOf(BackupRefused.class);
+        .isInstanceOf(BackupRejectedException.class);
     assertThat(requests)
         .containsExactly("POST uploads", "POST uploads", "DELETE uploadId=1", "DELETE uploadId=2");
   }

@@ -30,14 +30,14 @@ final class HealthCheck implements Route.Handler {
     if (status == null) {
       throw new HttpStatusException(Response.json(503, RowJson.error("the node is stopping")));
     }
-    boolean isHealthy = isWithinThresholds(query, status) && status.health() instanceof Health.Well;
+    boolean isHealthy = isWithinThresholds(query, status) && status.health() instanceof Health.Healthy;
     int statusCode = isHealthy ? 200 : failureStatus(query);
     exchange.send(Response.json(statusCode, json(status)));
   }
 
   private @Nullable HealthStatus readStatus() {
     try {
-      return source.take();
+      return source.current();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return null;
@@ -107,8 +107,8 @@ final class HealthCheck implements Route.Handler {
 
   private static JsonBytes health(JsonBytes json, Health health) {
     return switch (health) {
-      case Health.Well() -> json.raw("\"health\":\"well\"");
-      case Health.Unwell(var since, var reason) ->
+      case Health.Healthy() -> json.raw("\"health\":\"well\"");
+      case Health.Unhealthy(var since, var reason) ->
           json.raw("\"health\":\"unwell\",\"unwell_since\":")
               .string(since.toString())
               .raw(",\"unwell_reason\":")

@@ -38,6 +38,6 @@ public record HealthStatus(
   @FunctionalInterface
   public interface Source {
     /// Returns the current status, or null if the node is stopping. May block.
-    @Nullable HealthStatus take() throws InterruptedException;
+    @Nullable HealthStatus current() throws InterruptedException;
   }
 }

@@ -112,7 +112,7 @@ public final class HttpServer implements AutoCloseable {
 
   /// Changes the endpoint name that requests must match; see [HttpConfig]. Active requests are not
   /// affected.
-  public void admit(@Nullable String endpointName) {
+  public void setEndpointName(@Nullable String endpointName) {
     authenticator.setEndpointName(endpointName);
   }
 
@@ -209,7 +209,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// Blocks until every event loop has run a task. This takes milliseconds unless a loop is stuck.
-  public void awaitTurn() throws InterruptedException {
+  public void awaitEventLoops() throws InterruptedException {
     for (EventExecutor each : eventLoops) {
       try {
         each.submit(() -> {}).await();

@@ -32,7 +32,7 @@ final class LagHeaders {
   Map<String, String> current() {
     if (System.nanoTime() - last.nanos() >= REFRESH_NANOS && refreshLock.tryLock()) {
       try {
-        last = new Sample(headers(source.take()), System.nanoTime());
+        last = new Sample(headers(source.current()), System.nanoTime());
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       } finally {

@@ -102,7 +102,7 @@ final class QueryHandler implements Route.InlineHandler {
     long started = System.nanoTime();
     try {
       byte[] result =
-          store.queryBriefly(
+          store.tryQueryInline(
               session -> {
                 var lines = new ShortResult();
                 readInline(session, statement, lines);
@@ -236,7 +236,7 @@ final class QueryHandler implements Route.InlineHandler {
         events.writeRow(lines);
       }
     } catch (SqliteException failure) {
-      throw SqlFailureException.ofQuery(failure, request.sql(), session.refusal());
+      throw SqlFailureException.ofQuery(failure, request.sql(), session.denialReason());
     }
   }
 

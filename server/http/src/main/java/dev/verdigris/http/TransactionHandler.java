@@ -24,7 +24,7 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.TransactionRolledBackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,7 @@ final class TransactionHandler implements Route.InlineHandler {
     List<SqlStatement> statements = statements(exchange, memory);
     RequestPrincipal principal = exchange.principal();
     try {
-      store.begin(
+      store.transactAsync(
           deadline,
           session -> run(session, statements, principal, memory),
           isSmall(statements),
@@ -101,7 +101,7 @@ final class TransactionHandler implements Route.InlineHandler {
 
   @Override
   public void afterResponse() {
-    store.announce();
+    store.notifyCommits();
   }
 
   private static boolean isSmall(List<SqlStatement> statements) {
@@ -144,7 +144,7 @@ final class TransactionHandler implements Route.InlineHandler {
       return failed(context, failure);
     } catch (SqliteException failure) { // The commit failed.
       return failed(context, SqlFailureException.of(failure, "", null));
-    } catch (TransactionLost lost) {
+    } catch (TransactionRolledBackException lost) {
       return failed(
           context, SqlFailureException.executionFailed(String.valueOf(lost.getMessage())));
     } catch (StoreException failure) {
@@ -174,7 +174,7 @@ final class TransactionHandler implements Route.InlineHandler {
     long started = System.nanoTime();
     String schemaChangeDenial = principal.schemaChangeDenial();
     if (schemaChangeDenial != null) {
-      session.keepSchema(schemaChangeDenial);
+      session.forbidSchemaChanges(schemaChangeDenial);
     }
     var executed = new ArrayList<StatementResult>(statements.size());
     var notices = new ArrayList<String>(0);
@@ -185,17 +185,17 @@ final class TransactionHandler implements Route.InlineHandler {
       try {
         returned = execute(session, statement, rows);
       } catch (SqliteException failure) {
-        if (schemaChangeDenial != null && schemaChangeDenial.equals(session.refusal())) {
+        if (schemaChangeDenial != null && schemaChangeDenial.equals(session.denialReason())) {
           throw SqlFailureException.forbidden(schemaChangeDenial);
         }
-        throw SqlFailureException.of(failure, statement.sql(), session.refusal())
+        throw SqlFailureException.of(failure, statement.sql(), session.denialReason())
             .inStatement(executed.size(), statements);
       } catch (SqlFailureException failure) {
         throw failure.inStatement(executed.size(), statements);
       }
       executed.add(
           new StatementResult(
-              session.changes(), System.nanoTime() - before, session.pickedKey(), returned));
+              session.changes(), System.nanoTime() - before, session.generatedKey(), returned));
       String notice = session.takeNotice();
       if (notice != null) {
         notices.add(notice);

@@ -97,7 +97,7 @@ class AccessTest {
 
   @Test
   void changedUsersApplyFromNextRequest() {
-    identities.use(List.of(user("anna", Role.WRITE), BOSS));
+    identities.replaceUsers(List.of(user("anna", Role.WRITE), BOSS));
 
     assertThat(transact("anna", "DELETE FROM tests").statusCode()).isEqualTo(200);
     assertThat(transact("app", "DELETE FROM tests").statusCode()).isEqualTo(401);
@@ -109,7 +109,7 @@ class AccessTest {
         var app = new StreamClient(node, subscribeRequest("app"))) {
       anna.next(2);
       app.next(2);
-      identities.use(List.of(APP, BOSS));
+      identities.replaceUsers(List.of(APP, BOSS));
 
       assertThatThrownBy(() -> anna.next(1)).isInstanceOf(UncheckedIOException.class);
       transact("boss", "INSERT INTO tests(id) VALUES (1)");

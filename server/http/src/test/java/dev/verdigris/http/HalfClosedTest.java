@@ -128,9 +128,9 @@ class HalfClosedTest {
       assertThat(client.readUntil("\r\n1\r\n\n\r\n")).as("an empty line").isNotEmpty();
       node.transact(INSERT);
       assertThat(client.readUntil("\"insert\",1,[1,\"a\"]")).isNotEmpty();
-      assertThat(node.live.list().getFirst().followers()).isOne();
+      assertThat(node.live.list().getFirst().subscribers()).isOne();
     }
-    HttpNode.await().until(() -> node.live.list().getFirst().followers() == 0);
+    HttpNode.await().until(() -> node.live.list().getFirst().subscribers() == 0);
     HttpNode.await().until(() -> node.server.openConnections() <= 1);
   }
 }

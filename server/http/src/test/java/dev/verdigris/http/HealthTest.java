@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HealthTest {
   static final DiskSpace AMPLE_DISK_SPACE = new DiskSpace(60L << 30, 100L << 30);
 
-  private static final Health HEALTHY = new Health.Well();
+  private static final Health HEALTHY = new Health.Healthy();
 
   private HttpNode node;
 
@@ -110,7 +110,7 @@ class HealthTest {
   void nodeThatCannotWriteReportsUnhealthyWithReason(String query, int status) {
     node.healthStatus =
         new HealthStatus(
-            new Health.Unwell(Instant.EPOCH, "the \"disk\" is full"),
+            new Health.Unhealthy(Instant.EPOCH, "the \"disk\" is full"),
             AMPLE_DISK_SPACE,
             0,
             Duration.ZERO,

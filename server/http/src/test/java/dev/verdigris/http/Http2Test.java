@@ -102,7 +102,7 @@ class Http2Test {
     HttpNode.await()
         .until(() -> streams.stream().allMatch(each -> each.text().contains("\"eoq\"")));
     streams.getFirst().reset();
-    HttpNode.await().until(() -> node.live.list().getFirst().followers() == 2);
+    HttpNode.await().until(() -> node.live.list().getFirst().subscribers() == 2);
     node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]");
     String change = "{\"change\":[\"insert\",1,[1,\"a\"],1]}\n";
     HttpNode.await()

@@ -57,7 +57,7 @@ final class HttpNode implements AutoCloseable {
   final LiveQueries live;
   volatile @Nullable HealthStatus healthStatus =
       new HealthStatus(
-          new Health.Well(), HealthTest.AMPLE_DISK_SPACE, 0, Duration.ZERO, 1, null, 0, List.of());
+          new Health.Healthy(), HealthTest.AMPLE_DISK_SPACE, 0, Duration.ZERO, 1, null, 0, List.of());
   final HttpServer server;
   final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

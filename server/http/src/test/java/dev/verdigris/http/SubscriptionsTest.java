@@ -307,11 +307,11 @@ class SubscriptionsTest {
         var stalled = new RawClient(shortTimeoutNode.address())) {
       stalled.send(RawClient.post(SubscriptionHandler.PATH, ALL));
       stalled.readUntil("\"change_id\":0}}\n");
-      assertThat(shortTimeoutNode.live.list().getFirst().followers()).isOne();
+      assertThat(shortTimeoutNode.live.list().getFirst().subscribers()).isOne();
       shortTimeoutNode.transact(
           "[\"INSERT INTO tests SELECT value, hex(zeroblob(500))"
               + " FROM generate_series(1,20000)\"]");
-      HttpNode.await().until(() -> shortTimeoutNode.live.list().getFirst().followers() == 0);
+      HttpNode.await().until(() -> shortTimeoutNode.live.list().getFirst().subscribers() == 0);
     }
   }
 
@@ -324,7 +324,7 @@ class SubscriptionsTest {
               HttpRequest.newBuilder(node.uri(one))
                   .method("HEAD", HttpRequest.BodyPublishers.noBody()));
       assertThat(head.headers().firstValue("corro-query-hash")).isPresent();
-      assertThat(node.live.list().getFirst().followers()).isOne();
+      assertThat(node.live.list().getFirst().subscribers()).isOne();
     }
   }
 
@@ -346,9 +346,9 @@ class SubscriptionsTest {
       subscriber.next(3);
       assertThat(node.live.list())
           .singleElement()
-          .satisfies(query -> assertThat(query.followers()).isOne());
+          .satisfies(query -> assertThat(query.subscribers()).isOne());
     }
-    HttpNode.await().until(() -> node.live.list().getFirst().followers() == 0);
+    HttpNode.await().until(() -> node.live.list().getFirst().subscribers() == 0);
     HttpNode.await().until(() -> node.server.openConnections() <= 1);
   }
 

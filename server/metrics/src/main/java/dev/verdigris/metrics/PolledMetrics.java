@@ -105,7 +105,7 @@ final class PolledMetrics {
         gauge(
             "corro_gossip_updates_backlog",
             "Membership updates that are waiting to be sent.",
-            f -> f.node().swim().newsWaiting()),
+            f -> f.node().swim().updatesPending()),
         counter("corro_swim_notification", NOTIFICATIONS, f -> f.node().swim().ups())
             .with("type", "memberup"),
         counter("corro_swim_notification", NOTIFICATIONS, f -> f.node().swim().downs())
@@ -204,7 +204,7 @@ final class PolledMetrics {
         counter(
             "verdigris_sync_turned_away_total",
             "Sync requests rejected because this node was at capacity.",
-            f -> f.node().sync().turnedAway()));
+            f -> f.node().sync().rejected()));
   }
 
   private static List<PolledMetric> api(Timings timings) {
@@ -220,7 +220,7 @@ final class PolledMetrics {
         gauge(
                 "corro_api_active_streams",
                 ClientObserver.ACTIVE_STREAMS_HELP,
-                f -> f.live().stream().mapToInt(LiveInfo::followers).sum())
+                f -> f.live().stream().mapToInt(LiveInfo::subscribers).sum())
             .with("source", "subscriptions", "protocol", "http"),
         gauge(
                 "corro_api_active_streams",
@@ -239,15 +239,15 @@ final class PolledMetrics {
         gauge(
             "verdigris_healthy",
             "1 while writes to the disk succeed, otherwise 0.",
-            f -> f.store().health() instanceof Health.Well ? 1 : 0),
+            f -> f.store().health() instanceof Health.Healthy ? 1 : 0),
         gauge(
             "verdigris_disk_free_bytes",
             "Free space on the disk that stores the database.",
-            f -> f.store().room().freeBytes()),
+            f -> f.store().diskSpace().freeBytes()),
         gauge(
             "verdigris_disk_nearly_full",
             "1 while the disk that stores the database is nearly full, otherwise 0.",
-            f -> f.store().room().isNearlyFull() ? 1 : 0),
+            f -> f.store().diskSpace().isNearlyFull() ? 1 : 0),
         counter(
             "verdigris_transactions_total",
             "Committed client transactions.",
@@ -263,7 +263,7 @@ final class PolledMetrics {
         gauge(
             "verdigris_deletions_remembered",
             "Stored tombstones; NaN if they have not been counted yet.",
-            f -> f.store().reaper().held() < 0 ? Double.NaN : f.store().reaper().held()),
+            f -> f.store().reaper().remaining() < 0 ? Double.NaN : f.store().reaper().remaining()),
         gauge(
             "verdigris_conflicts",
             "Rows with an unresolved `UNIQUE` or foreign key conflict.",
@@ -284,7 +284,7 @@ final class PolledMetrics {
         counter(
             "corro_db_wal_truncate_busy",
             "Number of times a running query prevented a reset of the write-ahead log.",
-            f -> f.store().wal().restartsHindered()),
+            f -> f.store().wal().blockedRestarts()),
         gauge(
             "verdigris_wal_long_readers",
             "Queries that currently prevent a reset of the write-ahead log.",
@@ -292,6 +292,6 @@ final class PolledMetrics {
         counter(
             "verdigris_wal_readers_ended_total",
             "Queries cancelled because they caused the write-ahead log to keep growing.",
-            f -> f.store().wal().readersEnded()));
+            f -> f.store().wal().readersInterrupted()));
   }
 }

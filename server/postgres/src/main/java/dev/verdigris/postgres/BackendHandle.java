@@ -67,7 +67,7 @@ final class BackendHandle {
   /// Applies changed access rules to the session, and terminates it if its credential is no longer
   /// valid.
   void reauthorize(Identities identities) {
-    Identity current = identities.now(login);
+    Identity current = identities.revalidate(login);
     if (current == null) {
       interruption.request(Interruption.Request.REVOKED);
       terminateIfIdle(Interruption.Request.REVOKED.reason());

@@ -154,7 +154,7 @@ final class Commands {
       case PostgresCommand.CloseCursor(String name) -> closeCursor(name);
       case PostgresCommand.CopyIn copy -> copyExecutor.start(copy);
       case PostgresCommand.CopyOut copy -> copyExecutor.start(copy, portal);
-      case PostgresCommand.Nothing(String tag, String remark) -> {
+      case PostgresCommand.NoOp(String tag, String remark) -> {
         if (remark != null) {
           session.sendInfoNotice(remark);
         }

@@ -60,7 +60,7 @@ record CopyRows(String insert, List<Row> rows, long bytes)
     try {
       statement.run();
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, session.refusal()).withContext(row.where());
+      throw SqlStates.of(failure, session.denialReason()).withContext(row.where());
     }
   }
 

@@ -137,7 +137,7 @@ final class Executor {
     StreamingRows.FinishListener onFinished =
         succeeded -> {
           endRead();
-          listener.queried(System.nanoTime() - startNanos, succeeded);
+          listener.onQueryFinished(System.nanoTime() - startNanos, succeeded);
         };
     boolean succeeded = false;
     boolean isOpen = false;
@@ -159,7 +159,7 @@ final class Executor {
           isOpen ? new StreamingRows(statement, encoder, isAtRow, onFinished) : BufferedRows.none();
       return new Execution(columns, portal.formats(), rows, "SELECT", true);
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, reader.refusal(), run);
+      throw SqlStates.of(failure, reader.denialReason(), run);
     } finally {
       if (!isOpen) {
         if (statement != null) {
@@ -225,7 +225,7 @@ final class Executor {
       succeeded = true;
       return result;
     } finally {
-      listener.queried(System.nanoTime() - startNanos, succeeded);
+      listener.onQueryFinished(System.nanoTime() - startNanos, succeeded);
     }
   }
 
@@ -271,7 +271,7 @@ final class Executor {
       }
       return values;
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, reader.refusal(), query);
+      throw SqlStates.of(failure, reader.denialReason(), query);
     }
   }
 }

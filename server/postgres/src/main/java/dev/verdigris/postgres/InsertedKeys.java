@@ -4,7 +4,7 @@ import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.FunctionResult;
-import dev.verdigris.store.PickedKey;
+import dev.verdigris.store.GeneratedKey;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +30,7 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
     bySequence = Map.copyOf(bySequence);
   }
 
-  InsertedKeys with(PickedKey key) {
+  InsertedKeys with(GeneratedKey key) {
     var sequences = new HashMap<>(bySequence);
     String table = key.table().toLowerCase(Locale.ROOT);
     sequences.put(table, key.value());

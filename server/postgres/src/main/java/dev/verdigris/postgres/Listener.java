@@ -259,7 +259,7 @@ final class Listener implements AutoCloseable {
       throws IOException {
     BackendHandle backend =
         backends.register(login, settings.idleTransactionMax(), client.wire(), socket);
-    services.listener().began();
+    services.listener().onSessionStarted();
     try (ClientReader reader =
         services
             .store()
@@ -271,7 +271,7 @@ final class Listener implements AutoCloseable {
       sendFatalError(client.wire().out(), error);
     } finally {
       backends.unregister(backend);
-      services.listener().ended();
+      services.listener().onSessionEnded();
     }
   }
 

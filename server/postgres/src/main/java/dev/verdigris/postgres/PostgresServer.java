@@ -62,7 +62,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /// Applies new listener settings to future connections. The addresses do not change.
-  public void use(List<ListenerConfig> configs) {
+  public void reconfigure(List<ListenerConfig> configs) {
     for (Listener listener : listeners) {
       configs.stream()
           .filter(next -> next.bindAddr().equals(listener.configuredAddress()))

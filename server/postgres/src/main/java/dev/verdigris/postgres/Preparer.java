@@ -120,7 +120,7 @@ final class Preparer {
       }
       return new Prepared(run, types, Columns.of(statement, run.outputs(), tables, false));
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, reader.refusal(), run);
+      throw SqlStates.of(failure, reader.denialReason(), run);
     }
   }
 }

@@ -47,7 +47,7 @@ public final class ServerTls {
   ///
   ///
   /// @throws GeneralSecurityException if they are invalid; the previous ones then stay in use
-  public void use(
+  public void reload(
       PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clientTrustManager)
       throws GeneralSecurityException {
     keys = keys(key, chain, clientTrustManager);

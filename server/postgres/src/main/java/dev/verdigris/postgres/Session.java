@@ -90,7 +90,7 @@ final class Session implements SessionState {
 
   @Override
   public boolean hasRole(Role needed) {
-    return backend.identity().may(needed);
+    return backend.identity().hasRole(needed);
   }
 
   @Override

@@ -94,7 +94,7 @@ final class SessionCatalogs implements SessionInfo {
 
   @Override
   public boolean mayWrite() {
-    return backend.identity().may(Role.WRITE);
+    return backend.identity().hasRole(Role.WRITE);
   }
 
   @Override

@@ -9,20 +9,20 @@ public interface SessionListener {
   SessionListener NONE = new SessionListener() {};
 
   /// Called when a client has authenticated.
-  default void began() {}
+  default void onSessionStarted() {}
 
   /// Called when an authenticated client has disconnected.
-  default void ended() {}
+  default void onSessionEnded() {}
 
   /// Called when a query has returned its last row or failed.
   ///
   ///
   /// @param nanos the time since the query started
-  default void queried(long nanos, boolean hasSucceeded) {}
+  default void onQueryFinished(long nanos, boolean hasSucceeded) {}
 
   /// Called when a write transaction has ended.
-  default void transacted(long nanos, boolean hasSucceeded) {}
+  default void onTransactionFinished(long nanos, boolean hasSucceeded) {}
 
   /// Called when a local version has become durable.
-  default void committed(Commit commit, long nanos) {}
+  default void onCommitted(Commit commit, long nanos) {}
 }

@@ -2,15 +2,15 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.copy.CopyException;
 import dev.verdigris.postgres.types.InvalidValueException;
-import dev.verdigris.schema.SchemaRefused;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.schema.SchemaException;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.TransactionChanged;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.SerializationFailureException;
+import dev.verdigris.store.TransactionRolledBackException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -85,7 +85,7 @@ final class SqlStates {
       return tooDeep();
     }
     String message = failure.message();
-    if (cause instanceof SchemaRefused rejected) {
+    if (cause instanceof SchemaException rejected) {
       return new PgException(code(rejected), rejected.problem());
     }
     if (failure.isDenied() && denialReason != null) {
@@ -140,7 +140,7 @@ final class SqlStates {
   }
 
   /// Returns the SQLSTATE for a rejected change to the replicated schema.
-  private static String code(SchemaRefused rejected) {
+  private static String code(SchemaException rejected) {
     return switch (rejected.code()) {
       case UNSUPPORTED_STATEMENT, KEY_COLLATION, KEY_REPLACED, UNIQUE_CONSTRAINT, FOREIGN_KEY ->
           NOT_SUPPORTED;
@@ -176,8 +176,8 @@ final class SqlStates {
         .orElse(INTERNAL);
   }
 
-  static PgException of(MalformedSql malformed) {
-    String state = malformed.code() == MalformedSql.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
+  static PgException of(MalformedSqlException malformed) {
+    String state = malformed.code() == MalformedSqlException.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
     return new PgException(state, malformed.message()).withPosition(malformed.offset() + 1);
   }
 
@@ -200,14 +200,14 @@ final class SqlStates {
     return switch (failure) {
       case PgException error -> error;
       case SqliteException sqlite -> of(sqlite, null);
-      case MalformedSql malformed -> of(malformed);
+      case MalformedSqlException malformed -> of(malformed);
       case InvalidValueException bad -> of(bad);
       case CopyException copy ->
           new PgException(copy.sqlState(), copy.message()).withContext(copy.where());
       case StoreException store -> of(store);
-      case TransactionChanged changed ->
+      case SerializationFailureException changed ->
           new PgException(SERIALIZATION, String.valueOf(changed.getMessage()));
-      case TransactionLost lost -> new PgException("40000", String.valueOf(lost.getMessage()));
+      case TransactionRolledBackException lost -> new PgException("40000", String.valueOf(lost.getMessage()));
       default -> null;
     };
   }

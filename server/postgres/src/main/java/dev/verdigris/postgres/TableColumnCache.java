@@ -76,7 +76,7 @@ final class TableColumnCache implements Schema {
   }
 
   @Override
-  public List<String> unique(String table, String constraint) {
+  public List<String> uniqueColumns(String table, String constraint) {
     var columns = new ArrayList<String>();
     try (Statement rows =
         connection()
@@ -112,7 +112,7 @@ final class TableColumnCache implements Schema {
   @Nullable PgType type(TypeHint hint) {
     return switch (hint) {
       case TypeHint.Named(String name) -> PgType.ofName(name);
-      case TypeHint.Like(String table, String column) ->
+      case TypeHint.OfColumn(String table, String column) ->
           tables.getOrDefault(folded(table), List.of()).stream()
               .filter(each -> each.name().equalsIgnoreCase(column))
               .map(each -> PgType.ofDeclared(each.type()))

@@ -91,7 +91,7 @@ final class Transaction {
     }
     if (writeTransaction == null) {
       schemaChanges = 0;
-      writeTransaction = store.dialogue();
+      writeTransaction = store.beginInteractive();
       for (String savepoint : earlySavepoints) {
         writeTransaction.savepoint(interruption.deadline(), savepoint);
       }
@@ -102,7 +102,7 @@ final class Transaction {
   /// Runs `work` on the writer thread if the transaction has written; otherwise does nothing.
   void runOnWriter(Runnable work) {
     if (writeTransaction != null) {
-      writeTransaction.together(interruption.deadline(), work);
+      writeTransaction.runOnWriter(interruption.deadline(), work);
     }
   }
 
@@ -110,25 +110,25 @@ final class Transaction {
     long startNanos = System.nanoTime();
     boolean hasSucceeded = false;
     try {
-      LocalResult<T> result = store.transactPromptly(interruption.deadline(), step::run);
+      LocalResult<T> result = store.transactDeferringNotify(interruption.deadline(), step::run);
       hasSucceeded = true;
       notifyCommitted(result.commit(), startNanos);
       return result.value();
     } finally {
-      listener.transacted(System.nanoTime() - startNanos, hasSucceeded);
+      listener.onTransactionFinished(System.nanoTime() - startNanos, hasSucceeded);
     }
   }
 
   private void notifyCommitted(@Nullable Commit commit, long startNanos) {
     if (commit != null) {
-      listener.committed(commit, System.nanoTime() - startNanos);
+      listener.onCommitted(commit, System.nanoTime() - startNanos);
     }
   }
 
   /// Publishes the committed writes to subscribers and peers. Called after the client has been sent
   /// its response.
   void publishCommits() {
-    store.announce();
+    store.notifyCommits();
   }
 
   /// Starts an explicit transaction, which includes earlier statements of the same message.
@@ -166,7 +166,7 @@ final class Transaction {
       notifyCommitted(current.commit(interruption.deadline()), startNanos);
       hasSucceeded = true;
     } finally {
-      listener.transacted(System.nanoTime() - startNanos, hasSucceeded);
+      listener.onTransactionFinished(System.nanoTime() - startNanos, hasSucceeded);
     }
     return true;
   }

@@ -6,7 +6,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.PickedKey;
+import dev.verdigris.store.GeneratedKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -38,7 +38,7 @@ record WriterStep(
       byte[] rows,
       long changes,
       @Nullable String notice,
-      @Nullable PickedKey key) {}
+      @Nullable GeneratedKey key) {}
 
   @Override
   public Result run(LocalSession session) {
@@ -60,9 +60,9 @@ record WriterStep(
           buffer.bytes(),
           session.changes(),
           session.takeNotice(),
-          session.pickedKeyOfTable());
+          session.generatedKeyWithTable());
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, session.refusal(), run);
+      throw SqlStates.of(failure, session.denialReason(), run);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }

@@ -21,7 +21,7 @@ class ClusterTablesTest {
 
   @Test
   void createsReplicatedTablesWithPostgresTypes() {
-    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
+    node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin");
         WireClient writer = WireClient.logIn(node.port(), "write")) {
       assertThat(
@@ -39,7 +39,7 @@ class ClusterTablesTest {
           .containsExactly("E 42501", "Z I");
       assertThat(client.query("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"))
           .contains("D(guest)", "C SELECT 1");
-      assertThat(node.store().schemaStock().tables()).containsExactly("guest");
+      assertThat(node.store().hiddenSchemaStats().tables()).containsExactly("guest");
       assertThat(client.query("CREATE TABLE loose (name TEXT)"))
           .containsExactly("N 01000", "C CREATE TABLE", "Z I");
       assertThat(client.query("ALTER TABLE loose RENAME TO free"))
@@ -79,7 +79,7 @@ class ClusterTablesTest {
   void rejectedDdlHasPostgresSqlState(String sql, String code) {
     node.store()
         .applySchema(Deadline.NONE, List.of("CREATE TABLE ofFile (id INTEGER PRIMARY KEY)"));
-    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
+    node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       client.query(
           "CREATE TABLE guest (id INT PRIMARY KEY, name TEXT);"
@@ -93,7 +93,7 @@ class ClusterTablesTest {
   /// pgjdbc prepares every statement.
   @Test
   void runsDdlAsPreparedStatement() {
-    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
+    node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       for (String statement :
           List.of(
@@ -109,7 +109,7 @@ class ClusterTablesTest {
   /// Rails renames every object that it has named after a table.
   @Test
   void renamesObjectsAndDropsSeveralTablesAtOnce() {
-    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
+    node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       client.query(
           "CREATE TABLE guests (id BIGSERIAL PRIMARY KEY, name TEXT);"
@@ -150,7 +150,7 @@ class ClusterTablesTest {
   /// Migration tools record their changes in the same transaction.
   @Test
   void preparedStatementSeesUncommittedSchemaChanges() {
-    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
+    node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       client.query(
           "BEGIN; CREATE TABLE step (id SERIAL PRIMARY KEY, name TEXT NOT NULL,"

@@ -57,8 +57,8 @@ class DumpTest {
 
   @BeforeEach
   void enableClusterDdl() {
-    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
-    peer.govern(Ddl.CLUSTER);
+    node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
+    peer.setDdlMode(Ddl.CLUSTER);
   }
 
   @AfterEach
@@ -115,7 +115,7 @@ class DumpTest {
 
   private void replicateToPeer() {
     node.store()
-        .books()
+        .versionVector()
         .forEach(
             (actor, versions) -> {
               var changesets = new ArrayList<Changeset>();
@@ -173,7 +173,7 @@ class DumpTest {
 
   @Test
   void loadsDumpIntoLocalTablesInLocalDdlMode() {
-    node.store().govern(Deadline.NONE, Ddl.LOCAL);
+    node.store().setDdlMode(Deadline.NONE, Ddl.LOCAL);
     for (String dump : List.of(dump(), CLEAN + dump())) {
       assertThat(load(dump)).allMatch(message -> message.startsWith("N"));
       assertThat(

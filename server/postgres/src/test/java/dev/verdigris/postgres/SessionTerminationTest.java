@@ -109,7 +109,7 @@ class SessionTerminationTest {
                 return sqlStateOf(working, "SELECT count(*) FROM (" + ENDLESS + ")");
               });
       started.await();
-      node.identities().use(List.of());
+      node.identities().replaceUsers(List.of());
       assertThat(sqlState.get()).isEqualTo("28000");
       assertThat(sqlStateOf(waiting, "SELECT 1")).isEqualTo("28000");
     }
@@ -129,7 +129,7 @@ class SessionTerminationTest {
   void roleChangeAppliesToOpenSession() {
     try (WireClient client = WireClient.logIn(node.port(), "read")) {
       assertThat(client.query("DELETE FROM t")).containsExactly("E 42501", "Z I");
-      node.identities().use(List.of(new User("read", Role.WRITE, List.of(), List.of(), List.of())));
+      node.identities().replaceUsers(List.of(new User("read", Role.WRITE, List.of(), List.of(), List.of())));
       assertThat(client.query("DELETE FROM t")).containsExactly("C DELETE 0", "Z I");
     }
   }

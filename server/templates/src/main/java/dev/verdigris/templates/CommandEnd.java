@@ -16,7 +16,7 @@ public sealed interface CommandEnd {
   /// The program does not exist or is not executable.
   record NotStarted(String reason) implements CommandEnd {}
 
-  default boolean isWell() {
+  default boolean isSuccess() {
     return switch (this) {
       case None _ -> true;
       case Exited(int status) -> status == 0;
@@ -25,7 +25,7 @@ public sealed interface CommandEnd {
   }
 
   /// Describes the outcome as a phrase that follows the words "the command".
-  default String described() {
+  default String describe() {
     return switch (this) {
       case None _ -> "was not needed";
       case Exited(int status) -> "ended with exit status " + status;

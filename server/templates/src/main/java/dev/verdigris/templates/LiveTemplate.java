@@ -84,7 +84,7 @@ public final class LiveTemplate implements AutoCloseable {
   }
 
   /// Returns the number of live queries that are being watched.
-  public int followed() {
+  public int subscriptionCount() {
     return subscriptions.count();
   }
 
@@ -95,7 +95,7 @@ public final class LiveTemplate implements AutoCloseable {
     try {
       Rendering rendering = renderer.render(subscriptions::subscribe);
       subscriptions.keepOnly(rendering.queries());
-      if (rendering.command().isWell()) {
+      if (rendering.command().isSuccess()) {
         debouncer.recordSuccess();
       } else {
         debouncer.recordFailure(now);

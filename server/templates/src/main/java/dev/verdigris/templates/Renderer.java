@@ -61,12 +61,12 @@ public final class Renderer {
     boolean isWritten;
     try {
       // Content that the command rejected is not kept as the previous version.
-      isWritten = output.write(content, lastCommand.isWell());
+      isWritten = output.write(content, lastCommand.isSuccess());
     } catch (IOException failure) {
       throw new TemplateException(template.target(), failure);
     }
     CommandEnd command =
-        isWritten || !lastCommand.isWell()
+        isWritten || !lastCommand.isSuccess()
             ? Command.run(template, commandTimeout)
             : new CommandEnd.None();
     lastCommand = command;

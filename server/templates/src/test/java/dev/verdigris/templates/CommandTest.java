@@ -22,7 +22,7 @@ class CommandTest {
   @Test
   void reportsExitStatus() throws InterruptedException {
     assertThat(run(LONG, "sh", "-c", "exit 3")).isEqualTo(new CommandEnd.Exited(3));
-    assertThat(run(LONG, "true").isWell()).isTrue();
+    assertThat(run(LONG, "true").isSuccess()).isTrue();
     assertThat(run(LONG)).isEqualTo(new CommandEnd.None());
   }
 

@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.check.LazyAssert;
@@ -16,16 +16,16 @@ final class CodecRoundTrip {
   static Message pass(Message message) {
     try {
       return same(message, MessageCodec.decode(MessageCodec.encode(message)));
-    } catch (MalformedMessage e) {
-      throw new InvariantViolation("an encoded message cannot be decoded: " + e.getMessage());
+    } catch (MalformedMessageException e) {
+      throw new InvariantViolationError("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
   static SyncMessage pass(SyncMessage message) {
     try {
       return same(message, SyncCodec.decode(SyncCodec.encode(message)));
-    } catch (MalformedMessage e) {
-      throw new InvariantViolation("an encoded message cannot be decoded: " + e.getMessage());
+    } catch (MalformedMessageException e) {
+      throw new InvariantViolationError("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
@@ -36,7 +36,7 @@ final class CodecRoundTrip {
         yield received;
       }
       case Decoded.Unknown<T>(var kind) ->
-          throw new InvariantViolation("an encoded message has the unknown kind " + kind);
+          throw new InvariantViolationError("an encoded message has the unknown kind " + kind);
     };
   }
 }

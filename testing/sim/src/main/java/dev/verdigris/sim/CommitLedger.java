@@ -48,7 +48,7 @@ final class CommitLedger {
   /// Checks a node's rows against its version vector.
   ///
   ///
-  /// @throws dev.verdigris.model.InvariantViolation if they contradict each other
+  /// @throws dev.verdigris.model.InvariantViolationError if they contradict each other
   void checkInvariants(SimHost host) {
     ReplicaCheck.checkAlways(replicaState(host), model);
   }
@@ -56,7 +56,7 @@ final class CommitLedger {
   /// Checks a node after convergence.
   ///
   ///
-  /// @throws dev.verdigris.model.InvariantViolation if any data is missing or wrong
+  /// @throws dev.verdigris.model.InvariantViolationError if any data is missing or wrong
   void checkConverged(SimHost host) {
     ReplicaCheck.checkConverged(replicaState(host), model);
   }

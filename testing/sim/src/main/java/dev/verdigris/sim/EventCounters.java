@@ -20,20 +20,20 @@ final class EventCounters {
           Event.MemberDown _,
           Event.SuspicionRefuted _,
           Event.Rejoined _,
-          Event.Left _,
+          Event.LeftCluster _,
           Event.SyncEnded _,
           Event.ClockDrift _,
           Event.HistoryLost _,
-          Event.LeftBehind _,
-          Event.SaidLeftBehind _,
-          Event.ActorShared _,
+          Event.NodeStale _,
+          Event.StalenessReported _,
+          Event.DuplicateActorId _,
           Event.ClockBehind _,
-          Event.OwnClockWrong _,
+          Event.LocalClockSkewed _,
           Event.ClockSetBack _,
           Event.ClockUnset _,
           Event.Unreachable _,
-          Event.ReachedAgain _,
-          Event.Alone _ -> {}
+          Event.ReachableAgain _,
+          Event.Isolated _ -> {}
     }
   }
 }

@@ -4,7 +4,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sim.baseline.PlainGossip;
 import dev.verdigris.sim.baseline.PlainPlumtree;
 import dev.verdigris.sim.baseline.VerdigrisBroadcast;
@@ -187,25 +187,25 @@ public final class Fleet {
               Liveness.ALIVE));
     }
     RandomGenerator random = seededRandom.stream("views");
-    var shared = new HashMap<Long, List<RememberedMember>>();
+    var shared = new HashMap<Long, List<PersistedMember>>();
     for (SimHost host : world.hosts) {
       host.store.saveMembers(view(host, updates, shared, random));
     }
     world.hosts.forEach(world::start);
   }
 
-  private List<RememberedMember> view(
+  private List<PersistedMember> view(
       SimHost host,
       List<MemberUpdate> updates,
-      Map<Long, List<RememberedMember>> shared,
+      Map<Long, List<PersistedMember>> shared,
       RandomGenerator random) {
-    var members = new ArrayList<RememberedMember>();
+    var members = new ArrayList<PersistedMember>();
     for (SimHost other : world.hosts) {
       if (other != host
           && (config.nodes() <= MEMBERS_KNOWN_MAX
               || random.nextInt(config.nodes()) < MEMBERS_KNOWN_MAX)) {
         long rttNanos = 2 * latencyModel.oneWayNanos(host.index, other.index);
-        List<RememberedMember> byHost =
+        List<PersistedMember> byHost =
             shared.computeIfAbsent(
                 rttNanos, _ -> new ArrayList<>(Collections.nCopies(config.nodes(), null)));
         members.add(cachedMember(byHost, updates.get(other.index), other.index, rttNanos));
@@ -214,11 +214,11 @@ public final class Fleet {
     return members;
   }
 
-  private static RememberedMember cachedMember(
-      List<RememberedMember> byHost, MemberUpdate update, int host, long rttNanos) {
-    RememberedMember known = byHost.get(host);
+  private static PersistedMember cachedMember(
+      List<PersistedMember> byHost, MemberUpdate update, int host, long rttNanos) {
+    PersistedMember known = byHost.get(host);
     if (known == null) {
-      known = new RememberedMember(update, Duration.ofNanos(rttNanos));
+      known = new PersistedMember(update, Duration.ofNanos(rttNanos));
       byHost.set(host, known);
     }
     return known;

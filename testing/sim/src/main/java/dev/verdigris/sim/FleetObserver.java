@@ -105,7 +105,7 @@ final class FleetObserver implements SimObserver {
             boolean finished = !deliveries.isMeasured(message) || deliveries.isEverywhere(message);
             if (finished && i == origin.firstOpen) {
               origin.firstOpen++;
-            } else if (!finished && actorVersions.holds(new DbVersion(i + 1L))) {
+            } else if (!finished && actorVersions.contains(new DbVersion(i + 1L))) {
               deliveries.applied(message, host.index, now());
             }
           }
@@ -158,27 +158,27 @@ final class FleetObserver implements SimObserver {
         int index = SimHost.indexOf(member.address());
         boolean healthy = !Objects.requireNonNull(hosts).get(index).isStarved;
         membership.declaredDown(
-            index, isAlive(member), healthy, reason == Event.DownReason.SILENT, now());
+            index, isAlive(member), healthy, reason == Event.DownReason.UNRESPONSIVE, now());
       }
       case Event.MemberUp _,
           Event.SuspicionRefuted _,
           Event.Rejoined _,
-          Event.Left _,
+          Event.LeftCluster _,
           Event.ChangesDropped _,
           Event.SyncStarted _,
           Event.SyncEnded _,
           Event.ClockDrift _,
           Event.HistoryLost _,
-          Event.LeftBehind _,
-          Event.SaidLeftBehind _,
-          Event.ActorShared _,
+          Event.NodeStale _,
+          Event.StalenessReported _,
+          Event.DuplicateActorId _,
           Event.ClockBehind _,
-          Event.OwnClockWrong _,
+          Event.LocalClockSkewed _,
           Event.ClockSetBack _,
           Event.ClockUnset _,
           Event.Unreachable _,
-          Event.ReachedAgain _,
-          Event.Alone _ -> {}
+          Event.ReachableAgain _,
+          Event.Isolated _ -> {}
     }
   }
 

@@ -8,7 +8,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
@@ -69,7 +69,7 @@ interface HostStore extends AutoCloseable {
     return List.of();
   }
 
-  /// Resolves orphaned rows as [dev.verdigris.store.Replica#settleOrphans] does.
+  /// Resolves orphaned rows as [dev.verdigris.store.Replica#resolveOrphans] does.
   default @Nullable Commit resolveOrphans(Duration gracePeriod) {
     return null;
   }
@@ -86,9 +86,9 @@ interface HostStore extends AutoCloseable {
 
   void read(Need need, ChunkSink sink);
 
-  void saveMembers(List<RememberedMember> members);
+  void saveMembers(List<PersistedMember> members);
 
-  List<RememberedMember> loadMembers();
+  List<PersistedMember> loadMembers();
 
   default void saveGcState(TombstoneGcState gcState) {}
 
@@ -104,7 +104,7 @@ interface HostStore extends AutoCloseable {
     return 1;
   }
 
-  /// Performs [Effect.BeginLives].
+  /// Performs [Effect.RaiseInitialCausalLength].
   default List<Commit> raiseInitialCausalLength(long from) {
     throw new UnsupportedOperationException("this store has no rows");
   }

@@ -21,9 +21,9 @@ final class InputCodes {
       case Input.Received(Message.Push push) -> kind(20, push.rumors().size());
       case Input.TimerFired _ -> kind(21, 0);
       case Input.Committed(var own, _) -> kind(22, own.head().value());
-      case Input.Produced(var chunk) -> kind(23, chunk.changes().size());
+      case Input.LocalChunkRead(var chunk) -> kind(23, chunk.changes().size());
       case Input.Applied(var versionVector, _) -> kind(24, versionVector.size());
-      case Input.BooksRead(var versionVector) -> kind(35, versionVector.size());
+      case Input.VersionsReloaded(var versionVector) -> kind(35, versionVector.size());
       case Input.ApplyFailed _ -> kind(31, 0);
       case Input.SyncAccepted(_, var first, _) -> kind(25, first.digest() & 0xffff);
       case Input.SyncReceived(_, var message) -> of(message);
@@ -32,10 +32,10 @@ final class InputCodes {
       case Input.BootstrapResolved(var addresses, _) -> kind(28, addresses.size());
       case Input.Rejoin _ -> kind(29, 0);
       case Input.Leave _ -> kind(30, 0);
-      case Input.MoveTo(var cluster) -> kind(32, cluster.value());
-      case Input.Reached _ -> kind(33, 0);
-      case Input.NotReached _ -> kind(34, 0);
-      case Input.LivesBegin(var from) -> kind(36, from);
+      case Input.ChangeCluster(var cluster) -> kind(32, cluster.value());
+      case Input.Connected _ -> kind(33, 0);
+      case Input.ConnectionFailed _ -> kind(34, 0);
+      case Input.InitialCausalLengthRaised(var from) -> kind(36, from);
     };
   }
 
@@ -59,13 +59,13 @@ final class InputCodes {
   private static long of(SyncMessage message) {
     return switch (message) {
       case SyncMessage.Start(_, _, _, var digest) -> kind(40, digest & 0xffff);
-      case SyncMessage.State(_, var state, _) -> kind(41, state.books().size());
+      case SyncMessage.State(_, var state, _) -> kind(41, state.actors().size());
       case SyncMessage.Equal _ -> kind(42, 0);
       case SyncMessage.Rejected(var reason) -> kind(43, reason.name().length());
       case SyncMessage.Request(var needs) -> kind(44, needs.size());
       case SyncMessage.Changes _ -> kind(45, 0);
       case SyncMessage.RequestDone _ -> kind(46, 0);
-      case SyncMessage.Holds _ -> kind(47, 0);
+      case SyncMessage.Watermarks _ -> kind(47, 0);
       case SyncMessage.WantSnapshot _, SyncMessage.SnapshotPart _, SyncMessage.SnapshotDone _ ->
           kind(48, 0);
     };

@@ -5,14 +5,14 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
@@ -41,14 +41,14 @@ final class ModelStore implements HostStore {
   /// determinism.
   private final HashMap<ActorId, ActorVersions> versionVector = new HashMap<>();
 
-  private List<RememberedMember> savedMembers;
+  private List<PersistedMember> savedMembers;
   private @Nullable HybridClock clock;
 
   /// Creates the store.
   ///
   ///
   /// @param savedMembers the members known before the first process starts
-  ModelStore(ActorId actor, TransactionArchive archive, List<RememberedMember> savedMembers) {
+  ModelStore(ActorId actor, TransactionArchive archive, List<PersistedMember> savedMembers) {
     this.actor = actor;
     this.archive = archive;
     this.savedMembers = savedMembers;
@@ -114,9 +114,9 @@ final class ModelStore implements HostStore {
   private static ActorVersions applyTo(ActorVersions before, Changeset changeset) {
     var actorVersions =
         new VersionVector(new TreeMap<>(Collections.singletonMap(changeset.actor(), before)));
-    PendingVersionVector draft = actorVersions.draft();
-    if (draft.place(changeset) instanceof ApplyDecision.ToStore placement) {
-      draft.stored(placement);
+    PendingVersionVector draft = actorVersions.beginTransaction();
+    if (draft.decide(changeset) instanceof ApplyDecision.ToStore placement) {
+      draft.recordStored(placement);
     }
     return draft.get(changeset.actor());
   }
@@ -138,7 +138,7 @@ final class ModelStore implements HostStore {
       case Need.Whole(var actorId, VersionRange versions) -> {
         long last = Math.min(versions.last().value(), actorVersions.head().value());
         for (long version = versions.first().value(); version <= last; version++) {
-          if (actorVersions.holds(new DbVersion(version))) {
+          if (actorVersions.contains(new DbVersion(version))) {
             archive.read(actorId, version).forEach(sink::accept);
           }
         }
@@ -146,10 +146,10 @@ final class ModelStore implements HostStore {
       case Need.Part(var actorId, var version, var seqs) -> {
         if (!version.isAfter(actorVersions.head())
             && !actorVersions.gaps().contains(version.value())) {
-          Partial partial = actorVersions.partials().get(version);
+          PartialVersion partial = actorVersions.partials().get(version);
           for (Changeset.Full chunk : archive.read(actorId, version.value())) {
             if (isRequested(seqs, chunk.seqs())
-                && (partial == null || covers(partial.held(), chunk.seqs()))) {
+                && (partial == null || covers(partial.received(), chunk.seqs()))) {
               sink.accept(chunk);
             }
           }
@@ -167,12 +167,12 @@ final class ModelStore implements HostStore {
   }
 
   @Override
-  public void saveMembers(List<RememberedMember> members) {
+  public void saveMembers(List<PersistedMember> members) {
     savedMembers = members;
   }
 
   @Override
-  public List<RememberedMember> loadMembers() {
+  public List<PersistedMember> loadMembers() {
     return savedMembers;
   }
 

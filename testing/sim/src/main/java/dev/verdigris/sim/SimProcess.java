@@ -217,7 +217,7 @@ final class SimProcess {
     loopBusyUntilNanos =
         Math.max(loopBusyUntilNanos, schedule.elapsedNanos()) + times.handle().toNanos();
     decision.run();
-    hasQueuedChanges = node.hasChangesWaiting();
+    hasQueuedChanges = node.hasPendingChanges();
     deciding = false;
   }
 
@@ -254,36 +254,36 @@ final class SimProcess {
       case Effect.Apply(var batch) -> apply(batch);
       case Effect.OpenSync(var session, var to, var first) -> openSync(session, to, first);
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
-      case Effect.Serve(var session, var needs) -> serve(session, needs);
-      case Effect.GiveSnapshot _, Effect.TakeSnapshot _ ->
+      case Effect.ServeChanges(var session, var needs) -> serve(session, needs);
+      case Effect.SendSnapshot _, Effect.ReceiveSnapshot _ ->
           throw new IllegalStateException("the simulator does not support snapshots");
-      case Effect.GrantSync(var session, var bytes) -> grant(session, bytes);
+      case Effect.GrantSyncCredit(var session, var bytes) -> grant(session, bytes);
       case Effect.CloseSync(var session, var end) -> closeSync(session, end);
-      case Effect.ProduceAgain(var own) ->
+      case Effect.Rebroadcast(var own) ->
           later(
               times.produce(),
               () -> {
                 List<Changeset.Full> chunks = host.store.read(own);
                 if (!chunks.isEmpty()) {
-                  handle(new Input.Produced(chunks.getLast()));
+                  handle(new Input.LocalChunkRead(chunks.getLast()));
                 }
               });
       case Effect.ResolveBootstrap() ->
           later(RESOLVE_TIME, () -> handle(new Input.BootstrapResolved(world.bootstrapOf(host))));
-      case Effect.Remember(var members) -> host.store.saveMembers(members);
-      case Effect.KeepStanding(var gcState) -> host.store.saveGcState(gcState);
-      case Effect.Forget(var before) ->
-          write(0, () -> handle(new Input.LivesBegin(host.store.collectTombstones(before))));
-      case Effect.BeginLives(var from) ->
+      case Effect.SaveMembers(var members) -> host.store.saveMembers(members);
+      case Effect.SaveGcState(var gcState) -> host.store.saveGcState(gcState);
+      case Effect.AllowTombstoneGc(var before) ->
+          write(0, () -> handle(new Input.InitialCausalLengthRaised(host.store.collectTombstones(before))));
+      case Effect.RaiseInitialCausalLength(var from) ->
           write(
               0,
               () -> {
                 host.store.raiseInitialCausalLength(from).forEach(this::committed);
-                handle(new Input.LivesBegin(from));
+                handle(new Input.InitialCausalLengthRaised(from));
               });
-      case Effect.Joined() ->
+      case Effect.JoinCompleted() ->
           write(0, () -> host.store.replayLocalWrites().forEach(this::committed));
-      case Effect.Announce(var event) -> world.onEvent(host, event);
+      case Effect.EmitEvent(var event) -> world.onEvent(host, event);
     }
   }
 
@@ -389,16 +389,16 @@ final class SimProcess {
 
   private void committed(Commit commit) {
     host.checker.committed(commit.timestamp());
-    host.checker.updated(host.actor, commit.book());
+    host.checker.updated(host.actor, commit.actorVersions());
     List<Changeset.Full> chunks = host.store.read(commit.version());
     if (world.worldConfig.fullChecks()) {
-      world.ledger.committed(host.actor, commit.book(), chunks);
+      world.ledger.committed(host.actor, commit.actorVersions(), chunks);
     }
     world.worldConfig.observer().committed(host, commit);
-    handle(new Input.Committed(commit.book()));
+    handle(new Input.Committed(commit.actorVersions()));
     later(
         times.produce(rowsOf(chunks)),
-        () -> chunks.forEach(chunk -> handle(new Input.Produced(chunk))));
+        () -> chunks.forEach(chunk -> handle(new Input.LocalChunkRead(chunk))));
   }
 
   // Sync streams.
@@ -411,7 +411,7 @@ final class SimProcess {
     }
     SimStream.End end = world.network.open(host.index, acceptor.host.index, receiver(id));
     sessions.put(id, new Session(end, schedule.elapsedNanos()));
-    end.grant(Effect.GrantSync.BYTES_AT_START);
+    end.grant(Effect.GrantSyncCredit.INITIAL_CREDIT_BYTES);
     end.other().receiver(acceptor.accepting(end.other()));
     send(end, first);
   }

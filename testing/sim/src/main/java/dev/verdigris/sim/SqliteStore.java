@@ -8,7 +8,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sim.check.LazyAssert;
@@ -133,8 +133,8 @@ final class SqliteStore implements HostStore {
     var clock = new HybridClock(() -> 0);
     try (Replica founder = Replica.open(ReplicaConfig.memory(new ActorId(1, 1)), clock);
         Replica replica = Replica.open(ReplicaConfig.image(WITHOUT_ROWS.image()), clock)) {
-      founder.govern(Ddl.CLUSTER);
-      replica.govern(Ddl.CLUSTER);
+      founder.setDdlMode(Ddl.CLUSTER);
+      replica.setDdlMode(Ddl.CLUSTER);
       founder.transact(
           session -> {
             Workload.PRECREATED_DDL.forEach(session::execute);
@@ -163,7 +163,7 @@ final class SqliteStore implements HostStore {
         Replica.open(
             new ReplicaConfig(disk, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL), clock);
     if (usesClientDdl) {
-      replica.govern(Ddl.CLUSTER);
+      replica.setDdlMode(Ddl.CLUSTER);
     }
     synced = disk;
     if (hasRejected || schemaChanged) {
@@ -253,15 +253,15 @@ final class SqliteStore implements HostStore {
     LazyAssert.check(
         result.schema() == null || result.schema().commit() == null,
         () -> "applying the replicated schema unexpectedly wrote rows");
-    Commit eagerCommit = resolvesOrphansEagerly ? replica().settleOrphans(Duration.ZERO) : null;
-    Stream.of(result.settled(), eagerCommit)
+    Commit eagerCommit = resolvesOrphansEagerly ? replica().resolveOrphans(Duration.ZERO) : null;
+    Stream.of(result.orphanCommit(), eagerCommit)
         .filter(Objects::nonNull)
         .forEach(
             commit -> {
               orphanCommits.add(commit);
               synced = image();
             });
-    return result.books();
+    return result.updatedVersions();
   }
 
   @Override
@@ -273,7 +273,7 @@ final class SqliteStore implements HostStore {
 
   @Override
   public @Nullable Commit resolveOrphans(Duration gracePeriod) {
-    Commit commit = replica().settleOrphans(gracePeriod);
+    Commit commit = replica().resolveOrphans(gracePeriod);
     synced = commit == null ? synced : image();
     return commit;
   }
@@ -285,7 +285,7 @@ final class SqliteStore implements HostStore {
 
   @Override
   public SortedMap<ActorId, ActorVersions> versionVector() {
-    return replica().books();
+    return replica().versionVector();
   }
 
   @Override
@@ -308,36 +308,36 @@ final class SqliteStore implements HostStore {
   }
 
   @Override
-  public void saveMembers(List<RememberedMember> members) {
-    replica().remember(members);
+  public void saveMembers(List<PersistedMember> members) {
+    replica().saveMembers(members);
   }
 
   @Override
-  public List<RememberedMember> loadMembers() {
-    return replica().remembered();
+  public List<PersistedMember> loadMembers() {
+    return replica().loadMembers();
   }
 
   @Override
   public void saveGcState(TombstoneGcState gcState) {
-    replica().keep(gcState);
+    replica().saveGcState(gcState);
   }
 
   @Override
   public TombstoneGcState loadGcState() {
-    return replica().standing();
+    return replica().loadGcState();
   }
 
   @Override
   public long collectTombstones(long before) {
     replica().reap(_ -> new Reaper.Rule(before, null));
     replica().pruneLog();
-    return replica().firstLife();
+    return replica().initialCausalLength();
   }
 
   @Override
   public List<Commit> raiseInitialCausalLength(long from) {
-    replica().beginLives(from);
-    return replica().claimAll();
+    replica().raiseInitialCausalLength(from);
+    return replica().upgradeLocalRows();
   }
 
   @Override
@@ -347,7 +347,7 @@ final class SqliteStore implements HostStore {
         Replica.open(
             new ReplicaConfig(empty(newActor), null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
             new HybridClock(() -> 0))) {
-      created.keep(gcState);
+      created.saveGcState(gcState);
       disk = new ReplicaConfig.Location.Image(created.image());
     }
     synced = disk;
@@ -361,9 +361,9 @@ final class SqliteStore implements HostStore {
           Replica.open(
               new ReplicaConfig(location, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
               new HybridClock(() -> 0))) {
-        LocalWriteReplayer.writeAgain(
+        LocalWriteReplayer.replay(
             old,
-            replica().books(),
+            replica().versionVector(),
             work -> {
               @Nullable Commit commit = replica().transact(work).commit();
               if (commit != null) {

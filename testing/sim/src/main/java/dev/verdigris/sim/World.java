@@ -85,7 +85,7 @@ final class World {
   void onEvent(SimHost host, Event event) {
     counters.count(event);
     worldConfig.observer().onEvent(host, event);
-    if (event instanceof Event.LeftBehind(_, _, var gcWatermark)) {
+    if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
       @Nullable SimProcess staleProcess = host.process();
       schedule.after(
           RESTART_TIME,

@@ -104,9 +104,9 @@ final class Bugs {
       new BugInjection() {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
-          return effect instanceof Effect.Serve(var session, var needs)
+          return effect instanceof Effect.ServeChanges(var session, var needs)
               ? List.of(
-                  new Effect.Serve(session, needs.stream().flatMap(Bugs::withoutLast).toList()))
+                  new Effect.ServeChanges(session, needs.stream().flatMap(Bugs::withoutLast).toList()))
               : List.of(effect);
         }
       };
@@ -118,9 +118,9 @@ final class Bugs {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
           return switch (effect) {
-            case Effect.Serve(var session, var needs) ->
+            case Effect.ServeChanges(var session, var needs) ->
                 List.of(
-                    new Effect.Serve(
+                    new Effect.ServeChanges(
                         session,
                         needs.stream().filter(need -> !(need instanceof Need.Part)).toList()));
             case Effect.Send(_, Message.Push push)

@@ -47,8 +47,8 @@ class ReaperSimulationTest {
       new BugInjection() {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
-          return effect instanceof Effect.KeepStanding
-              ? List.of(effect, new Effect.Forget(Long.MAX_VALUE))
+          return effect instanceof Effect.SaveGcState
+              ? List.of(effect, new Effect.AllowTombstoneGc(Long.MAX_VALUE))
               : List.of(effect);
         }
       };
@@ -57,7 +57,7 @@ class ReaperSimulationTest {
       new BugInjection() {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
-          return host == 3 && effect instanceof Effect.SendSync(_, SyncMessage.Holds _)
+          return host == 3 && effect instanceof Effect.SendSync(_, SyncMessage.Watermarks _)
               ? List.of()
               : List.of(effect);
         }

@@ -2,7 +2,7 @@ package dev.verdigris.sim;
 
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.SqlValue;
 import java.util.List;
 import java.util.TreeSet;
@@ -175,7 +175,7 @@ enum ReplicationRule {
                   change -> {
                     try {
                       known.add(change.key().unpack().getFirst().toString());
-                    } catch (MalformedMessage e) {
+                    } catch (MalformedMessageException e) {
                       throw new IllegalStateException(e);
                     }
                   });

@@ -49,7 +49,7 @@ final class CompoundPlanner {
   private @Nullable Plan unionAll() {
     if (select.limit() != null
         || select.arms().stream()
-            .anyMatch(arm -> arm.combination() != Select.Combination.UNION_ALL)) {
+            .anyMatch(arm -> arm.operator() != Select.SetOperator.UNION_ALL)) {
       return null;
     }
     List<List<Expression>> identities =
@@ -84,7 +84,7 @@ final class CompoundPlanner {
                     .map(
                         planner ->
                             new Select.Arm(
-                                Select.Combination.UNION_ALL, planner.result().core(), Span.MADE))
+                                Select.SetOperator.UNION_ALL, planner.result().core(), Span.SYNTHETIC))
                     .toList())
             .withOrderBy(CorePlanner.shifted(select.orderBy(), width));
     return new Plan.Keyed(
@@ -131,7 +131,7 @@ final class CompoundPlanner {
     if (select.limit() != null) {
       return "with LIMIT, inserting or deleting a row moves other rows into or out of the result";
     }
-    if (select.arms().getLast().combination() == Select.Combination.UNION_ALL) {
+    if (select.arms().getLast().operator() == Select.SetOperator.UNION_ALL) {
       return "UNION ALL may return duplicate rows";
     }
     for (Select.Plain core : cores) {
@@ -163,9 +163,9 @@ final class CompoundPlanner {
                 .map(
                     arm ->
                         new Select.Arm(
-                            arm.combination(),
+                            arm.operator(),
                             restrictToOneRow((Select.Plain) arm.core()),
-                            Span.MADE))
+                            Span.SYNTHETIC))
                 .toList());
   }
 

@@ -223,7 +223,7 @@ final class DeltaJoinQuery {
                 .skip(1)
                 .map(source -> new Join(Join.Kind.INNER, source, null))
                 .toList(),
-            Span.MADE);
+            Span.SYNTHETIC);
     return Terms.lookupQuery(key, new Select.Plain(List.of(), from, Terms.all(conditions)));
   }
 }

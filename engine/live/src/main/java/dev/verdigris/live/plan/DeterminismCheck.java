@@ -12,7 +12,7 @@ final class DeterminismCheck {
   static void check(Node query) {
     for (NonDeterministicTerm term : NonDeterministicTerm.in(query)) {
       switch (term.cause()) {
-        case CHANCE ->
+        case RANDOMNESS ->
             throw new NonDeterministicQueryException(
                 term.text()
                     + " is non-deterministic and cannot be used in a live query: order and filter"

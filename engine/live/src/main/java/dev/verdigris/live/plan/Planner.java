@@ -15,7 +15,7 @@ public final class Planner {
 
   /// @param sql a single `SELECT` without parameters that SQLite can compile
   /// @param catalog all tables that the query reads; changes to other tables are ignored
-  /// @throws dev.verdigris.sql.MalformedSql if the query cannot be parsed
+  /// @throws dev.verdigris.sql.MalformedSqlException if the query cannot be parsed
   /// @throws NonDeterministicQueryException if its result can change without a write
   public static BoundPlan plan(String sql, Catalog catalog, FullScanDetector scanDetector) {
     Select select = Sql.parseSelect(sql);

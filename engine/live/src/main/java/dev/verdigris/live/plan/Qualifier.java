@@ -13,7 +13,7 @@ import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.resolver.UnknownName;
+import dev.verdigris.sql.resolver.UnresolvedNameException;
 import dev.verdigris.sql.With;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class Qualifier extends Rewriter {
       Select qualified = qualifier.select(select);
       return new Qualified(qualified, Map.copyOf(qualifier.tables), Set.copyOf(qualifier.outer));
       // SQLite compiled the query, so the name exists but is not in the catalog.
-    } catch (UnknownName unknown) {
+    } catch (UnresolvedNameException unknown) {
       throw new NotIncrementalException("the query reads a view or a table-valued function");
     }
   }
@@ -92,7 +92,7 @@ final class Qualifier extends Rewriter {
     var arms = new ArrayList<Select.Arm>();
     for (Select.Arm arm : select.arms()) {
       results.push(new HashMap<>());
-      arms.add(new Select.Arm(arm.combination(), core(arm.core()), Span.MADE));
+      arms.add(new Select.Arm(arm.operator(), core(arm.core()), Span.SYNTHETIC));
       results.pop();
     }
     results.push(new HashMap<>());
@@ -104,7 +104,7 @@ final class Qualifier extends Rewriter {
     Select.Limit limit = select.limit() == null ? null : limit(select.limit());
     results.pop();
     cteScope = savedScope;
-    return new Select(null, core, arms, orderBy, limit, Span.MADE);
+    return new Select(null, core, arms, orderBy, limit, Span.SYNTHETIC);
   }
 
   @Override
@@ -134,7 +134,7 @@ final class Qualifier extends Rewriter {
             .toList();
     Expression having = plain.having() == null ? null : expression(plain.having());
     return new Select.Plain(
-        plain.distinct(), columns, from, where, groupBy, having, List.of(), Span.MADE);
+        plain.distinct(), columns, from, where, groupBy, having, List.of(), Span.SYNTHETIC);
   }
 
   /// Gives every result column a unique name, as SQLite does for a subquery.
@@ -200,7 +200,7 @@ final class Qualifier extends Rewriter {
     if (from.first() instanceof Source.Group(var inner, var alias, _) && alias == null) {
       var joins = new ArrayList<>(inner.joins());
       joins.addAll(from.joins());
-      return from(new From(inner.first(), joins, Span.MADE));
+      return from(new From(inner.first(), joins, Span.SYNTHETIC));
     }
     var left = new ArrayList<Source>(List.of(from.first()));
     Source first = source(from.first());
@@ -209,7 +209,7 @@ final class Qualifier extends Rewriter {
       joins.add(join(join, left));
       left.add(join.source());
     }
-    return new From(first, joins, Span.MADE);
+    return new From(first, joins, Span.SYNTHETIC);
   }
 
   private Join join(Join join, List<Source> left) {
@@ -271,7 +271,7 @@ final class Qualifier extends Rewriter {
       case Source.Subselect(var select, _, _) -> subselect(select(select), source);
       case Source.Function(_, var name, var arguments, _, _) -> {
         List<Expression> values = arguments.stream().map(this::expression).toList();
-        yield new Source.Function(null, name, values, Name.of(assignAlias(source)), Span.MADE);
+        yield new Source.Function(null, name, values, Name.of(assignAlias(source)), Span.SYNTHETIC);
       }
       case Source.Group _ ->
           throw new NotIncrementalException("the query has a parenthesized join");

@@ -48,7 +48,7 @@ record QueryBlock(List<FromItem> items, List<Expression> where) {
     Join first = from.joins().getFirst();
     var joins = new ArrayList<>(from.joins());
     joins.set(0, new Join(Join.Kind.LEFT, from.first(), first.condition()));
-    return new From(first.source(), joins, Span.MADE);
+    return new From(first.source(), joins, Span.SYNTHETIC);
   }
 
   private static QueryBlock of(
@@ -213,7 +213,7 @@ record QueryBlock(List<FromItem> items, List<Expression> where) {
               item.source(),
               on == null ? null : new Join.On(on)));
     }
-    return new From(items.getFirst().source(), joins, Span.MADE);
+    return new From(items.getFirst().source(), joins, Span.SYNTHETIC);
   }
 
   /// Builds a query over the rows of this block.

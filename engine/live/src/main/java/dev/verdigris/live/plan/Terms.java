@@ -61,7 +61,7 @@ final class Terms {
 
   /// Returns the expression for display to users, without the generated aliases.
   static String asWritten(Expression value) {
-    return !value.span().isMade()
+    return !value.span().isSynthetic()
         ? value.span().text()
         : value instanceof Expression.Column column ? column.name().text() : value.sql();
   }

@@ -173,7 +173,7 @@ class LiveCasesTest {
             "INSERT INTO child(id, parent_id, v) VALUES (1, 1, 'x'), (2, 2, 'x')",
             "INSERT INTO bag VALUES ('k', 1, '[1,2]')"));
     EventStream stream = live.subscribe(sql, Statement::expandedSql, new Start.Changes()).events();
-    live.awaitTold();
+    live.awaitPublished();
     nodes.writeLocally(List.of(change));
     assertThat(changes(stream))
         .containsExactlyInAnyOrderElementsOf(
@@ -184,7 +184,7 @@ class LiveCasesTest {
   void largeTransactionProducesConsecutiveChangeIds() {
     EventStream stream =
         live.subscribe("SELECT * FROM tests", Statement::expandedSql, new Start.Changes()).events();
-    live.awaitTold();
+    live.awaitPublished();
     nodes.writeLocally(
         List.of(
             "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n "
@@ -196,7 +196,7 @@ class LiveCasesTest {
   void publishesRemoteWritesLikeLocalOnes() throws InterruptedException {
     EventStream stream =
         live.subscribe("SELECT * FROM tests", Statement::expandedSql, new Start.Changes()).events();
-    live.awaitTold();
+    live.awaitPublished();
     nodes.writeOnPeer(List.of("INSERT INTO tests VALUES (1, 'a')"));
     nodes.pull();
     assertThat(changes(stream)).containsExactly("insert [1,\"a\"]");
@@ -204,7 +204,7 @@ class LiveCasesTest {
 
   /// Returns all available changes and checks that their IDs are consecutive.
   private List<String> changes(EventStream stream) {
-    live.awaitTold();
+    live.awaitPublished();
     var changes = new ArrayList<String>();
     byte[] lines = stream.next(() -> {});
     while (lines != null) {

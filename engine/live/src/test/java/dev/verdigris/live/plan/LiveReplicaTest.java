@@ -55,8 +55,8 @@ class LiveReplicaTest {
           Map.of(liveOne, subscribeAll(liveOne), liveOther, subscribeAll(liveOther));
       EventStream updates = liveOne.updates("items").events();
       write(one, other);
-      liveOne.awaitTold();
-      liveOther.awaitTold();
+      liveOne.awaitPublished();
+      liveOther.awaitPublished();
       assertThat(one.digest()).isEqualTo(other.digest());
       clients
           .values()

@@ -86,7 +86,7 @@ class LiveRestartsTest {
       }
       written.set(true);
       writer.get();
-      live.awaitTold();
+      live.awaitPublished();
       clients.forEach(
           (sql, client) -> {
             client.consume();

@@ -70,7 +70,7 @@ class LiveResultsTest {
         if (random.nextInt(4) == 0) {
           nodes.push();
         }
-        live.awaitTold();
+        live.awaitPublished();
         clients.forEach(
             (sql, client) -> {
               client.consume();
@@ -91,7 +91,7 @@ class LiveResultsTest {
   private static ClientResult subscribe(LiveQueries live, String sql) {
     var client =
         new ClientResult(live.subscribe(sql, Statement::expandedSql, new Start.Rows()).events());
-    live.awaitTold();
+    live.awaitPublished();
     client.consume();
     return client;
   }

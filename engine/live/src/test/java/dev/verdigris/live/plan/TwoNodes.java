@@ -58,14 +58,14 @@ final class TwoNodes implements AutoCloseable {
   /// Applies the peer's writes to this node.
   void pull() throws InterruptedException {
     var changesets = new ArrayList<Changeset>();
-    missing(peer.books(), store.books()).forEach(need -> peer.read(need, changesets::add));
+    missing(peer.versionVector(), store.versionVector()).forEach(need -> peer.read(need, changesets::add));
     merge(changesets, store);
   }
 
   /// Applies the changes of one store to another.
   static void exchange(Store from, Store to) throws InterruptedException {
     var changesets = new ArrayList<Changeset>();
-    from.read(missing(from.books(), to.books()), changesets::add);
+    from.read(missing(from.versionVector(), to.versionVector()), changesets::add);
     merge(changesets, to);
   }
 
@@ -78,7 +78,7 @@ final class TwoNodes implements AutoCloseable {
   /// Applies this node's writes to the peer.
   void push() {
     var changesets = new ArrayList<Changeset>();
-    store.read(missing(store.books(), peer.books()), changesets::add);
+    store.read(missing(store.versionVector(), peer.versionVector()), changesets::add);
     peer.apply(changesets);
   }
 
@@ -88,8 +88,8 @@ final class TwoNodes implements AutoCloseable {
     source.forEach(
         (actor, versions) ->
             versions
-                .held()
-                .minus(target.getOrDefault(actor, ActorVersions.EMPTY).held())
+                .completeVersions()
+                .minus(target.getOrDefault(actor, ActorVersions.EMPTY).completeVersions())
                 .ranges()
                 .forEach(
                     range ->

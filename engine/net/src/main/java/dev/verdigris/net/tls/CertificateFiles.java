@@ -51,7 +51,7 @@ public final class CertificateFiles {
   /// What to do if the file to write already exists.
   public enum Existing {
     /// Fail with [TlsException.Code#EXISTS] and change nothing.
-    REFUSE,
+    FAIL,
     /// Replace it atomically.
     REPLACE
   }
@@ -253,7 +253,7 @@ public final class CertificateFiles {
   /// partially.
   static void requireAbsent(Existing existing, Path... files) throws TlsException {
     for (Path file : files) {
-      if (existing == Existing.REFUSE && Files.exists(file)) {
+      if (existing == Existing.FAIL && Files.exists(file)) {
         throw new TlsException(Code.EXISTS, file + " already exists");
       }
     }

@@ -82,7 +82,7 @@ public final class CertificateValidator {
   /// peers are not verified.
   ///
   /// @param advertised the address at which peers reach this node
-  public static List<String> ofPeers(TlsIdentity identity, InetAddress advertised) {
+  public static List<String> problemsWithOwnCertificates(TlsIdentity identity, InetAddress advertised) {
     var problems = new ArrayList<String>();
     if (!identity.authenticatesPeers()) {
       return problems;

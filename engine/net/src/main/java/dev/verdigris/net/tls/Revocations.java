@@ -39,14 +39,14 @@ public record Revocations(List<RevocationList> lists) {
   /// @param file the file that contains the CRL
   public record RevocationList(Path file, X509CRL content) {
     /// Returns the CRL's `nextUpdate` time, or null if it has none.
-    public @Nullable Instant renewal() {
+    public @Nullable Instant nextUpdate() {
       Date next = content.getNextUpdate();
       return next == null ? null : next.toInstant();
     }
 
-    public boolean isLate(Instant now) {
-      Instant renewal = renewal();
-      return renewal != null && renewal.isBefore(now);
+    public boolean isExpired(Instant now) {
+      Instant nextUpdate = nextUpdate();
+      return nextUpdate != null && nextUpdate.isBefore(now);
     }
 
     private boolean isSignedBy(X509Certificate authority) {

@@ -60,7 +60,7 @@ public record TlsIdentity(
   /// Returns an identity with an ephemeral key pair, for `gossip.plaintext = true`.
   ///
   /// Traffic is still encrypted, which protects against eavesdropping but not impersonation.
-  public static TlsIdentity throwAway() {
+  public static TlsIdentity ephemeral() {
     return new TlsIdentity(CertificateAuthority.selfSigned(Instant.now()), List.of(), null);
   }
 

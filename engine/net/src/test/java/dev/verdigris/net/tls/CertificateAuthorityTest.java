@@ -213,7 +213,7 @@ class CertificateAuthorityTest {
 
   private void save(Credentials credentials, String name) throws TlsException {
     credentials.save(
-        directory.resolve(name + ".pem"), directory.resolve(name + ".key"), Existing.REFUSE);
+        directory.resolve(name + ".pem"), directory.resolve(name + ".key"), Existing.FAIL);
   }
 
   private String path(String name) {

@@ -78,7 +78,7 @@ class RevocationsTest {
             .issuingFor(Duration.ofDays(1))
             .revoke(null, stolen.chain(), now.minus(Duration.ofDays(9)));
     var revocations = Revocations.load(List.of(file("list.pem", list)));
-    assertThat(revocations.lists().getFirst().isLate(now)).isTrue();
+    assertThat(revocations.lists().getFirst().isExpired(now)).isTrue();
     assertRevoked(List.of(root), revocations, stolen.chain());
     validate(List.of(root), revocations, good.chain());
   }
@@ -149,7 +149,7 @@ class RevocationsTest {
                     new JcaContentSignerBuilder("SHA384withECDSA")
                         .build(authority.credentials().key())));
     new Credentials(keys.getPrivate(), List.of(certificate))
-        .save(directory.resolve("b.pem"), directory.resolve("b.key"), Existing.REFUSE);
+        .save(directory.resolve("b.pem"), directory.resolve("b.key"), Existing.FAIL);
     return CertificateAuthority.load(directory.resolve("b.pem"), directory.resolve("b.key"));
   }
 

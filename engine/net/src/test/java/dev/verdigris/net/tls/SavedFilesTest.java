@@ -45,7 +45,7 @@ class SavedFilesTest {
   void save() throws Exception {
     certificate = directory.resolve("cert.pem");
     key = directory.resolve("key.pem");
-    credentials.save(certificate, key, Existing.REFUSE);
+    credentials.save(certificate, key, Existing.FAIL);
   }
 
   private void rewrite(Charset charset, UnaryOperator<String> change) throws Exception {
@@ -151,11 +151,11 @@ class SavedFilesTest {
     List<X509Certificate> trusted = authority.credentials().chain();
     var client = authority.issueClient(now);
     assertThat(
-            CertificateValidator.ofPeers(new TlsIdentity(credentials, trusted, client), advertised))
+            CertificateValidator.problemsWithOwnCertificates(new TlsIdentity(credentials, trusted, client), advertised))
         .isEmpty();
 
     assertThat(
-            CertificateValidator.ofPeers(
+            CertificateValidator.problemsWithOwnCertificates(
                 new TlsIdentity(credentials, trusted, credentials),
                 InetAddress.ofLiteral("192.0.2.1")))
         .satisfiesExactly(
@@ -166,14 +166,14 @@ class SavedFilesTest {
                     .contains("only 127.0.0.1"),
             use -> assertThat(use).startsWith("gossip.tls.client.cert_file"));
     var others = CertificateAuthority.create(now).credentials().chain();
-    assertThat(CertificateValidator.ofPeers(new TlsIdentity(credentials, others, null), advertised))
+    assertThat(CertificateValidator.problemsWithOwnCertificates(new TlsIdentity(credentials, others, null), advertised))
         .singleElement()
         .asString()
         .contains("cert_file")
         .contains("not signed by a CA in gossip.tls.ca_file");
     var expired =
         authority.issueServer(List.of(advertised), List.of(), now.minus(Duration.ofDays(400)));
-    assertThat(CertificateValidator.ofPeers(new TlsIdentity(expired, trusted, null), advertised))
+    assertThat(CertificateValidator.problemsWithOwnCertificates(new TlsIdentity(expired, trusted, null), advertised))
         .isEmpty();
   }
 }

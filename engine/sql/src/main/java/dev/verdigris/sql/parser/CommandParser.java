@@ -87,12 +87,12 @@ final class CommandParser {
   private Command drop() {
     int start = tokens.start();
     tokens.expect(TokenKind.DROP);
-    Drop.What objectType =
+    Drop.ObjectType objectType =
         switch (tokens.kind()) {
-          case TABLE -> Drop.What.TABLE;
-          case INDEX -> Drop.What.INDEX;
-          case VIEW -> Drop.What.VIEW;
-          case TRIGGER -> Drop.What.TRIGGER;
+          case TABLE -> Drop.ObjectType.TABLE;
+          case INDEX -> Drop.ObjectType.INDEX;
+          case VIEW -> Drop.ObjectType.VIEW;
+          case TRIGGER -> Drop.ObjectType.TRIGGER;
           default -> throw tokens.unexpected();
         };
     tokens.consume();
@@ -105,17 +105,17 @@ final class CommandParser {
       return drop;
     }
     var drops = new ArrayList<>(List.of(drop));
-    while (objectType == Drop.What.TABLE && tokens.accept(TokenKind.COMMA)) {
+    while (objectType == Drop.ObjectType.TABLE && tokens.accept(TokenKind.COMMA)) {
       drops.add(drop(objectType, ifExists, tokens.start()));
     }
     boolean cascade = tokens.accept("CASCADE");
     boolean _ = !cascade && tokens.accept("RESTRICT");
-    return drops.size() == 1 && !(cascade && objectType == Drop.What.TABLE)
+    return drops.size() == 1 && !(cascade && objectType == Drop.ObjectType.TABLE)
         ? drop
         : new Command.DropTables(drops, cascade, tokens.since(start));
   }
 
-  private Drop drop(Drop.What objectType, boolean ifExists, int start) {
+  private Drop drop(Drop.ObjectType objectType, boolean ifExists, int start) {
     Name first = tokens.name();
     Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     return new Drop(

@@ -46,7 +46,7 @@ final class ConstraintParser {
     var constraints = new ArrayList<Constraint>();
     do {
       constraints.add(tableConstraint());
-      if (constraints.getLast() instanceof Constraint.Reference && isDeferrable()) {
+      if (constraints.getLast() instanceof Constraint.ForeignKey && isDeferrable()) {
         constraints.add(deferrable());
       }
     } while (tokens.accept(TokenKind.COMMA) || isTableConstraint());
@@ -63,7 +63,7 @@ final class ConstraintParser {
       added.add(constraintName());
     }
     added.add(anyKind ? tableConstraint() : check(true));
-    if (added.getLast() instanceof Constraint.Reference && isDeferrable()) {
+    if (added.getLast() instanceof Constraint.ForeignKey && isDeferrable()) {
       added.add(deferrable());
     }
     return added;
@@ -110,7 +110,7 @@ final class ConstraintParser {
   private Constraint constraintName() {
     int start = tokens.start();
     tokens.expect(TokenKind.CONSTRAINT);
-    return new Constraint.Called(tokens.name(), tokens.since(start));
+    return new Constraint.ConstraintName(tokens.name(), tokens.since(start));
   }
 
   /// Parses `DEFAULT` and its value: an optionally signed constant, a word, or a parenthesized
@@ -237,7 +237,7 @@ final class ConstraintParser {
     while (tokens.is(TokenKind.ON) || tokens.is(TokenKind.MATCH)) {
       rules.add(rule());
     }
-    return new Constraint.Reference(columns, table, keys, rules, tokens.since(start));
+    return new Constraint.ForeignKey(columns, table, keys, rules, tokens.since(start));
   }
 
   private String rule() {

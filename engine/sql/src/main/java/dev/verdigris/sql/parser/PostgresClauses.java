@@ -251,7 +251,7 @@ final class PostgresClauses {
       List<Name> columns = selects.names();
       var all =
           new Select(
-              new Select.Plain(List.of(new ResultColumn.All(Span.MADE)), new From(table), null));
+              new Select.Plain(List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(table), null));
       return withColumnAliases(all, alias, columns, start);
     }
     return new Source.Table(
@@ -290,7 +290,7 @@ final class PostgresClauses {
     var table = new With.Table(name, columns, With.Materialized.DEFAULT, select, span);
     var all =
         new Select.Plain(
-            List.of(new ResultColumn.All(Span.MADE)),
+            List.of(new ResultColumn.All(Span.SYNTHETIC)),
             new From(new Source.Table(null, name, null)),
             null);
     tokens.addLevel();

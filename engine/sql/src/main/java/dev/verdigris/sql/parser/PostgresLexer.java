@@ -1,6 +1,6 @@
 package dev.verdigris.sql.parser;
 
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.lexer.Lexer;
 import dev.verdigris.sql.lexer.TokenKind;
 
@@ -29,8 +29,8 @@ final class PostgresLexer extends Lexer {
   public TokenKind next() {
     int start = at;
     if (++count > PostgresScript.TOKENS_MAX) {
-      throw new MalformedSql(
-          MalformedSql.Code.TOO_LARGE,
+      throw new MalformedSqlException(
+          MalformedSqlException.Code.TOO_LARGE,
           "SQL has too many tokens" + " (maximum " + PostgresScript.TOKENS_MAX + ")",
           start);
     }

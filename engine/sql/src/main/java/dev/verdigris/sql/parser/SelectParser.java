@@ -11,7 +11,7 @@ import dev.verdigris.sql.With;
 import dev.verdigris.sql.lexer.TokenKind;
 
 import dev.verdigris.sql.OrderTerm.Nulls;
-import dev.verdigris.sql.Select.Combination;
+import dev.verdigris.sql.Select.SetOperator;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ final class SelectParser {
         orderBy = orderBy();
         limit = limit();
       }
-      Combination next = setOperator();
+      SetOperator next = setOperator();
       if (next == null) {
         break;
       }
@@ -97,18 +97,18 @@ final class SelectParser {
     return new Select(with, core, arms, orderBy, limit, tokens.since(start));
   }
 
-  private @Nullable Combination setOperator() {
+  private @Nullable SetOperator setOperator() {
     return switch (tokens.kind()) {
-      case UNION -> tokens.kind(1) == TokenKind.ALL ? Combination.UNION_ALL : Combination.UNION;
-      case EXCEPT -> Combination.EXCEPT;
-      case INTERSECT -> Combination.INTERSECT;
+      case UNION -> tokens.kind(1) == TokenKind.ALL ? SetOperator.UNION_ALL : SetOperator.UNION;
+      case EXCEPT -> SetOperator.EXCEPT;
+      case INTERSECT -> SetOperator.INTERSECT;
       default -> null;
     };
   }
 
-  private void skipSetOperator(Combination operator) {
+  private void skipSetOperator(SetOperator operator) {
     tokens.consume();
-    if (operator == Combination.UNION_ALL) {
+    if (operator == SetOperator.UNION_ALL) {
       tokens.consume();
     }
   }

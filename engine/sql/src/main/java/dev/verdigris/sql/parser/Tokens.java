@@ -1,6 +1,6 @@
 package dev.verdigris.sql.parser;
 
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.lexer.Keywords;
@@ -8,7 +8,7 @@ import dev.verdigris.sql.lexer.Lexer;
 import dev.verdigris.sql.lexer.Token;
 import dev.verdigris.sql.lexer.TokenKind;
 
-import dev.verdigris.sql.MalformedSql.Code;
+import dev.verdigris.sql.MalformedSqlException.Code;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class Tokens {
   private int nesting;
   private int height;
   private int parameterCount;
-  private @Nullable MalformedSql deferredError;
+  private @Nullable MalformedSqlException deferredError;
   private boolean numbered;
   private boolean postgresOnly;
 
@@ -40,7 +40,7 @@ final class Tokens {
   Tokens(String sql, boolean postgres) {
     int charsMax = postgres ? PostgresScript.CHARS_MAX : Sql.CHARS_MAX;
     if (sql.length() > charsMax) {
-      throw new MalformedSql(
+      throw new MalformedSqlException(
           Code.TOO_LARGE,
           "SQL of " + sql.length() + " characters is too" + " long (maximum " + charsMax + ")",
           charsMax);
@@ -290,22 +290,22 @@ final class Tokens {
     }
   }
 
-  private MalformedSql tooDeep(String what, int max) {
-    return new MalformedSql(Code.TOO_LARGE, what + " too deep (maximum " + max + ")", start());
+  private MalformedSqlException tooDeep(String what, int max) {
+    return new MalformedSqlException(Code.TOO_LARGE, what + " too deep (maximum " + max + ")", start());
   }
 
   /// Creates the syntax error for an unexpected next token.
-  MalformedSql unexpected() {
+  MalformedSqlException unexpected() {
     Token token = tokens.get(position);
     return switch (token.kind()) {
-      case EOF -> new MalformedSql(Code.INCOMPLETE, "incomplete input", token.start());
+      case EOF -> new MalformedSqlException(Code.INCOMPLETE, "incomplete input", token.start());
       case UNKNOWN -> malformed("unrecognized token: \"" + text(token) + "\"", token.start());
       default -> malformed("near \"" + text(token) + "\": syntax error", token.start());
     };
   }
 
-  private static MalformedSql malformed(String message, int offset) {
-    return new MalformedSql(Code.SYNTAX, message, offset);
+  private static MalformedSqlException malformed(String message, int offset) {
+    return new MalformedSqlException(Code.SYNTAX, message, offset);
   }
 
   /// Records an error in grammatically valid input, to be thrown at the end of the statement. As in

@@ -89,7 +89,7 @@ final class CopyStatements {
   private static Select rows(String table, List<String> columns) {
     List<ResultColumn> all =
         columns.isEmpty()
-            ? List.of(new ResultColumn.All(Span.MADE))
+            ? List.of(new ResultColumn.All(Span.SYNTHETIC))
             : columns.stream()
                 .<ResultColumn>map(
                     column ->

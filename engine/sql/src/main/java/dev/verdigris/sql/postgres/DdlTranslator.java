@@ -83,13 +83,13 @@ final class DdlTranslator {
                   .map(
                       drop ->
                           new Command.Drop(
-                              drop.what(),
+                              drop.objectType(),
                               drop.ifExists(),
                               drop.schema() != null && drop.schema().is("public")
                                   ? null
                                   : drop.schema(),
                               drop.name(),
-                              Span.MADE))
+                              Span.SYNTHETIC))
                   .toList(),
               all.cascade(),
               all.span());
@@ -174,7 +174,7 @@ final class DdlTranslator {
                     && call.arguments().getLast().sql().equals("'text'")
                     && translator
                         .types
-                        .name(new TypeHint.Like(table.text(), column.name().text()))
+                        .name(new TypeHint.OfColumn(table.text(), column.name().text()))
                         .equals("text")
                 ? column
                 : super.expression(node);
@@ -224,7 +224,7 @@ final class DdlTranslator {
     }
     if (isGenerated) {
       constraints.removeIf(Constraint.NotNull.class::isInstance);
-      constraints.add(new Constraint.NotNull(null, Span.MADE));
+      constraints.add(new Constraint.NotNull(null, Span.SYNTHETIC));
       constraints.add(GeneratedDefault.of(table));
     }
     return new ColumnDefinition(

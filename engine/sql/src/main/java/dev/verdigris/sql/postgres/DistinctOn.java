@@ -91,12 +91,12 @@ final class DistinctOn {
             List.of(),
             List.of(),
             null,
-            new Over.Window(null, partition, orderBy, null, Span.MADE),
-            Span.MADE);
+            new Over.Window(null, partition, orderBy, null, Span.SYNTHETIC),
+            Span.SYNTHETIC);
     Select ranked =
         selectFrom(
             plain.withColumns(computed),
-            List.of(new ResultColumn.All(Span.MADE), new ResultColumn.Single(rank, RANK)),
+            List.of(new ResultColumn.All(Span.SYNTHETIC), new ResultColumn.Single(rank, RANK)),
             null);
     var isFirst =
         new Expression.Binary(

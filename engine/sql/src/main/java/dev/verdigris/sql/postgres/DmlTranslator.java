@@ -201,7 +201,7 @@ final class DmlTranslator {
   }
 
   private static TypeHint type(Source.Table table, String column) {
-    return new TypeHint.Like(table.name().text(), column);
+    return new TypeHint.OfColumn(table.name().text(), column);
   }
 
   /// Adds a `WHERE` clause if needed. Without one, SQLite parses the `ON` of `ON CONFLICT` as a join
@@ -228,7 +228,7 @@ final class DmlTranslator {
       String constraint = ((Column) call.arguments().getFirst()).name().text();
       Schema schema = translator.schema();
       List<String> columns =
-          schema == null ? List.of() : schema.unique(table.name().text(), constraint);
+          schema == null ? List.of() : schema.uniqueColumns(table.name().text(), constraint);
       target =
           columns.stream()
               .map(column -> new OrderTerm(new Column(null, null, Name.of(column))))

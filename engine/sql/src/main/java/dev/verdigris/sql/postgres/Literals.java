@@ -39,7 +39,7 @@ final class Literals {
     }
     String text = literal.text().substring(1, literal.text().length() - 1);
     String name = translator.types.name(type);
-    boolean isColumn = type instanceof TypeHint.Like;
+    boolean isColumn = type instanceof TypeHint.OfColumn;
     Expression coerced =
         switch (name) {
           case "bool" -> booleanValue(literal, text.toLowerCase(Locale.ROOT));
@@ -79,7 +79,7 @@ final class Literals {
   private static Expression bytes(Literal literal, String text) {
     var bytes = BYTES.matcher(text);
     return bytes.matches()
-        ? new Literal(Literal.Kind.BLOB, "x'" + bytes.group(1) + '\'', Span.MADE)
+        ? new Literal(Literal.Kind.BLOB, "x'" + bytes.group(1) + '\'', Span.SYNTHETIC)
         : literal;
   }
 

@@ -96,7 +96,7 @@ final class Operators {
             Matcher.LIKE,
             arguments.get(1),
             arguments.size() > 2 ? arguments.get(2) : null,
-            Span.MADE));
+            Span.SYNTHETIC));
   }
 
   /// SQLite's `LIKE` is also case-insensitive, but only for ASCII letters.
@@ -157,15 +157,15 @@ final class Operators {
       return bool(call(any ? "pg_any" : "pg_all", left, Literal.text(comparison), array));
     }
     if (array instanceof Expression.Call call && call.function().is("json_array")) {
-      return bool(new Expression.InList(left, !in, call.arguments(), Span.MADE));
+      return bool(new Expression.InList(left, !in, call.arguments(), Span.SYNTHETIC));
     }
-    return bool(new Expression.InSelect(left, !in, elements(array), Span.MADE));
+    return bool(new Expression.InSelect(left, !in, elements(array), Span.SYNTHETIC));
   }
 
   private static Select elements(Expression array) {
     var rows =
         new Source.Function(
-            null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), null, Span.MADE);
+            null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), null, Span.SYNTHETIC);
     return new Select(
         new Select.Plain(
             List.of(new ResultColumn.Single(SetReturningFunctions.column(null, 0), null)),

@@ -1,7 +1,7 @@
 package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.parser.PostgresScript;
-import dev.verdigris.sql.postgres.PostgresCommand.Nothing;
+import dev.verdigris.sql.postgres.PostgresCommand.NoOp;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.PostgresCommand.Unsupported;
@@ -107,7 +107,7 @@ final class OtherStatements {
 
   private PostgresCommand noOp(String tag, @Nullable String remark) {
     script.rest();
-    return new Nothing(tag, remark);
+    return new NoOp(tag, remark);
   }
 
   private PostgresCommand unsupported(String message) {

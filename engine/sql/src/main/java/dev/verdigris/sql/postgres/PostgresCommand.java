@@ -132,8 +132,8 @@ public sealed interface PostgresCommand {
   ///
   /// @param tag PostgreSQL's command tag
   /// @param remark explains why it has no effect; null if clients would not expect one
-  record Nothing(String tag, @Nullable String remark) implements PostgresCommand {
-    Nothing(String tag) {
+  record NoOp(String tag, @Nullable String remark) implements PostgresCommand {
+    NoOp(String tag) {
       this(tag, null);
     }
   }
@@ -158,7 +158,7 @@ public sealed interface PostgresCommand {
     record Named(String type) implements TypeHint {}
 
     /// The type of the column that the value is compared with or written to.
-    record Like(String table, String column) implements TypeHint {}
+    record OfColumn(String table, String column) implements TypeHint {}
 
     /// An array, represented as JSON text such as `[1,null,3]`.
     record ArrayOf(TypeHint element) implements TypeHint {}

@@ -4,7 +4,7 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Insert;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.parser.PostgresScript;
@@ -29,7 +29,7 @@ public final class PostgresSql {
   ///
   ///
   /// @param schema the database schema, or null, in which case fewer types are inferred
-  /// @throws MalformedSql if a statement cannot be parsed
+  /// @throws MalformedSqlException if a statement cannot be parsed
   public static List<PostgresCommand> read(String text, @Nullable Schema schema) {
     var script = new PostgresScript(text);
     var commands = new ArrayList<PostgresCommand>();

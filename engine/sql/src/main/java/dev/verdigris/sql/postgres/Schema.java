@@ -16,7 +16,7 @@ public interface Schema {
   ///
   ///
   /// @param table the case-insensitive name
-  List<String> unique(String table, String constraint);
+  List<String> uniqueColumns(String table, String constraint);
 
   /// @param type the declared type; empty if there is none
   record Column(String name, String type) {}

@@ -218,6 +218,6 @@ final class Scope {
     }
     return new KnownColumn(
         name.text(),
-        relation.table == null ? TypeHint.UNKNOWN : new TypeHint.Like(relation.table, name.text()));
+        relation.table == null ? TypeHint.UNKNOWN : new TypeHint.OfColumn(relation.table, name.text()));
   }
 }

@@ -3,7 +3,7 @@ package dev.verdigris.sql.postgres;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.Begin;
 import dev.verdigris.sql.postgres.PostgresCommand.Commit;
-import dev.verdigris.sql.postgres.PostgresCommand.Nothing;
+import dev.verdigris.sql.postgres.PostgresCommand.NoOp;
 import dev.verdigris.sql.postgres.PostgresCommand.Release;
 import dev.verdigris.sql.postgres.PostgresCommand.Reset;
 import dev.verdigris.sql.postgres.PostgresCommand.Rollback;
@@ -128,7 +128,7 @@ final class SessionReader {
     }
     if (script.is("CONSTRAINTS")) {
       script.rest();
-      return new Nothing("SET CONSTRAINTS");
+      return new NoOp("SET CONSTRAINTS");
     }
     boolean local = script.accept("LOCAL");
     if (!local && !script.is("SESSION", "AUTHORIZATION")) {

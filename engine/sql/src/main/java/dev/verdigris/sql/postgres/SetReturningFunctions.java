@@ -97,7 +97,7 @@ final class SetReturningFunctions {
 
   /// Returns the `FROM` clause joined with the rows of all added arrays.
   From joined(@Nullable From from) {
-    Source rows = new Source.Function(null, Name.of(FUNCTION), arrays, ALIAS, Span.MADE);
+    Source rows = new Source.Function(null, Name.of(FUNCTION), arrays, ALIAS, Span.SYNTHETIC);
     if (from == null) {
       return new From(rows);
     }

@@ -191,7 +191,7 @@ final class Sources {
             new Column(null, null, Name.of("value")), type == TypeHint.UNKNOWN ? Types.INT8 : type);
     return subselect(
         List.of(new ResultColumn.Single(value, name)),
-        new Source.Function(null, Name.of(invocation.name), arguments, null, Span.MADE),
+        new Source.Function(null, Name.of(invocation.name), arguments, null, Span.SYNTHETIC),
         aliasOf(alias, invocation));
   }
 
@@ -268,7 +268,7 @@ final class Sources {
             Name.of(SetReturningFunctions.FUNCTION),
             arrays,
             correlated ? aliasOf(alias, invocation) : null,
-            Span.MADE);
+            Span.SYNTHETIC);
     return correlated
         ? addCorrelatedSource(aliasOf(alias, invocation), columns, source)
         : subselect(columns, source, aliasOf(alias, invocation));
@@ -296,7 +296,7 @@ final class Sources {
     }
     Source source =
         new Source.Function(
-            null, Name.of("json_each"), arguments, correlated ? alias : null, Span.MADE);
+            null, Name.of("json_each"), arguments, correlated ? alias : null, Span.SYNTHETIC);
     return correlated
         ? addCorrelatedSource(alias, columns, source)
         : subselect(columns, source, alias);
@@ -324,7 +324,7 @@ final class Sources {
             Name.of(SetReturningFunctions.FUNCTION),
             List.of(array),
             correlated ? alias : null,
-            Span.MADE);
+            Span.SYNTHETIC);
     return correlated
         ? addCorrelatedSource(alias, columns, source)
         : subselect(columns, source, alias);
@@ -388,7 +388,7 @@ final class Sources {
             Name.of(SetReturningFunctions.FUNCTION),
             List.of(asArray(select, columns.size())),
             alias,
-            Span.MADE));
+            Span.SYNTHETIC));
   }
 
   /// Aggregates a query into one array that contains an array per row.
@@ -401,7 +401,7 @@ final class Sources {
       names.add(column.name());
       values[i] = column;
     }
-    var table = new With.Table(name, names, With.Materialized.DEFAULT, select, Span.MADE);
+    var table = new With.Table(name, names, With.Materialized.DEFAULT, select, Span.SYNTHETIC);
     var rows = call("json_group_array", call("json_array", values));
     return new Expression.Subquery(
         new Select(
@@ -409,7 +409,7 @@ final class Sources {
                     List.of(new ResultColumn.Single(rows, null)),
                     new From(new Source.Table(null, name, null)),
                     null))
-            .withWith(new With(false, List.of(table), Span.MADE)));
+            .withWith(new With(false, List.of(table), Span.SYNTHETIC)));
   }
 
   // Expansion of `*`.
@@ -449,7 +449,7 @@ final class Sources {
 
   private static List<ResultColumn> all(Relation relation, Name name) {
     if (!hasReplacedColumns(relation) || relation.columns() == null) {
-      return List.of(new ResultColumn.AllOf(name, Span.MADE));
+      return List.of(new ResultColumn.AllOf(name, Span.SYNTHETIC));
     }
     return relation.columns().stream()
         .<ResultColumn>map(

@@ -28,7 +28,7 @@ final class Tags {
       case Command.CreateView _ -> "CREATE VIEW";
       case CreateTrigger _ -> "CREATE TRIGGER";
       case AlterTable _ -> "ALTER TABLE";
-      case Command.Drop drop -> "DROP " + drop.what();
+      case Command.Drop drop -> "DROP " + drop.objectType();
       case Command.RenameIndex _ -> "ALTER INDEX";
       case Command.DropTables _ -> "DROP TABLE";
       case Command.Analyze _ -> "ANALYZE";

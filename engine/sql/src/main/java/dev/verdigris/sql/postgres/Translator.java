@@ -106,7 +106,7 @@ final class Translator extends Rewriter {
     return columns == null
         ? null
         : columns.stream()
-            .map(column -> new KnownColumn(column.name(), new TypeHint.Like(table, column.name())))
+            .map(column -> new KnownColumn(column.name(), new TypeHint.OfColumn(table, column.name())))
             .toList();
   }
 
@@ -133,7 +133,7 @@ final class Translator extends Rewriter {
       scope = queryScope;
       Select.Core next = core(arm.core());
       unify(values(core), values(next));
-      arms.add(new Select.Arm(arm.combination(), next, arm.span()));
+      arms.add(new Select.Arm(arm.operator(), next, arm.span()));
     }
     scope = inner;
     List<OrderTerm> orderBy =

@@ -167,7 +167,7 @@ final class Types {
   String name(TypeHint type) {
     return switch (type) {
       case TypeHint.Named named -> named.type();
-      case TypeHint.Like columnType -> declared(columnType);
+      case TypeHint.OfColumn columnType -> declared(columnType);
       case TypeHint.ArrayOf _ -> "[]";
       case TypeHint.OfParameter(int number) -> name(parameters.get(number - 1));
       case TypeHint.Unknown _ -> "";
@@ -176,17 +176,17 @@ final class Types {
 
   /// Returns the full name of an array type, such as `int4[]`.
   String arrayName(TypeHint type) {
-    return type instanceof TypeHint.Like columnType
+    return type instanceof TypeHint.OfColumn columnType
         ? declaration(columnType).toLowerCase(Locale.ROOT)
         : name(element(type)) + "[]";
   }
 
-  private String declared(TypeHint.Like columnType) {
+  private String declared(TypeHint.OfColumn columnType) {
     return ofDeclared(declaration(columnType));
   }
 
   /// Returns a column's declared type as written, or an empty string if it is unknown.
-  private String declaration(TypeHint.Like columnType) {
+  private String declaration(TypeHint.OfColumn columnType) {
     List<Schema.Column> columns = schema == null ? null : schema.columns(columnType.table());
     if (columns != null) {
       for (Schema.Column column : columns) {
@@ -235,7 +235,7 @@ final class Types {
 
   /// Returns whether the expression is a catalog vector, an array that is indexed from 0.
   boolean isVector(Expression expression) {
-    return of(expression) instanceof TypeHint.Like columnType
+    return of(expression) instanceof TypeHint.OfColumn columnType
         && VECTORS.contains(columnType.column().toLowerCase(Locale.ROOT))
         && columnType.table().toLowerCase(Locale.ROOT).startsWith("pg_");
   }

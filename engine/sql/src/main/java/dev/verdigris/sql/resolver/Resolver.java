@@ -4,7 +4,7 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Join;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
@@ -55,8 +55,8 @@ public final class Resolver {
     this.catalog = catalog;
   }
 
-  /// @throws UnknownName if a table or column is missing or ambiguous
-  /// @throws MalformedSql if a view cannot be parsed, or the query is too large once its views are
+  /// @throws UnresolvedNameException if a table or column is missing or ambiguous
+  /// @throws MalformedSqlException if a view cannot be parsed, or the query is too large once its views are
   ///     expanded
   public static Resolution resolve(Select select, Catalog catalog) {
     var resolver = new Resolver(catalog);
@@ -120,8 +120,8 @@ public final class Resolver {
 
   private void enter(Node node) {
     if (++depth > 2 * Sql.DEPTH_MAX) {
-      throw new MalformedSql(
-          MalformedSql.Code.TOO_LARGE,
+      throw new MalformedSqlException(
+          MalformedSqlException.Code.TOO_LARGE,
           "query and its views are nested too deeply",
           node.span().start());
     }
@@ -257,7 +257,7 @@ public final class Resolver {
       List<VisibleSource> leftMatches = sourcesWithColumn(column, left);
       List<VisibleSource> rightMatches = sourcesWithColumn(column, right);
       if (leftMatches.isEmpty() || rightMatches.isEmpty()) {
-        throw new UnknownName(
+        throw new UnresolvedNameException(
             "cannot join using column " + column + " - column not present in both tables",
             join.span());
       }
@@ -359,7 +359,7 @@ public final class Resolver {
       select(common.table.select(), outerContext.with(tables), common);
     }
     if (common.columns == null) {
-      throw new UnknownName("circular reference: " + name.text(), name.span());
+      throw new UnresolvedNameException("circular reference: " + name.text(), name.span());
     }
     return common.columns;
   }
@@ -422,15 +422,15 @@ public final class Resolver {
     Relation relation =
         catalog.relation(schema == null ? outerContext.schema : schema.text(), name.text());
     if (relation == null) {
-      throw new UnknownName(
+      throw new UnresolvedNameException(
           "no such table: " + (schema == null ? "" : schema.text() + ".") + name.text(),
           name.span());
     }
     return relation;
   }
 
-  private static MalformedSql tooLarge(String message, Name name) {
-    return new MalformedSql(MalformedSql.Code.TOO_LARGE, message, name.span().start());
+  private static MalformedSqlException tooLarge(String message, Name name) {
+    return new MalformedSqlException(MalformedSqlException.Code.TOO_LARGE, message, name.span().start());
   }
 
   private void view(Catalog.View view, Context outerContext) {
@@ -470,7 +470,7 @@ public final class Resolver {
     if (expression instanceof Expression.Column column) {
       return column.name().text();
     }
-    return single.span().isMade() ? single.expression().sql() : single.span().text();
+    return single.span().isSynthetic() ? single.expression().sql() : single.span().text();
   }
 
   private void star(ResultColumn star, @Nullable Name table, Scope scope, List<String> names) {
@@ -492,11 +492,11 @@ public final class Resolver {
               });
     }
     if (names.size() > COLUMNS_MAX) {
-      throw new MalformedSql(
-          MalformedSql.Code.TOO_LARGE, "too many columns in result set", star.span().start());
+      throw new MalformedSqlException(
+          MalformedSqlException.Code.TOO_LARGE, "too many columns in result set", star.span().start());
     }
     if (expanded.isEmpty()) {
-      throw new UnknownName(
+      throw new UnresolvedNameException(
           table == null ? "no tables specified" : "no such table: " + table.text(), star.span());
     }
     stars.put(star, expanded);

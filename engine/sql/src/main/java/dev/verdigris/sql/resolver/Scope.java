@@ -122,7 +122,7 @@ final class Scope {
   }
 
   /// @return null if the name is a result alias or a constant
-  /// @throws UnknownName if the name is ambiguous, or is unknown and cannot be a constant
+  /// @throws UnresolvedNameException if the name is ambiguous, or is unknown and cannot be a constant
   @Nullable ColumnUse find(Expression.Column column) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       ColumnUse found = scope.findHere(column, scope != this);
@@ -136,7 +136,7 @@ final class Scope {
     if (isConstant(column)) {
       return null;
     }
-    throw new UnknownName("no such column: " + qualifiedName(column), column.span());
+    throw new UnresolvedNameException("no such column: " + qualifiedName(column), column.span());
   }
 
   private @Nullable ColumnUse findHere(Expression.Column column, boolean correlated) {
@@ -175,8 +175,8 @@ final class Scope {
             || name.quotes() == Name.Quotes.NONE && (name.is("true") || name.is("false")));
   }
 
-  private static UnknownName ambiguous(Expression.Column column) {
-    return new UnknownName("ambiguous column name: " + qualifiedName(column), column.span());
+  private static UnresolvedNameException ambiguous(Expression.Column column) {
+    return new UnresolvedNameException("ambiguous column name: " + qualifiedName(column), column.span());
   }
 
   private static String qualifiedName(Expression.Column column) {

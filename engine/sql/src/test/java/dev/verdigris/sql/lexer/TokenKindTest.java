@@ -1,6 +1,6 @@
 package dev.verdigris.sql.lexer;
 
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.parser.Sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +42,7 @@ class TokenKindTest {
     try {
       Sql.parse(sql);
       return true;
-    } catch (MalformedSql e) {
+    } catch (MalformedSqlException e) {
       return false;
     }
   }

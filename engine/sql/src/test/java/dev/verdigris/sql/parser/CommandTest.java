@@ -1,7 +1,7 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.Bytecode;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -148,7 +148,7 @@ class CommandTest {
       int start = rest.offset();
       try {
         statements.add(start + " " + rest.next().sql());
-      } catch (MalformedSql e) {
+      } catch (MalformedSqlException e) {
         statements.add(start + " " + e.getMessage());
         return statements;
       }

@@ -1,6 +1,6 @@
 package dev.verdigris.sql.parser;
 
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
@@ -55,8 +55,8 @@ class DepthTest {
   @MethodSource("nests")
   void rejectsExcessiveNesting(Nest nest) {
     for (int times : List.of(Sql.DEPTH_MAX + 1, 20 * Sql.DEPTH_MAX)) {
-      var failure = catchThrowableOfType(MalformedSql.class, () -> Sql.parse(nest.deep(times)));
-      assertThat(failure.code()).isEqualTo(MalformedSql.Code.TOO_LARGE);
+      var failure = catchThrowableOfType(MalformedSqlException.class, () -> Sql.parse(nest.deep(times)));
+      assertThat(failure.code()).isEqualTo(MalformedSqlException.Code.TOO_LARGE);
     }
   }
 
@@ -90,7 +90,7 @@ class DepthTest {
     try {
       Sql.parse(sql);
       return true;
-    } catch (MalformedSql e) {
+    } catch (MalformedSqlException e) {
       return false;
     }
   }

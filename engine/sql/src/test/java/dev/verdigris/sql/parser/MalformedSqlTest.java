@@ -1,7 +1,7 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.Bytecode;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,7 +74,7 @@ class MalformedSqlTest {
     try {
       Sql.parse(sql);
       return null;
-    } catch (MalformedSql e) {
+    } catch (MalformedSqlException e) {
       int bytes = sql.substring(0, e.offset()).getBytes(StandardCharsets.UTF_8).length;
       return e.getMessage() + " at " + bytes;
     }

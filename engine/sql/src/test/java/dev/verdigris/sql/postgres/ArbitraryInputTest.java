@@ -2,7 +2,7 @@ package dev.verdigris.sql.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.parser.Sql;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ class ArbitraryInputTest {
     try {
       PostgresSql.read(sql, Translations.SCHEMA);
       return null;
-    } catch (MalformedSql rejected) {
+    } catch (MalformedSqlException rejected) {
       assertThat(rejected.offset()).isBetween(0, sql.length());
       return null;
     } catch (Throwable e) {
@@ -198,7 +198,7 @@ class ArbitraryInputTest {
     try {
       PostgresSql.read(sql, null);
       return false;
-    } catch (MalformedSql e) {
+    } catch (MalformedSqlException e) {
       return true;
     } catch (StackOverflowError e) {
       return false;

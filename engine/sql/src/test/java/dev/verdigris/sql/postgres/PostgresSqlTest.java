@@ -3,7 +3,7 @@ package dev.verdigris.sql.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.Unsupported;
 import java.util.List;
@@ -68,7 +68,7 @@ class PostgresSqlTest {
       assertThat(PostgresSql.read(statement, null))
           .singleElement()
           .isInstanceOfSatisfying(
-              PostgresCommand.Nothing.class, command -> assertThat(command.remark()).isNotNull());
+              PostgresCommand.NoOp.class, command -> assertThat(command.remark()).isNotNull());
     }
     assertThat(sql("ALTER TABLE t ALTER COLUMN a SET NOT NULL")).hasSize(1);
   }
@@ -101,7 +101,7 @@ class PostgresSqlTest {
   void errorOffsetsReferToClientText() {
     var failure =
         catchThrowableOfType(
-            MalformedSql.class, () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
+            MalformedSqlException.class, () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
     assertThat(failure.message()).isEqualTo("near \"t\": syntax error");
     assertThat(failure.offset()).isEqualTo(28);
 

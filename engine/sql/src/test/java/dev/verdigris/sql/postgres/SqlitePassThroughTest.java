@@ -33,7 +33,7 @@ class SqlitePassThroughTest {
         }
 
         @Override
-        public List<String> unique(String table, String constraint) {
+        public List<String> uniqueColumns(String table, String constraint) {
           return List.of();
         }
       };

@@ -42,7 +42,7 @@ record Translations(String written, String translated) {
         }
 
         @Override
-        public List<String> unique(String table, String constraint) {
+        public List<String> uniqueColumns(String table, String constraint) {
           return constraint.equals(table + "_pkey") ? List.of("id") : List.of();
         }
       };

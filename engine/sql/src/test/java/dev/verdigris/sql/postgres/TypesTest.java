@@ -26,7 +26,7 @@ class TypesTest {
   private static String describe(TypeHint type) {
     return switch (type) {
       case TypeHint.Named(String name) -> name;
-      case TypeHint.Like(String table, String column) -> table + "." + column;
+      case TypeHint.OfColumn(String table, String column) -> table + "." + column;
       case TypeHint.ArrayOf(TypeHint element) -> describe(element) + "[]";
       case TypeHint.OfParameter(int number) -> "$" + number;
       case TypeHint.Unknown _ -> "?";

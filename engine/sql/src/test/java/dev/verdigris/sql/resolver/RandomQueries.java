@@ -39,7 +39,7 @@ final class RandomQueries {
     Select.Plain plain = plain(depth, width);
     List<Select.Arm> arms =
         compound
-            ? List.of(new Select.Arm(Select.Combination.UNION_ALL, plain(depth, width), Span.MADE))
+            ? List.of(new Select.Arm(Select.SetOperator.UNION_ALL, plain(depth, width), Span.SYNTHETIC))
             : List.of();
     With with = depth > 0 && oneIn(4) ? with(depth - 1) : null;
     List<OrderTerm> orderBy =
@@ -50,7 +50,7 @@ final class RandomQueries {
         arms,
         orderBy,
         oneIn(8) ? new Select.Limit(Literal.integer(1), null) : null,
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   private With with(int depth) {
@@ -62,9 +62,9 @@ final class RandomQueries {
               oneIn(4) ? List.of(Name.of("k")) : List.of(),
               With.Materialized.DEFAULT,
               select(depth),
-              Span.MADE));
+              Span.SYNTHETIC));
     }
-    return new With(oneIn(2), tables, Span.MADE);
+    return new With(oneIn(2), tables, Span.SYNTHETIC);
   }
 
   /// @param width the number of result columns; 0 for any
@@ -83,18 +83,18 @@ final class RandomQueries {
     return new Select.Plain(
         false,
         columns,
-        new From(source(depth), joins, Span.MADE),
+        new From(source(depth), joins, Span.SYNTHETIC),
         oneIn(2) ? expression(depth - 1) : null,
         oneIn(8) ? List.of(expression(0)) : List.of(),
         null,
         List.of(),
-        Span.MADE);
+        Span.SYNTHETIC);
   }
 
   private ResultColumn star() {
     return oneIn(2)
-        ? new ResultColumn.All(Span.MADE)
-        : new ResultColumn.AllOf(any(ALIASES), Span.MADE);
+        ? new ResultColumn.All(Span.SYNTHETIC)
+        : new ResultColumn.AllOf(any(ALIASES), Span.SYNTHETIC);
   }
 
   private Join join(int depth) {
@@ -105,8 +105,8 @@ final class RandomQueries {
             ? null
             : oneIn(2)
                 ? new Join.On(expression(depth - 1))
-                : new Join.Using(List.of(Name.of("id")), Span.MADE);
-    return new Join(kind, natural, source(depth), condition, Span.MADE);
+                : new Join.Using(List.of(Name.of("id")), Span.SYNTHETIC);
+    return new Join(kind, natural, source(depth), condition, Span.SYNTHETIC);
   }
 
   private Source source(int depth) {
@@ -114,8 +114,8 @@ final class RandomQueries {
       return new Source.Subselect(select(depth - 1), alias());
     }
     if (depth > 0 && oneIn(8)) {
-      var from = new From(source(depth - 1), List.of(join(depth - 1)), Span.MADE);
-      return new Source.Group(from, alias(), Span.MADE);
+      var from = new From(source(depth - 1), List.of(join(depth - 1)), Span.SYNTHETIC);
+      return new Source.Group(from, alias(), Span.SYNTHETIC);
     }
     return new Source.Table(oneIn(8) ? Name.of("main") : null, any(TABLES), alias());
   }

@@ -3,7 +3,7 @@ package dev.verdigris.sql.resolver;
 import dev.verdigris.sql.Bytecode;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.From;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
@@ -135,7 +135,7 @@ class ResolverTest {
       compared++;
       try {
         requireSameReads(sql);
-      } catch (UnknownName | AssertionError e) {
+      } catch (UnresolvedNameException | AssertionError e) {
         throw new AssertionError("seed " + seed + ": " + sql, e);
       }
     }
@@ -270,7 +270,7 @@ class ResolverTest {
         org.assertj.core.api.Assertions.catchThrowable(() -> CONNECTION.prepare(sql).close())
             .getMessage();
     assertThatThrownBy(() -> resolve(sql))
-        .isInstanceOf(UnknownName.class)
+        .isInstanceOf(UnresolvedNameException.class)
         .hasMessage(sqliteMessage);
   }
 
@@ -281,7 +281,7 @@ class ResolverTest {
       columns.append(", t%d AS (SELECT * FROM t%d, t%2$d)".formatted(i, i - 1));
     }
     assertThatThrownBy(() -> resolve(columns + " SELECT * FROM t39"))
-        .isInstanceOf(MalformedSql.class)
+        .isInstanceOf(MalformedSqlException.class)
         .hasMessage("too many columns in result set");
 
     Catalog views =
@@ -292,7 +292,7 @@ class ResolverTest {
               "main", name, List.of("a"), "CREATE VIEW " + name + " AS SELECT 1 AS a" + from);
         };
     assertThatThrownBy(() -> Resolver.resolve(Sql.parseSelect("SELECT a FROM v40"), views))
-        .isInstanceOf(MalformedSql.class)
+        .isInstanceOf(MalformedSqlException.class)
         .hasMessageContaining("more than 10000 tables");
   }
 }

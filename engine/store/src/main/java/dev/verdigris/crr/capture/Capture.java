@@ -130,7 +130,7 @@ public final class Capture {
 
   /// Registers stubs on a read-only connection, so that it can prepare write statements to describe
   /// their parameters and results.
-  public static void createForShow(Connection reader) {
+  public static void registerStubs(Connection reader) {
     for (String name : FUNCTIONS) {
       create(reader, name, VARIADIC, (_, result) -> result.setError("the connection is read-only"));
     }
@@ -199,7 +199,7 @@ public final class Capture {
     if (!capturing || !mayWrite || lastRun == 0) {
       return;
     }
-    if (failedRun != connection.lastRun()) {
+    if (failedRun != connection.lastExecutionId()) {
       // The statement had already returned rows, so the work of statements that ran in between may
       // have been undone with it.
       mustRollBack = true;
@@ -249,8 +249,8 @@ public final class Capture {
   /// @return the row's index in [TouchedRows], or a negative number after setting an error on
   ///     `result`
   private int recordRow(Arguments arguments, int firstKey, int keys, FunctionResult result) {
-    if (lastRun != connection.run()) {
-      lastRun = connection.run();
+    if (lastRun != connection.currentExecutionId()) {
+      lastRun = connection.currentExecutionId();
       touchedBefore = touched.count();
       pending.beginStatement();
     }

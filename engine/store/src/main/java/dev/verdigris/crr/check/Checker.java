@@ -153,7 +153,7 @@ public final class Checker {
       }
     }
     rows.reset();
-    if (!sites.isKnown(Sites.OWN) && !Layout.isNobodys(sql.connection())) {
+    if (!sites.isKnown(Sites.OWN) && !Layout.isUnowned(sql.connection())) {
       findings.add(
           Finding.Part.SITE,
           "the database has no local actor ID: site ordinal " + Sites.OWN + " is missing");

@@ -9,7 +9,7 @@ import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
@@ -189,7 +189,7 @@ final class ClockCheck {
     private boolean unpack(long site, long version, byte @Nullable [] packed) {
       try {
         cells.unpack(table, site, version, packed);
-      } catch (InvariantViolation | RuntimeException e) { // corrupt bytes can cause any of these
+      } catch (InvariantViolationError | RuntimeException e) { // corrupt bytes can cause any of these
         reportOnce("the cell clocks cannot be decoded: " + e.getMessage());
         return false;
       }

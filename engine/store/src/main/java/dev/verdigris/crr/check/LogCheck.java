@@ -10,8 +10,8 @@ import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionLog;
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
@@ -137,7 +137,7 @@ final class LogCheck {
       Chunk chunk, Statement row, int pass, VersionVectorCheck versionVector) {
     try {
       return VersionLog.entries(chunk.first(), Objects.requireNonNull(row.columnBlob(5)));
-    } catch (InvariantViolation | RuntimeException e) { // corrupt bytes can cause any of these
+    } catch (InvariantViolationError | RuntimeException e) { // corrupt bytes can cause any of these
       if (pass == 0) {
         report(
             chunk,
@@ -173,7 +173,7 @@ final class LogCheck {
     List<SqlValue> key;
     try {
       key = new PackedKey(entry.key()).unpack();
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       report(chunk, versionVector, "the log contains a malformed key: " + e.getMessage());
       return;
     }

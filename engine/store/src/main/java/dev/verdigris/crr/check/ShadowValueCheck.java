@@ -9,8 +9,8 @@ import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
@@ -108,7 +108,7 @@ final class ShadowValueCheck {
             Keys.values(key),
             "shadow storage has values for a row that has no clock");
       }
-    } catch (InvariantViolation | IllegalArgumentException | IndexOutOfBoundsException e) {
+    } catch (InvariantViolationError | IllegalArgumentException | IndexOutOfBoundsException e) {
       hasClock = false;
     } finally {
       row.reset();
@@ -119,7 +119,7 @@ final class ShadowValueCheck {
     try {
       key.requireWellFormed();
       return key.valueCount() == table.keys().size();
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       return false;
     }
   }

@@ -5,7 +5,7 @@ import dev.verdigris.store.types.Finding;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.Change;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.ChangesetCodec;
@@ -151,7 +151,7 @@ final class VersionVectorCheck {
     List<Change> changes;
     try {
       changes = ChangesetCodec.decode(stored);
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       return String.valueOf(e.getMessage());
     }
     for (Change change : changes) {

@@ -12,12 +12,12 @@ public final class PendingUniqueValues {
   private PendingUniqueValues() {}
 
   /// Returns whether this is the name of the table that holds the saved values.
-  public static boolean is(String table) {
+  public static boolean isStagingTable(String table) {
     return table.equals(NAME);
   }
 
   /// Saves the values. Must be called before the engine's tables are dropped.
-  public static void pack(EngineSql sql) {
+  public static void save(EngineSql sql) {
     if (ConflictTable.tableExists(sql)) {
       sql.connection()
           .exec(

@@ -61,7 +61,7 @@ final class Int32KeyGenerator {
           row.reset();
           return exists
               && Sql.parse(create) instanceof CreateTable parsed
-              && parsed.columns().stream().anyMatch(GeneratedDefault::isSmall);
+              && parsed.columns().stream().anyMatch(GeneratedDefault::isInt32Key);
         });
   }
 

@@ -42,7 +42,7 @@ public final class KeyGenerator {
   static final long EPOCH_SECONDS = 1_767_225_600L;
 
   /// How far the last key may be ahead of the clock. A key further ahead was generated before the
-  /// clock was [set back][HybridClock#followBack], and continuing from it would make all later keys
+  /// clock was [set back][HybridClock#resetIfFarAhead], and continuing from it would make all later keys
   /// too large.
   private static final long LEAD_SECONDS_MAX = 365 * 86_400;
 
@@ -83,7 +83,7 @@ public final class KeyGenerator {
 
   /// Returns whether this is the name of the key generation function. Client statements may call it,
   /// as they do once [#complete] has rewritten them.
-  public static boolean isPick(@Nullable String function) {
+  public static boolean isKeyFunction(@Nullable String function) {
     return FUNCTION.equals(function);
   }
 
@@ -123,7 +123,7 @@ public final class KeyGenerator {
     Statement complete =
         completed.sql().equals(insert.sql())
             ? insert
-            : sql.connection().instead(insert, completed.sql());
+            : sql.connection().replaceStatement(insert, completed.sql());
     if (!completed.parameters().isEmpty()) {
       complete.fillNulls(completed.parameters(), () -> next(replicated));
     }
@@ -147,7 +147,7 @@ public final class KeyGenerator {
         String name = Objects.requireNonNull(rows.columnText(0));
         String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
         String text = Objects.requireNonNull(rows.columnText(2));
-        if (Names.keepsClocks(name)) {
+        if (Names.maintainsClocks(name)) {
           continue;
         }
         String complete = KeylessInserts.complete(text, this::target).sql();
@@ -169,7 +169,7 @@ public final class KeyGenerator {
 
   /// Returns the key of the last row that the client's last statement inserted, or null if there is
   /// no such row or its key was not generated.
-  public @Nullable Long justPicked() {
+  public @Nullable Long lastGeneratedKey() {
     if (lastOfStatement == NO_KEY) {
       return null;
     }
@@ -186,14 +186,14 @@ public final class KeyGenerator {
   /// ones.
   ///
   /// @param previous the keys recorded by the first execution, or an empty list if this is the first
-  public void note(List<Long> previous) {
+  public void startRecording(List<Long> previous) {
     replayKeys.clear();
     replayKeys.addAll(previous);
     recorded = new ArrayList<>(0);
   }
 
   /// Stops recording and returns the keys generated since [#startRecording].
-  public List<Long> takeNoted() {
+  public List<Long> stopRecording() {
     List<Long> keys = recorded == null ? List.of() : recorded;
     recorded = null;
     replayKeys.clear();

@@ -3,7 +3,7 @@ package dev.verdigris.crr.merge;
 import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class KeyCheck implements PackedKey.Visitor {
     isStoredUnchanged = true;
     try {
       key.visit(this);
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       throw new UnmergeableException(String.valueOf(e.getMessage()));
     }
     if (!isNormalized) {

@@ -26,12 +26,12 @@ public final class MergeRetryPolicy {
   private boolean savepoints;
 
   /// Returns a policy that starts without savepoints.
-  public static MergeRetryPolicy none() {
+  public static MergeRetryPolicy optimistic() {
     return new MergeRetryPolicy();
   }
 
   /// Returns a policy that uses savepoints from the start, for batches that are likely to fail.
-  public static MergeRetryPolicy savepoints() {
+  public static MergeRetryPolicy withSavepoints() {
     var policy = new MergeRetryPolicy();
     policy.savepoints = true;
     return policy;
@@ -59,14 +59,14 @@ public final class MergeRetryPolicy {
   /// commit. Savepoints reveal which version removed the parent row.
   ///
   /// @return false if a retry would fail in the same way
-  public boolean learn(SqliteException failure) {
+  public boolean escalate(SqliteException failure) {
     boolean canRetry = failure.isConstraint() && !savepoints;
     savepoints |= canRetry;
     return canRetry;
   }
 
   /// Adjusts the policy so that the next attempt gets past this failure.
-  public void learn(AttemptFailed failure) {
+  public void escalate(MergeAttemptException failure) {
     if (failure.endedTransaction()) {
       reasonsToPark.put(new Version(failure.actor(), failure.version()), failure.reason());
     } else {

@@ -101,7 +101,7 @@ public final class MergedRows {
 
   /// Passes all rows to the visitor in pages. Must run in the transaction that merged them. No
   /// statement is open while the visitor runs.
-  public void forEachPart(Consumer<List<RowKey>> visitor) {
+  public void forEachPage(Consumer<List<RowKey>> visitor) {
     visitor.accept(buffered);
     for (LoggedVersion version : logged) {
       Seq from = Seq.ZERO;

@@ -6,7 +6,7 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.Change;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class Merger {
     try {
       change.key().requireWellFormed();
       return change.key().valueCount();
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       throw new UnmergeableException(String.valueOf(e.getMessage()));
     }
   }

@@ -65,21 +65,21 @@ public final class RemoteWrites {
   }
 
   public void apply(PendingVersionVector pending, Changeset changeset, Effects effects)
-      throws AttemptFailed {
-    switch (pending.place(changeset)) {
-      case ApplyDecision.AlreadyHeld() -> {}
+      throws MergeAttemptException {
+    switch (pending.decide(changeset)) {
+      case ApplyDecision.AlreadyStored() -> {}
       case ApplyDecision.Merge merge -> {
-        if (applyWhole(merge.whole(), merge.supersedesBuffered(), effects)) {
-          pending.stored(merge);
+        if (applyWhole(merge.changeset(), merge.supersedesBuffered(), effects)) {
+          pending.recordStored(merge);
         }
       }
       case ApplyDecision.Buffer part -> {
         buffer.add(sites.ordinal(part.actor()), part.chunk());
-        pending.stored(part);
+        pending.recordStored(part);
       }
       case ApplyDecision.Complete complete -> {
-        if (applyLastChunk(complete.lastPiece(), effects)) {
-          pending.stored(complete);
+        if (applyLastChunk(complete.lastChunk(), effects)) {
+          pending.recordStored(complete);
         }
       }
       case ApplyDecision.Clear clear -> {
@@ -87,7 +87,7 @@ public final class RemoteWrites {
         for (DbVersion version : clear.buffered()) {
           buffer.drop(site, version);
         }
-        pending.stored(clear);
+        pending.recordStored(clear);
       }
     }
   }
@@ -97,7 +97,7 @@ public final class RemoteWrites {
   /// @param buffered whether the buffer has chunks of it, which are now redundant
   /// @return false if the version was rejected, in which case nothing has changed
   private boolean applyWhole(Changeset.Full version, boolean buffered, Effects effects)
-      throws AttemptFailed {
+      throws MergeAttemptException {
     long site = sites.ordinal(version.actor());
     Outcome outcome = mergeOrPark(site, CompleteVersion.of(version), effects);
     if (buffered && outcome != Outcome.REJECTED) {
@@ -112,7 +112,7 @@ public final class RemoteWrites {
   /// Merges or parks a version whose last missing chunk has arrived.
   ///
   /// @return false if the version was rejected, in which case its other chunks stay buffered
-  private boolean applyLastChunk(Changeset.Full lastChunk, Effects effects) throws AttemptFailed {
+  private boolean applyLastChunk(Changeset.Full lastChunk, Effects effects) throws MergeAttemptException {
     ActorId actor = lastChunk.actor();
     long site = sites.ordinal(actor);
     Outcome outcome =
@@ -137,7 +137,7 @@ public final class RemoteWrites {
   }
 
   private Outcome mergeOrPark(long site, CompleteVersion version, Effects effects)
-      throws AttemptFailed {
+      throws MergeAttemptException {
     String reason = effects.retryPolicy().reasonToPark(version.actor(), version.number());
     if (reason == null) {
       reason = merge(site, version, effects);
@@ -158,7 +158,7 @@ public final class RemoteWrites {
   ///
   /// @return null on success; otherwise the reason for the failure, with nothing written
   private @Nullable String merge(long site, CompleteVersion version, Effects effects)
-      throws AttemptFailed {
+      throws MergeAttemptException {
     boolean savepoint = effects.retryPolicy().hasSavepoints();
     try {
       resolve(version.slices());
@@ -171,7 +171,7 @@ public final class RemoteWrites {
     try {
       write(site, version, effects.touched());
       if (savepoint) {
-        sql.connection().requireReferences();
+        sql.connection().checkDeferredForeignKeys();
       }
     } catch (RuntimeException e) {
       undo(version, e, savepoint);
@@ -286,14 +286,14 @@ public final class RemoteWrites {
   /// Database failures and transient errors affect the whole batch and are rethrown. Any other error
   /// is attributed to the version, since it would otherwise fail every batch that contains it.
   private void undo(CompleteVersion version, RuntimeException thrown, boolean savepoint)
-      throws AttemptFailed {
+      throws MergeAttemptException {
     if (thrown instanceof SqliteException failure
         && (failure.isFatal() || failure.isBusy() || failure.isInterrupted())) {
       throw thrown;
     }
     boolean ended = !sql.connection().inTransaction();
     if (ended || !savepoint) {
-      throw new AttemptFailed(version.actor(), version.number(), reason(thrown), ended);
+      throw new MergeAttemptException(version.actor(), version.number(), reason(thrown), ended);
     }
     sql.control("ROLLBACK TO vg_version");
     sql.control("RELEASE vg_version");
@@ -301,7 +301,7 @@ public final class RemoteWrites {
   }
 
   /// Retries the parked versions after a schema change.
-  public void retryParked(Effects effects) throws AttemptFailed {
+  public void retryParked(Effects effects) throws MergeAttemptException {
     for (ChunkBuffer.Parked parked : buffer.parked()) {
       long site = parked.site();
       var version =

@@ -20,7 +20,7 @@ import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.Change;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.SqliteException;
@@ -112,7 +112,7 @@ public final class TableRows implements RowMerge.TieBreak {
     this.implicitDefaults = ImplicitDefault.of(sql, table.name());
     this.placeholders = new UniquePlaceholders(sql, table);
     Set<String> triggers = triggers();
-    this.orFail = triggers.stream().allMatch(Names::keepsClocks) || placeholders.haveResolution();
+    this.orFail = triggers.stream().allMatch(Names::maintainsClocks) || placeholders.haveResolution();
     this.keyCheck = new KeyCheck(table);
     this.canBatchClocks =
         table.isPresent()
@@ -209,7 +209,7 @@ public final class TableRows implements RowMerge.TieBreak {
     if (hasClock) {
       bindClock(updateClock).run();
     } else {
-      InvariantViolation.check(insertClock(), "inserting a missing clock must succeed");
+      InvariantViolationError.check(insertClock(), "inserting a missing clock must succeed");
     }
     writeRow();
     return true;
@@ -367,14 +367,14 @@ public final class TableRows implements RowMerge.TieBreak {
     } finally {
       found.reset();
     }
-    row.beginKnown(columns, clock.causalLength());
+    row.beginExisting(columns, clock.causalLength());
     if (clock.hasRecord()) {
-      row.knowRecord(clock.site(), clock.version());
+      row.loadSentinel(clock.site(), clock.version());
     }
     PackedCells known = clock.cells();
     for (int column = 0; column < columns; column++) {
       if (known.isPresent(column)) {
-        row.knowCell(
+        row.loadCell(
             column, known.columnVersion(column), known.site(column), known.version(column));
       }
     }
@@ -393,7 +393,7 @@ public final class TableRows implements RowMerge.TieBreak {
   private Statement bindClock(String statement) {
     Statement bound = withKey(statement);
     int next = key.valueCount() + 1;
-    if (row.hasRecord()) {
+    if (row.hasSentinel()) {
       bound.bindLong(next, row.causalLength());
     } else if (row.causalLength() == 1) {
       bound.bindNull(next);
@@ -410,9 +410,9 @@ public final class TableRows implements RowMerge.TieBreak {
     }
     long site = writerSite;
     long version = writerVersion;
-    if (row.hasRecord()) {
-      site = row.recordActor();
-      version = row.recordVersion();
+    if (row.hasSentinel()) {
+      site = row.sentinelActor();
+      version = row.sentinelVersion();
     } else if (shared >= 0) {
       shared = mostCommonStampColumn(shared);
       site = row.actor(shared);
@@ -662,7 +662,7 @@ public final class TableRows implements RowMerge.TieBreak {
             length);
       }
     }
-    InvariantViolation.check(insertClock(), "a table that is being restored must be empty");
+    InvariantViolationError.check(insertClock(), "a table that is being restored must be empty");
     writeRow();
   }
 
@@ -687,15 +687,15 @@ public final class TableRows implements RowMerge.TieBreak {
   /// @param from a clock with cells in the order of [ReplicatedTable#columns]
   public void importClock(PackedKey rowKey, RowClock from) {
     selectRow(rowKey, Sites.OWN, 0);
-    row.beginKnown(table.columns().size(), from.causalLength());
-    Stamp record = from.record();
+    row.beginExisting(table.columns().size(), from.causalLength());
+    Stamp record = from.sentinel();
     if (record != null) {
-      row.knowRecord(sites.ordinal(record.site()), record.version().value());
+      row.loadSentinel(sites.ordinal(record.site()), record.version().value());
     }
     for (int column = 0; column < from.cells().size(); column++) {
       Cell cell = from.cells().get(column);
       if (cell != null) {
-        row.knowCell(
+        row.loadCell(
             column,
             cell.columnVersion(),
             sites.ordinal(cell.stamp().site()),

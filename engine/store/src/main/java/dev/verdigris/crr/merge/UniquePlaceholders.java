@@ -55,7 +55,7 @@ final class UniquePlaceholders {
       statement.run();
       return true;
     } catch (SqliteException e) {
-      if (uniques.isEmpty() || !e.isOfUnique()) {
+      if (uniques.isEmpty() || !e.isUniqueViolation()) {
         throw e;
       }
       return false;

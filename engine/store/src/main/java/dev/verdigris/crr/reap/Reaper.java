@@ -67,8 +67,8 @@ public final class Reaper {
   /// @param maxCausalLength the greatest causal length among the removable tombstones, or 0 if there
   ///     are none
   /// @param next where the next step starts, or null if the scan is complete
-  public record Found(
-      List<Tombstone> tombstones, long seen, long lastLife, @Nullable Position next) {
+  public record ScanResult(
+      List<Tombstone> tombstones, long seen, long maxCausalLength, @Nullable Position next) {
     public boolean isEmpty() {
       return tombstones.isEmpty();
     }
@@ -81,7 +81,7 @@ public final class Reaper {
   /// Scans the clocks after a position, in its own transaction.
   ///
   /// @param clocksMax the maximum number of clocks to scan
-  public Found look(Position from, int clocksMax, Rules rules) {
+  public ScanResult scan(Position from, int clocksMax, Rules rules) {
     sql.control("BEGIN");
     try {
       tables.refresh();
@@ -112,7 +112,7 @@ public final class Reaper {
                   }
                 }
               });
-      return new Found(
+      return new ScanResult(
           removable,
           seen[0],
           removable.stream().mapToLong(Tombstone::causalLength).max().orElse(0),
@@ -145,17 +145,17 @@ public final class Reaper {
         row.reset();
       }
     } catch (SqliteException e) {
-      if (e.isOfDisk() || e.isBusy()) {
+      if (e.isDiskError() || e.isBusy()) {
         throw e;
       }
-      throw new BadFilter(table.name(), e.message(), e);
+      throw new InvalidFilterException(table.name(), e.message(), e);
     }
   }
 
   /// Removes the scanned tombstones that are unchanged, within the current transaction.
   ///
   /// @return the number removed
-  public int remove(Found result) {
+  public int remove(ScanResult result) {
     int removed = 0;
     for (Tombstone tombstone : result.tombstones()) {
       ReplicatedTable table = tables.findById(tombstone.table());

@@ -39,24 +39,24 @@ public final class Deletions {
     List<Referrer> local = withChildren.stream().filter(Referrer::isLocal).toList();
     if (local.isEmpty()) {
       if (!withChildren.isEmpty()) {
-        sql.enforceReferences(false);
+        sql.enforceForeignKeys(false);
       }
       deletion.run();
       return;
     }
-    boolean enforced = sql.enforcesReferences();
-    sql.enforceReferences(true);
+    boolean enforced = sql.enforcesForeignKeys();
+    sql.enforceForeignKeys(true);
     try {
       if (local.size() < withChildren.size()
           && local.stream().noneMatch(referrer -> referrer.onDelete() == Reference.Action.KEEP)) {
         local.forEach(referrer -> runAction(referrer, key));
         enforced = false;
-        sql.enforceReferences(false);
+        sql.enforceForeignKeys(false);
       }
       deletion.run();
-      sql.connection().requireReferences();
+      sql.connection().checkDeferredForeignKeys();
     } finally {
-      sql.enforceReferences(enforced);
+      sql.enforceForeignKeys(enforced);
     }
   }
 

@@ -77,7 +77,7 @@ public final class Orphans implements CrossRowConstraint {
   ///
   /// @param statement the SQL that performs it, with the key as parameters. For an orphan, it does
   ///     nothing if the parent exists by then
-  public record Due(String act, PackedKey key) {}
+  public record PendingAction(String statement, PackedKey key) {}
 
   /// Sets the clock that timestamps new conflicts.
   public void begin(HybridClock hybridClock) {
@@ -97,7 +97,7 @@ public final class Orphans implements CrossRowConstraint {
   /// can hide a new one.
   @Override
   public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
-    if (!references.isEmpty() && (!sql.enforcesReferences() || isAnyListed())) {
+    if (!references.isEmpty() && (!sql.enforcesForeignKeys() || isAnyListed())) {
       List<RowKey> rows = touched.asRowKeys(tables);
       for (int from = 0; from < rows.size(); from += BATCH_ROWS) {
         check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
@@ -268,7 +268,7 @@ public final class Orphans implements CrossRowConstraint {
 
   /// Returns the actions to run immediately: those for orphans found since the last call whose
   /// foreign key this node wrote.
-  public List<Due> takeLocalActions() {
+  public List<PendingAction> takeLocalActions() {
     if (found.isEmpty()) {
       return List.of();
     }
@@ -279,7 +279,7 @@ public final class Orphans implements CrossRowConstraint {
 
   /// Returns the actions for orphans that have been listed for at least `timeout`. Each call
   /// continues where the previous one stopped.
-  public List<Due> overdueActions(Duration timeout) {
+  public List<PendingAction> overdueActions(Duration timeout) {
     mayHaveOrphans = !references.isEmpty() && isAnyListed();
     if (!mayHaveOrphans) {
       return List.of();
@@ -296,8 +296,8 @@ public final class Orphans implements CrossRowConstraint {
     mayHaveOrphans = true;
   }
 
-  private List<Due> actionsFor(List<Conflict> orphans, boolean localOnly) {
-    var actions = new ArrayList<Due>();
+  private List<PendingAction> actionsFor(List<Conflict> orphans, boolean localOnly) {
+    var actions = new ArrayList<PendingAction>();
     for (Conflict orphan : orphans) {
       Reference reference = reference(orphan);
       if (reference != null
@@ -305,7 +305,7 @@ public final class Orphans implements CrossRowConstraint {
           && isDeleted(reference.parent(), orphan.other().key())
           && (!localOnly || isWrittenLocally(reference, orphan.row().key()))) {
         actions.add(
-            new Due(
+            new PendingAction(
                 reference.actionSql(
                     references.defaults(reference.child().name(), reference.columns())),
                 orphan.row().key()));

@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
@@ -97,7 +97,7 @@ public final class CrsqliteFunctions {
         }
 
         @Override
-        public void column(int column, FunctionResult result) throws MalformedMessage {
+        public void column(int column, FunctionResult result) throws MalformedMessageException {
           if (column == 0) {
             key.visit(new KeyTable.ValueExtractor(value, result));
           } else {

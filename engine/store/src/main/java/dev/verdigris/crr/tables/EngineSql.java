@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// The engine's prepared statements on one connection, and the connection state that they need.
 public final class EngineSql extends PreparedStatements {
   private @Nullable KeyTable keyTable;
-  private boolean enforcesReferences = true;
+  private boolean enforcesForeignKeys = true;
 
   public EngineSql(Connection connection) {
     super(connection);
@@ -27,25 +27,25 @@ public final class EngineSql extends PreparedStatements {
 
   /// Runs `work` with foreign key checks and actions disabled.
   public void withoutForeignKeys(Runnable work) {
-    boolean before = enforcesReferences;
-    enforceReferences(false);
+    boolean before = enforcesForeignKeys;
+    enforceForeignKeys(false);
     try {
       work.run();
     } finally {
-      enforceReferences(before);
+      enforceForeignKeys(before);
     }
   }
 
   /// Enables or disables foreign key checks and actions. They are enabled initially and must be
   /// enabled whenever clients write. Each change makes SQLite recompile all statements.
-  public void enforceReferences(boolean enabled) {
-    if (enforcesReferences != enabled) {
+  public void enforceForeignKeys(boolean enabled) {
+    if (enforcesForeignKeys != enabled) {
       connection().set(Setting.FOREIGN_KEYS, enabled);
-      enforcesReferences = enabled;
+      enforcesForeignKeys = enabled;
     }
   }
 
-  public boolean enforcesReferences() {
-    return enforcesReferences;
+  public boolean enforcesForeignKeys() {
+    return enforcesForeignKeys;
   }
 }

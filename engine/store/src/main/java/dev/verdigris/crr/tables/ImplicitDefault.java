@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public record ImplicitDefault(String value, boolean isDefault) {
   private static final String MARKER_PREFIX = Names.TABLE_PREFIX + "unwritten ";
   private static final ColumnDefinition UNCONSTRAINED_COLUMN =
-      new ColumnDefinition(Name.of("nothing"), "", List.of(), Span.MADE);
+      new ColumnDefinition(Name.of("nothing"), "", List.of(), Span.SYNTHETIC);
 
   /// Returns the implicit defaults of all columns of a table, by column name.
   public static Map<String, ImplicitDefault> of(EngineSql sql, String table) {
@@ -75,14 +75,14 @@ public record ImplicitDefault(String value, boolean isDefault) {
             Stream.concat(
                     constraints.stream(),
                     Stream.of(
-                        new Constraint.Called(Name.of(MARKER_PREFIX + previousValue), Span.MADE)))
+                        new Constraint.ConstraintName(Name.of(MARKER_PREFIX + previousValue), Span.SYNTHETIC)))
                 .toList(),
             after.span());
   }
 
   /// Returns whether the constraint is the marker added by [#preserve].
   public static boolean isMarker(Constraint constraint) {
-    return constraint instanceof Constraint.Called called
+    return constraint instanceof Constraint.ConstraintName called
         && called.name().text().startsWith(MARKER_PREFIX);
   }
 
@@ -90,7 +90,7 @@ public record ImplicitDefault(String value, boolean isDefault) {
     Expression value = Expression.Literal.NULL;
     boolean notNull = false;
     for (Constraint constraint : column.constraints()) {
-      if (constraint instanceof Constraint.Called called && isMarker(called)) {
+      if (constraint instanceof Constraint.ConstraintName called && isMarker(called)) {
         return new ImplicitDefault(called.name().text().substring(MARKER_PREFIX.length()), false);
       }
       if (constraint instanceof Constraint.Default declared) {

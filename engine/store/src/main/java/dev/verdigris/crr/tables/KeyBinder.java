@@ -1,7 +1,7 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 
@@ -38,8 +38,8 @@ public final class KeyBinder implements PackedKey.Visitor {
   private Statement bind(byte[] keys, int from, int to) {
     try {
       PackedKey.visit(keys, from, to, this);
-    } catch (MalformedMessage e) {
-      throw new InvariantViolation("a bound key must be well-formed: " + e.getMessage());
+    } catch (MalformedMessageException e) {
+      throw new InvariantViolationError("a bound key must be well-formed: " + e.getMessage());
     }
     return statement;
   }

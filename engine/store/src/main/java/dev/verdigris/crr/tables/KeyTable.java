@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.FunctionResult;
@@ -26,7 +26,7 @@ public final class KeyTable implements TableFunction {
   /// A source of keys, addressed by row index.
   @FunctionalInterface
   public interface Keys {
-    void visit(int row, PackedKey.Visitor visitor) throws MalformedMessage;
+    void visit(int row, PackedKey.Visitor visitor) throws MalformedMessageException;
   }
 
   public static String column(int value) {
@@ -66,7 +66,7 @@ public final class KeyTable implements TableFunction {
       }
 
       @Override
-      public void column(int column, FunctionResult result) throws MalformedMessage {
+      public void column(int column, FunctionResult result) throws MalformedMessageException {
         keys.visit(row, new ValueExtractor(column, result));
       }
     };

@@ -1,7 +1,7 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.util.List;
@@ -13,8 +13,8 @@ public final class Keys {
   public static List<SqlValue> values(PackedKey key) {
     try {
       return key.unpack();
-    } catch (MalformedMessage e) {
-      throw new InvariantViolation(
+    } catch (MalformedMessageException e) {
+      throw new InvariantViolationError(
           "a key in the version log must be well-formed: " + e.getMessage());
     }
   }

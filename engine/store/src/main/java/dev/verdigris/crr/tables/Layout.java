@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.store.types.ForeignDatabase;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
@@ -105,7 +105,7 @@ public final class Layout {
   }
 
   /// Returns whether the database contains cr-sqlite metadata.
-  public static boolean isOfCorrosion(Connection connection) {
+  public static boolean isCorrosionDatabase(Connection connection) {
     return hasTable(connection, "crsql_site_id");
   }
 
@@ -114,8 +114,8 @@ public final class Layout {
   ///
   /// @throws IncompatibleDatabaseException if the database contains cr-sqlite metadata
   public static void rejectCorrosionDatabase(Connection connection) {
-    if (isOfCorrosion(connection)) {
-      throw new ForeignDatabase(
+    if (isCorrosionDatabase(connection)) {
+      throw new IncompatibleDatabaseException(
           "the file is a Corrosion database; convert it with `verdigris import --from FILE --to"
               + " NEW_FILE`");
     }
@@ -133,7 +133,7 @@ public final class Layout {
   }
 
   /// Returns whether no actor owns the database, as is the case for a backup.
-  public static boolean isNobodys(Connection connection) {
+  public static boolean isUnowned(Connection connection) {
     try (Statement row =
         connection.prepare("SELECT 1 FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'")) {
       return row.step();
@@ -205,7 +205,7 @@ public final class Layout {
             + WITH_CROSS_ROW_CONSTRAINTS
             + WITH_SHADOW_NULLS;
     if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
-      throw new ForeignDatabase(
+      throw new IncompatibleDatabaseException(
           "the database has format "
               + format
               + ", but this program supports formats "

@@ -7,7 +7,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,18 +34,18 @@ public final class MemberTable {
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('cluster_id', ?1)").bindLong(1, id).run();
   }
 
-  public void replace(List<RememberedMember> members) {
+  public void replace(List<PersistedMember> members) {
     sql.run("DELETE FROM __vg_member");
     Statement insert =
         sql.get("INSERT OR REPLACE INTO __vg_member VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)");
-    for (RememberedMember member : members) {
+    for (PersistedMember member : members) {
       MemberUpdate update = member.update();
       Identity identity = update.member();
       insert
           .bindBlob(1, identity.actor().toBytes())
           .bindBlob(2, identity.address().ip())
           .bindLong(3, identity.address().port())
-          .bindLong(4, identity.birth().ntp64())
+          .bindLong(4, identity.generation().ntp64())
           .bindLong(5, identity.cluster().packed())
           .bindLong(6, update.incarnation())
           .bindText(7, update.liveness().name());
@@ -54,12 +54,12 @@ public final class MemberTable {
     }
   }
 
-  public List<RememberedMember> load() {
+  public List<PersistedMember> load() {
     Statement rows =
         sql.get(
             "SELECT actor, ip, port, birth, cluster, incarnation, liveness, "
                 + "rtt_min_nanos FROM __vg_member ORDER BY actor");
-    var members = new ArrayList<RememberedMember>();
+    var members = new ArrayList<PersistedMember>();
     while (rows.step()) {
       var address =
           NodeAddress.of(Objects.requireNonNull(rows.columnBlob(1)), (int) rows.columnLong(2));
@@ -72,7 +72,7 @@ public final class MemberTable {
       var liveness = Liveness.valueOf(Objects.requireNonNull(rows.columnText(6)));
       Duration rttMin = rows.columnIsNull(7) ? null : Duration.ofNanos(rows.columnLong(7));
       members.add(
-          new RememberedMember(new MemberUpdate(identity, rows.columnLong(5), liveness), rttMin));
+          new PersistedMember(new MemberUpdate(identity, rows.columnLong(5), liveness), rttMin));
     }
     rows.reset();
     return members;

@@ -60,7 +60,7 @@ public final class Names {
   }
 
   /// Returns whether the trigger is a [delete guard][#deleteGuardOf].
-  public static boolean isKeeper(String trigger) {
+  public static boolean isDeleteGuard(String trigger) {
     return trigger.endsWith(DELETE_GUARD_SUFFIX);
   }
 
@@ -80,7 +80,7 @@ public final class Names {
 
   /// Returns whether the name belongs to a trigger or other object that maintains clocks. This
   /// covers every internal object except the views.
-  public static boolean keepsClocks(String name) {
+  public static boolean maintainsClocks(String name) {
     return lowerAscii(name).contains(TABLE_PREFIX);
   }
 

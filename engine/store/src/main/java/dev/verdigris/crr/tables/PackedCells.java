@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -90,13 +90,13 @@ public final class PackedCells {
     while (in.hasMore()) {
       long head = in.next();
       int column = (int) (head >>> 2);
-      InvariantViolation.check(column < columns, "a packed cell must refer to an existing column");
+      InvariantViolationError.check(column < columns, "a packed cell must refer to an existing column");
       switch ((int) (head & 3)) {
         case ABSENT -> columnVersions[column] = 0;
         case SHARED -> set(column, in.next(), site, version);
         case OWN -> set(column, in.next(), in.next(), in.next());
         case RUN -> setRun(column, (int) in.next(), in.next(), in.next(), in.next());
-        default -> throw new InvariantViolation("a packed cell must have a known kind");
+        default -> throw new InvariantViolationError("a packed cell must have a known kind");
       }
     }
   }
@@ -125,7 +125,7 @@ public final class PackedCells {
   }
 
   private void setRun(int first, int count, long columnVersion, long site, long version) {
-    InvariantViolation.check(count <= columns - first, "a run of cells must fit in its table");
+    InvariantViolationError.check(count <= columns - first, "a run of cells must fit in its table");
     for (int column = first; column < first + count; column++) {
       set(column, columnVersion, site, version);
     }

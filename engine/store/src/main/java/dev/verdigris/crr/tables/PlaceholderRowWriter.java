@@ -22,11 +22,11 @@ public final class PlaceholderRowWriter {
         statement.get().run();
         return;
       } catch (SqliteException e) {
-        if (e.isOfCheck()) {
+        if (e.isCheckViolation()) {
           runWithoutChecks(sql, statement);
           return;
         }
-        if (!e.isOfUnique() || attempt == ATTEMPTS_MAX) {
+        if (!e.isUniqueViolation() || attempt == ATTEMPTS_MAX) {
           throw e;
         }
       }

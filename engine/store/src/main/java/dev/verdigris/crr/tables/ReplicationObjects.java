@@ -180,9 +180,9 @@ public final class ReplicationObjects {
       while (rows.step()) {
         String trigger = Objects.requireNonNull(rows.columnText(0));
         String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
-        if (Names.isKeeper(trigger)) {
+        if (Names.isDeleteGuard(trigger)) {
           withDeleteGuard.add(table);
-        } else if (Names.keepsClocks(trigger)) {
+        } else if (Names.maintainsClocks(trigger)) {
           withEngineTriggers.add(table);
         } else if (withEngineTriggers.contains(table)) {
           withNewerUserTriggers.add(table);

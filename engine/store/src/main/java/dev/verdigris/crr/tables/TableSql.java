@@ -183,7 +183,7 @@ public final class TableSql {
 
   /// Returns the condition that a row's causal length has not advanced. Its unnumbered parameters
   /// are the key, followed by the causal length.
-  public String isOfLife() {
+  public String causalLengthAtMost() {
     return "(SELECT "
         + CAUSAL_LENGTH
         + " FROM "

@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -73,7 +73,7 @@ public final class Tables {
   }
 
   /// Must be called when a client creates a trigger.
-  public void expectTriggers() {
+  public void onUserTriggerCreated() {
     userTriggers = true;
     newTriggers = true;
   }
@@ -278,7 +278,7 @@ public final class Tables {
   public ReplicatedTable byId(int id) {
     ReplicatedTable table = byId.get(id);
     if (table == null) {
-      throw new InvariantViolation("a table ID in use must be registered");
+      throw new InvariantViolationError("a table ID in use must be registered");
     }
     return table;
   }

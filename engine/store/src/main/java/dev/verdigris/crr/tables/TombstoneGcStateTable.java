@@ -27,13 +27,13 @@ public final class TombstoneGcStateTable {
   public void store(TombstoneGcState state) {
     var text =
         new StringBuilder()
-            .append(state.held())
+            .append(state.appliedWatermark())
             .append(' ')
-            .append(state.fence())
+            .append(state.gcWatermark())
             .append(' ')
-            .append(state.door())
+            .append(state.joinWatermark())
             .append(' ')
-            .append(state.watched().toSeconds());
+            .append(state.observedFor().toSeconds());
     state
         .members()
         .forEach(
@@ -45,7 +45,7 @@ public final class TombstoneGcStateTable {
                     .append(' ')
                     .append(absence.address().port())
                     .append(' ')
-                    .append(absence.lasting().toSeconds()));
+                    .append(absence.duration().toSeconds()));
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + KEY + "', ?1)")
         .bindText(1, text.toString())
         .run();

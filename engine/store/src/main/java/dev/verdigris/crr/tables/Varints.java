@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 
 /// Encodes integers in a variable number of bytes: seven bits per byte, least significant first,
 /// with the high bit set on all but the last byte.
@@ -37,7 +37,7 @@ public final class Varints {
     }
 
     public void skip(int count) {
-      InvariantViolation.check(
+      InvariantViolationError.check(
           count >= 0 && count <= bytes.length - at, "packed data must not end within an entry");
       at += count;
     }
@@ -45,14 +45,14 @@ public final class Varints {
     public long next() {
       long number = 0;
       for (int shift = 0; shift < Long.SIZE; shift += 7) {
-        InvariantViolation.check(at < bytes.length, "packed data must not end within a varint");
+        InvariantViolationError.check(at < bytes.length, "packed data must not end within a varint");
         byte b = bytes[at++];
         number |= (b & 0x7fL) << shift;
         if (b >= 0) {
           return number;
         }
       }
-      throw new InvariantViolation("a varint must have at most ten bytes");
+      throw new InvariantViolationError("a varint must have at most ten bytes");
     }
   }
 }

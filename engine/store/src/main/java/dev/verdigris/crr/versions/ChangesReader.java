@@ -44,7 +44,7 @@ public final class ChangesReader {
   private final Sites sites;
   private final VersionLog log;
   private final ChunkBuffer buffer;
-  private final BookTables versionVectorTables;
+  private final VersionVectorTables versionVectorTables;
   private final Map<Integer, StoredRows> rowsByTable = new HashMap<>();
 
   public ChangesReader(EngineSql sql) {
@@ -53,7 +53,7 @@ public final class ChangesReader {
     this.sites = new Sites(sql);
     this.log = new VersionLog(sql);
     this.buffer = new ChunkBuffer(sql);
-    this.versionVectorTables = new BookTables(sql, sites);
+    this.versionVectorTables = new VersionVectorTables(sql, sites);
   }
 
   /// The position at which to resume reading a need.
@@ -112,7 +112,7 @@ public final class ChangesReader {
       if (first > last) {
         return null;
       }
-      cleared = actorVersions.held().intersect(RangeSet.of(first, last));
+      cleared = actorVersions.completeVersions().intersect(RangeSet.of(first, last));
     }
     int bytes = 0;
     Cursor next = last < requested.last().value() ? new Cursor(last + 1, 0) : null;
@@ -142,7 +142,7 @@ public final class ChangesReader {
           boolean complete = collect(site, version, logged, builder, header.last(), bytes);
           if (fromSeq == 0 && builder.isEmpty()) {
             actorVersions = actorVersions == null ? versionVectorTables.load(site) : actorVersions;
-            if (actorVersions.holds(new DbVersion(version))) {
+            if (actorVersions.contains(new DbVersion(version))) {
               cleared = cleared.plus(version, version);
             }
           } else {
@@ -232,11 +232,11 @@ public final class ChangesReader {
       long site, ActorVersions actorVersions, Need.Part need, Cursor from, ChunkSink sink) {
     DbVersion version = need.version();
     VersionLog.Header header = log.header(site, version.value());
-    if (!actorVersions.holds(version) || header == null) {
+    if (!actorVersions.contains(version) || header == null) {
       ChunkBuffer.Page buffered =
           buffer.page(site, need.actor(), version, need.seqs(), new Seq(from.seq()), PAGE_BYTES);
       buffered.chunks().forEach(sink::accept);
-      if (actorVersions.holds(version)
+      if (actorVersions.contains(version)
           && buffered.chunks().isEmpty()
           && buffer.lastSeq(site, version) == null) {
         sink.accept(new Changeset.Cleared(need.actor(), VersionRange.single(version)));

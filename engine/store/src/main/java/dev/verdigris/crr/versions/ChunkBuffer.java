@@ -5,7 +5,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -102,7 +102,7 @@ public final class ChunkBuffer {
   private static List<Change> decode(byte[] stored) {
     try {
       return ChangesetCodec.decode(stored);
-    } catch (MalformedMessage e) {
+    } catch (MalformedMessageException e) {
       throw new UncheckedIOException("a stored chunk is corrupt", new IOException(e));
     }
   }

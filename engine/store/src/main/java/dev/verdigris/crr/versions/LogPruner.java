@@ -53,7 +53,7 @@ public final class LogPruner {
   /// @param keptBytes the size of the scanned chunks that are not replaced
   /// @param prunedBytes the size of the chunks that are replaced
   /// @param next where the next step starts, or null if the scan is complete
-  public record Found(
+  public record ScanResult(
       List<Chunk> chunks, long keptBytes, long prunedBytes, @Nullable Position next) {
     public boolean isEmpty() {
       return chunks.isEmpty();
@@ -76,7 +76,7 @@ public final class LogPruner {
   ///
   /// @param entriesMax the step ends with the chunk that reaches this many entries. A chunk has at
   ///     most a few thousand
-  public Found look(Position from, int entriesMax) {
+  public ScanResult scan(Position from, int entriesMax) {
     sql.control("BEGIN");
     try {
       if (tables.refresh()) {
@@ -88,7 +88,7 @@ public final class LogPruner {
     }
   }
 
-  private Found scanChunks(Position from, int entriesMax) {
+  private ScanResult scanChunks(Position from, int entriesMax) {
     Statement rows =
         sql.get(
             "SELECT site, version, first_seq, last_seq, ts, entries, "
@@ -123,7 +123,7 @@ public final class LogPruner {
     } finally {
       rows.reset();
     }
-    return new Found(chunks, keptBytes, prunedBytes, more ? at : null);
+    return new ScanResult(chunks, keptBytes, prunedBytes, more ? at : null);
   }
 
   private List<VersionLog.Entry> surviving(Position at, List<VersionLog.Entry> entries) {
@@ -139,7 +139,7 @@ public final class LogPruner {
   }
 
   /// Applies a scan result, within the current transaction.
-  public void remove(Found result) {
+  public void remove(ScanResult result) {
     Statement delete =
         sql.get("DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 " + "AND first_seq = ?3");
     for (Chunk chunk : result.chunks()) {

@@ -55,7 +55,7 @@ public final class NewIdentity {
       EngineSql sql, Tables tables, ActorId newActor, long lastOldActorVersion) {
     var sites = new Sites(sql);
     ActorId former = sites.actor(Sites.OWN);
-    long head = new BookTables(sql, sites).load(Sites.OWN).head().value();
+    long head = new VersionVectorTables(sql, sites).load(Sites.OWN).head().value();
     sql.get("UPDATE __vg_site SET site_id = ?1 WHERE ordinal = " + Sites.OWN)
         .bindBlob(1, newActor.toBytes())
         .run();
@@ -79,7 +79,7 @@ public final class NewIdentity {
 
   /// Makes the database unowned, as for a backup, within the current transaction. The first node to
   /// open it becomes a new actor.
-  public static void leave(EngineSql sql, Tables tables) {
+  public static void makeUnowned(EngineSql sql, Tables tables) {
     assign(sql, tables, NO_ACTOR, Long.MAX_VALUE);
     sql.run("DELETE FROM __vg_site WHERE ordinal = " + Sites.OWN);
     sql.run("DELETE FROM __vg_member");

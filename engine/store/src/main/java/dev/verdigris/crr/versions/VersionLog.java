@@ -4,7 +4,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.tables.Varints;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
@@ -312,7 +312,7 @@ public final class VersionLog {
       int rest = (int) in.next();
       int from = in.position();
       in.skip(rest);
-      InvariantViolation.check(
+      InvariantViolationError.check(
           shared <= key.length, "a shared prefix must fit in the previous key");
       byte[] next = Arrays.copyOf(key, shared + rest);
       System.arraycopy(packed, from, next, shared, rest);

@@ -4,7 +4,7 @@ import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.schema.Ddl;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.SqliteException;
@@ -175,7 +175,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
 
   /// Records the denial of a client statement that SQLite did not compile, and returns the exception
   /// to throw.
-  public SqliteException deny(SchemaRefused rejection) {
+  public SqliteException deny(SchemaException rejection) {
     denialReason = rejection.problem();
     return SqliteException.denied(rejection.problem(), rejection);
   }
@@ -239,7 +239,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
   }
 
   @Override
-  public Verdict judge(
+  public Verdict authorize(
       Action action,
       @Nullable String first,
       @Nullable String second,
@@ -247,7 +247,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
       @Nullable String triggerOrView) {
     if (merging
         && triggerOrView != null
-        && !Names.isKeeper(triggerOrView)
+        && !Names.isDeleteGuard(triggerOrView)
         && isOmittedWhenMerging(action, first, second)) {
       return Verdict.IGNORE;
     }
@@ -305,10 +305,10 @@ public final class ClientSqlAuthorizer implements Authorizer {
       Action action, @Nullable String first, @Nullable String triggerOrView) {
     return switch (action) {
       case READ ->
-          isInternal(first) && (triggerOrView == null || !Names.keepsClocks(triggerOrView));
+          isInternal(first) && (triggerOrView == null || !Names.maintainsClocks(triggerOrView));
       case CREATE_TRIGGER, CREATE_TEMP_TRIGGER -> {
         if (replicated != null) {
-          replicated.expectTriggers();
+          replicated.onUserTriggerCreated();
         }
         yield true;
       }
@@ -318,7 +318,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
 
   /// Returns whether merge mode omits this action. `DELETE` cannot be omitted, because SQLite does
   /// not support ignoring it. An internal trigger preserves those rows instead; see
-  /// [Names#isKeeper].
+  /// [Names#isDeleteGuard].
   private boolean isOmittedWhenMerging(
       Action action, @Nullable String first, @Nullable String second) {
     return switch (action) {
@@ -344,7 +344,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
       case ATTACH, DETACH -> "databases cannot be attached, detached or vacuumed";
       case PRAGMA -> checkPragma(first, second);
       case FUNCTION ->
-          !inInternalTrigger && Names.isInternalFunction(second) && !KeyGenerator.isPick(second)
+          !inInternalTrigger && Names.isInternalFunction(second) && !KeyGenerator.isKeyFunction(second)
               ? "function " + second + " is internal"
               : null;
       case INSERT, UPDATE, DELETE ->

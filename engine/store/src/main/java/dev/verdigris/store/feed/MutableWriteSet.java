@@ -31,7 +31,7 @@ final class MutableWriteSet implements WriteSet {
   }
 
   @Override
-  public boolean isUndone() {
+  public boolean isRolledBack() {
     return rolledBack;
   }
 

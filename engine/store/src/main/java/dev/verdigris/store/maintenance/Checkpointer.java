@@ -145,7 +145,7 @@ public final class Checkpointer implements AutoCloseable {
         disk.checkpointSucceeded();
       }
     } catch (SqliteException failure) {
-      if (failure.isOfDisk()) {
+      if (failure.isDiskError()) {
         disk.checkpointFailed(failure);
       } else if (!failure.isBusy()) {
         throw failure;

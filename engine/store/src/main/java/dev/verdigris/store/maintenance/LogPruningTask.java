@@ -85,7 +85,7 @@ public final class LogPruningTask implements AutoCloseable {
       return maxWaitNanos;
     }
     long started = System.nanoTime();
-    LogPruner.Found found = pruner.look(from, StorageControl.LOG_ENTRIES_PER_STEP);
+    LogPruner.ScanResult found = pruner.scan(from, StorageControl.LOG_ENTRIES_PER_STEP);
     position = found.next();
     keptBytes += found.keptBytes();
     boolean finished = position == null;

@@ -115,7 +115,7 @@ public final class MaintenanceThread implements AutoCloseable {
           rejection.getMessage());
       return TICK_NANOS;
     } catch (SqliteException failure) {
-      if (!failure.isOfDisk() && !failure.isBusy()) {
+      if (!failure.isDiskError() && !failure.isBusy()) {
         throw failure;
       }
       disk.commitFailed(failure);
@@ -142,7 +142,7 @@ public final class MaintenanceThread implements AutoCloseable {
               disk.commitSucceeded();
               return true;
             } catch (SqliteException failure) {
-              if (!failure.isOfDisk()) {
+              if (!failure.isDiskError()) {
                 throw failure;
               }
               disk.commitFailed(failure);

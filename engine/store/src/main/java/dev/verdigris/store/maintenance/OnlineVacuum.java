@@ -70,7 +70,7 @@ public final class OnlineVacuum implements Vacuum {
   public Progress progress() {
     Progress current = progress;
     return current.stage() == Stage.COPYING // SQLite reports no progress for this step.
-        ? new Progress(current.stage(), copy.toFile().length(), current.allBytes())
+        ? new Progress(current.stage(), copy.toFile().length(), current.totalBytes())
         : current;
   }
 
@@ -92,7 +92,7 @@ public final class OnlineVacuum implements Vacuum {
               }
             });
     return outcome instanceof Outcome.Done done
-        ? new Outcome.Done(done.bytesBefore(), done.bytesNow(), done.writersWaited(), truncate())
+        ? new Outcome.Done(done.bytesBefore(), done.bytesAfter(), done.writersWaited(), truncate())
         : outcome;
   }
 
@@ -102,8 +102,8 @@ public final class OnlineVacuum implements Vacuum {
     long used = pageBytes * pragmaValue(connection, "page_count") - freePages(connection).bytes();
     long needed = 2 * used + RESERVE_BYTES;
     DiskSpace space = diskSpace.get();
-    if (space.allBytes() > 0 && space.freeBytes() < needed) {
-      return new Outcome.NoRoom(needed, space.freeBytes());
+    if (space.totalBytes() > 0 && space.freeBytes() < needed) {
+      return new Outcome.InsufficientSpace(needed, space.freeBytes());
     }
     long bytesBefore = file.toFile().length();
     long startNanos = System.nanoTime();
@@ -113,11 +113,11 @@ public final class OnlineVacuum implements Vacuum {
       progress = new Progress(Stage.COPYING, 0, used);
       DatabaseFiles.copyWithoutSync(file, copy, shouldAbandon);
       if (shouldAbandon.getAsBoolean()) {
-        return new Outcome.GivenUp(progress());
+        return new Outcome.Abandoned(progress());
       }
       long bytes = copy.toFile().length();
       try (Connection compacted = Connection.open(copy, OpenMode.READ_ONLY)) {
-        connection.replaceBy(
+        connection.restoreFrom(
             compacted,
             pagesLeft -> {
               progress = new Progress(Stage.REPLACING, bytes - pageBytes * pagesLeft, bytes);
@@ -139,7 +139,7 @@ public final class OnlineVacuum implements Vacuum {
     } catch (StoreException _) {
       // Abandoned by the progress callback above.
     }
-    return new Outcome.GivenUp(progress());
+    return new Outcome.Abandoned(progress());
   }
 
   public static FreePages freePages(Connection connection) {

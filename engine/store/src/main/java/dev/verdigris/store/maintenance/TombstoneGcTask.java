@@ -1,6 +1,6 @@
 package dev.verdigris.store.maintenance;
 
-import dev.verdigris.crr.reap.BadFilter;
+import dev.verdigris.crr.reap.InvalidFilterException;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.sqlite.Connection;
@@ -105,9 +105,9 @@ public final class TombstoneGcTask implements AutoCloseable {
     if (position == null) {
       startScan(started);
     }
-    Reaper.Found found = scanStep(position == null ? Reaper.Position.START : position);
+    Reaper.ScanResult found = scanStep(position == null ? Reaper.Position.START : position);
     seenInScan += found.seen();
-    maxCausalLength = Math.max(maxCausalLength, found.lastLife());
+    maxCausalLength = Math.max(maxCausalLength, found.maxCausalLength());
     if (!found.isEmpty()) {
       removedInScan += writer.call(replica -> replica.tombstones().remove(found));
     }
@@ -136,12 +136,12 @@ public final class TombstoneGcTask implements AutoCloseable {
     maxCausalLength = 0;
   }
 
-  private Reaper.Found scanStep(Reaper.Position from) {
+  private Reaper.ScanResult scanStep(Reaper.Position from) {
     while (true) {
       try {
-        return reaper.look(
+        return reaper.scan(
             from, Math.min(TombstoneCollector.CLOCKS_PER_STEP, config.rowsPerStep()), this::rule);
-      } catch (BadFilter failure) {
+      } catch (InvalidFilterException failure) {
         tablesWithBadFilter.add(failure.table());
         LOG.log(
             Level.ERROR,
@@ -160,7 +160,7 @@ public final class TombstoneGcTask implements AutoCloseable {
     }
     long now = clock.wallTime().ntp64() >>> Integer.SIZE;
     return new Reaper.Rule(
-        Math.min(allowedBefore, now - retention.least().toSeconds()), retention.filter());
+        Math.min(allowedBefore, now - retention.minAge().toSeconds()), retention.filter());
   }
 
   private void finishScan() {

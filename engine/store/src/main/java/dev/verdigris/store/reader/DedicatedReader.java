@@ -35,7 +35,7 @@ final class DedicatedReader implements ClientReader {
     this.schemaGeneration = schemaGeneration;
     this.onClose = onClose;
     this.connection = Connections.reader(file, CACHE_KIB);
-    Capture.createForShow(connection);
+    Capture.registerStubs(connection);
     connection.authorizer(authorizer);
     connection.stopWhen(() -> activity.isInterrupted() || shouldInterrupt.getAsBoolean());
   }
@@ -58,7 +58,7 @@ final class DedicatedReader implements ClientReader {
 
   @Override
   public Statement prepare(String sql) {
-    activity.runs(sql);
+    activity.recordSql(sql);
     authorizer.enable();
     try {
       return connection.cached(sql);
@@ -78,7 +78,7 @@ final class DedicatedReader implements ClientReader {
   }
 
   @Override
-  public @Nullable String refusal() {
+  public @Nullable String denialReason() {
     return authorizer.denialReason();
   }
 

@@ -93,7 +93,7 @@ public final class ReadService implements AutoCloseable {
     }
   }
 
-  /// See [ClientSql#queryBriefly].
+  /// See [ClientSql#tryQueryInline].
   public <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X {
     return inlinePool.read(work);
   }

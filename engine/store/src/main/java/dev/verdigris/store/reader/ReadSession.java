@@ -22,18 +22,18 @@ final class ReadSession implements QuerySession {
 
   @Override
   public @Nullable Statement prepareFirst(String sql) {
-    activity.runs(sql);
+    activity.recordSql(sql);
     return connection.prepareFirst(sql);
   }
 
   @Override
   public Statement prepare(String sql) {
-    activity.runs(sql);
+    activity.recordSql(sql);
     return connection.cached(sql);
   }
 
   @Override
-  public @Nullable String refusal() {
+  public @Nullable String denialReason() {
     return authorizer.denialReason();
   }
 }

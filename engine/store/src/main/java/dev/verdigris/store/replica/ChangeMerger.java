@@ -35,12 +35,12 @@ public final class ChangeMerger {
 
   private RemoteResult merge(List<Changeset> batch) {
     return transactions.runWithRetries(
-        MergeRetryPolicy.none(),
+        MergeRetryPolicy.optimistic(),
         retryPolicy -> {
           engine.refresh();
-          PendingVersionVector pending = transactions.versionVector().draft();
-          Engine.Taken merged =
-              transactions.inMergeMode(() -> engine.take(pending, batch, retryPolicy));
+          PendingVersionVector pending = transactions.versionVector().beginTransaction();
+          Engine.ApplyResult merged =
+              transactions.inMergeMode(() -> engine.apply(pending, batch, retryPolicy));
           engine.save(pending);
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
@@ -52,10 +52,10 @@ public final class ChangeMerger {
   /// Tries again to merge the parked versions.
   public RemoteResult retryParked() {
     return transactions.runWithRetries(
-        MergeRetryPolicy.none(),
+        MergeRetryPolicy.optimistic(),
         retryPolicy -> {
           engine.refresh();
-          Engine.Taken merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+          Engine.ApplyResult merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
           transactions.commit();

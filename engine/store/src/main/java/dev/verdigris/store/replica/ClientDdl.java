@@ -3,7 +3,7 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.ClusterStatement;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.List;
@@ -25,7 +25,7 @@ final class ClientDdl {
     ClusterStatement statement = ClusterStatement.read(engine, sql);
     if (statement == null
         || authorizer.locationOf(statement.table()) != null
-        || !authorizer.allowsClusterDdl() && !statement.isOfPlainTable(engine.tables())) {
+        || !authorizer.allowsClusterDdl() && !statement.altersLocalTable(engine.tables())) {
       return false;
     }
     ClusterSchema schema = schema(engine, authorizer);
@@ -43,7 +43,7 @@ final class ClientDdl {
           engine,
           authorizer,
           _ -> {
-            schema.changeOwn(statement);
+            schema.alterLocal(statement);
             return List.of();
           });
     }
@@ -56,8 +56,8 @@ final class ClientDdl {
   /// does the same. This is deferred to the end because the transaction itself may reuse the name.
   static void reassignFreedNames(Engine engine, ClientSqlAuthorizer authorizer) {
     ClusterSchema schema = schema(engine, authorizer);
-    if (authorizer.allowsClusterDdl() && schema.isBehind()) {
-      runInSavepoint(engine, authorizer, _ -> schema.follow(false).changed());
+    if (authorizer.allowsClusterDdl() && schema.hasMissingObjects()) {
+      runInSavepoint(engine, authorizer, _ -> schema.reconcile(false).changed());
     }
   }
 
@@ -71,35 +71,35 @@ final class ClientDdl {
       Engine engine, ClientSqlAuthorizer authorizer, Function<Boolean, List<String>> change) {
     Connection connection = engine.sql().connection();
     engine.savepoint(SAVEPOINT);
-    boolean enforced = engine.sql().enforcesReferences();
-    engine.sql().enforceReferences(false); // Foreign keys would prevent table rebuilds.
+    boolean enforced = engine.sql().enforcesForeignKeys();
+    engine.sql().enforceForeignKeys(false); // Foreign keys would prevent table rebuilds.
     List<String> changed;
     boolean succeeded = false;
     try {
       changed = change.apply(enforced);
       succeeded = true;
-    } catch (SchemaRefused rejection) {
+    } catch (SchemaException rejection) {
       throw authorizer.deny(rejection);
     } finally {
-      engine.sql().enforceReferences(enforced);
+      engine.sql().enforceForeignKeys(enforced);
       if (connection.inTransaction()) {
         if (!succeeded) {
           engine.rollbackTo(SAVEPOINT);
-          engine.schemaUndone();
+          engine.onSchemaRollback();
         }
         engine.release(SAVEPOINT);
       }
     }
     engine.refresh();
-    engine.lookAtReferences(changed);
-    engine.settleTriggers();
-    connection.forgetStatements(); // They were compiled for the old tables.
+    engine.recheckForeignKeys(changed);
+    engine.reconcileTriggers();
+    connection.clearStatementCache(); // They were compiled for the old tables.
   }
 
   private static void noticeMissingParents(
       ClusterSchema schema, List<String> changed, ClientSqlAuthorizer authorizer) {
     for (String table : changed) {
-      List<String> missing = schema.awaitedBy(table);
+      List<String> missing = schema.missingParents(table);
       if (!missing.isEmpty()) {
         authorizer.setNotice(
             "table "

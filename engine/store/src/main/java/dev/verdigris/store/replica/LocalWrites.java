@@ -45,7 +45,7 @@ public final class LocalWrites {
   /// member needs none, as there is no earlier work to preserve. Only an error that makes SQLite
   /// roll back the whole transaction affects all members; see [#isAborted].
   public final class Group implements AutoCloseable {
-    private final PendingVersionVector pending = transactions.versionVector().draft();
+    private final PendingVersionVector pending = transactions.versionVector().beginTransaction();
     private int members;
     private boolean begun;
 
@@ -60,7 +60,7 @@ public final class LocalWrites {
         close();
         transactions.begin();
         begun = true;
-        engine.recall();
+        engine.reloadIfInvalidated();
       } else {
         engine.sql().control("SAVEPOINT vg_member");
       }
@@ -85,7 +85,7 @@ public final class LocalWrites {
         if (!succeeded) {
           engine.sql().control("ROLLBACK TO vg_member");
           if (authorizer.takeSchemaChange()) {
-            engine.schemaUndone();
+            engine.onSchemaRollback();
           }
         }
         engine.sql().control("RELEASE vg_member");
@@ -125,7 +125,7 @@ public final class LocalWrites {
 
   private <T extends @Nullable Object, X extends Exception> T runAsClient(
       LocalWork<T, X> work, DbVersion version) throws X {
-    engine.sql().enforceReferences(true);
+    engine.sql().enforceForeignKeys(true);
     engine.beginCapture(version);
     connection.lastInsertRowid(0); // Do not reveal the previous client's rowid.
     authorizer.enable();

@@ -8,7 +8,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.TransactionRolledBackException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +31,14 @@ public final class OrphanActions {
 
   /// Returns whether [#resolveOverdue] may find work. Thread-safe.
   public boolean mayHaveOrphans() {
-    return engine.mayBeDue();
+    return engine.mayHaveOverdueResolutions();
   }
 
   /// Resolves the rows that this node wrote and that the last merge orphaned.
   ///
   /// @return null if nothing was written
   @Nullable Commit resolveLocallyWritten() {
-    return resolve(engine.takeOurs());
+    return resolve(engine.takeLocalResolutions());
   }
 
   /// Resolves the orphans that the node which wrote them has not resolved within `gracePeriod`.
@@ -46,19 +46,19 @@ public final class OrphanActions {
   ///
   /// @return null if nothing was written
   public @Nullable Commit resolveOverdue(Duration gracePeriod) {
-    engine.recall();
-    return resolve(engine.due(gracePeriod));
+    engine.reloadIfInvalidated();
+    return resolve(engine.overdueResolutions(gracePeriod));
   }
 
   /// Runs the actions as an ordinary local transaction. A row whose action violates a constraint,
   /// for example because other rows reference it, remains listed as an orphan.
-  private @Nullable Commit resolve(List<Orphans.Due> orphans) {
+  private @Nullable Commit resolve(List<Orphans.PendingAction> orphans) {
     if (orphans.isEmpty()) {
       return null;
     }
     try {
       return resolveInTransaction(orphans, false);
-    } catch (TransactionLost _) { // A user-defined trigger rolled back the transaction.
+    } catch (TransactionRolledBackException _) { // A user-defined trigger rolled back the transaction.
       return null;
     } catch (SqliteException e) {
       if (e.isFatal()) {
@@ -71,13 +71,13 @@ public final class OrphanActions {
   /// @param checkEachRow whether to check foreign keys after each row, within a savepoint. SQLite
   ///     undoes a statement that violates an immediate constraint, but a deferred violation has to
   ///     be traced to its row.
-  private @Nullable Commit resolveInTransaction(List<Orphans.Due> orphans, boolean checkEachRow) {
+  private @Nullable Commit resolveInTransaction(List<Orphans.PendingAction> orphans, boolean checkEachRow) {
     try {
       return localWrites
           .transact(
               session -> {
                 orphans.forEach(row -> runAction(session, row, checkEachRow));
-                connection.requireReferences();
+                connection.checkDeferredForeignKeys();
                 return true;
               })
           .commit();
@@ -89,14 +89,14 @@ public final class OrphanActions {
     }
   }
 
-  private void runAction(LocalSession session, Orphans.Due row, boolean checkRow) {
+  private void runAction(LocalSession session, Orphans.PendingAction row, boolean checkRow) {
     if (checkRow) {
       session.savepoint(ROW_SAVEPOINT);
     }
-    try (Statement action = session.prepare(row.act())) {
+    try (Statement action = session.prepare(row.statement())) {
       KeyBinder.bind(action, row.key()).run();
       if (checkRow) {
-        connection.requireReferences();
+        connection.checkDeferredForeignKeys();
       }
     } catch (SqliteException e) {
       if (!e.isConstraint() || !connection.inTransaction()) {

@@ -30,19 +30,19 @@ final class PrivilegedOperations {
     return engine.keys();
   }
 
-  /// See [Engine#writeClocksAtOnce].
+  /// See [Engine#writeClocksImmediately].
   void writeClocksAtOnce() {
-    runUnrestricted(engine::writeClocksAtOnce);
+    runUnrestricted(engine::writeClocksImmediately);
   }
 
-  /// See [Engine#fireFirst].
+  /// See [Engine#ensureCaptureFiresFirst].
   void fireFirst() {
-    runUnrestricted(engine::fireFirst);
+    runUnrestricted(engine::ensureCaptureFiresFirst);
   }
 
-  /// See [dev.verdigris.crr.tables.EngineSql#enforceReferences].
+  /// See [dev.verdigris.crr.tables.EngineSql#enforceForeignKeys].
   void disableForeignKeys() {
-    engine.sql().enforceReferences(false);
+    engine.sql().enforceForeignKeys(false);
   }
 
   /// Applies `PRAGMA foreign_keys = OFF` for the rest of the transaction.
@@ -66,7 +66,7 @@ final class PrivilegedOperations {
         () -> {
           engine.rollbackTo(savepoint);
           if (authorizer.hasSchemaChange()) {
-            engine.schemaUndone();
+            engine.onSchemaRollback();
           }
         });
   }
@@ -84,12 +84,12 @@ final class PrivilegedOperations {
     if (steps == null) {
       return false;
     }
-    boolean enforced = engine.sql().enforcesReferences();
-    engine.sql().enforceReferences(enforced && !steps.leavesReferences());
+    boolean enforced = engine.sql().enforcesForeignKeys();
+    engine.sql().enforceForeignKeys(enforced && !steps.ignoresForeignKeys());
     try {
       steps.statements().forEach(executor);
     } finally {
-      engine.sql().enforceReferences(enforced);
+      engine.sql().enforceForeignKeys(enforced);
     }
     return true;
   }

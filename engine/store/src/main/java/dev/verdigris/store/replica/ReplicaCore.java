@@ -1,7 +1,7 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
@@ -34,7 +34,7 @@ public final class ReplicaCore implements AutoCloseable {
     this.merger = new ChangeMerger(transactions, engine, schema, orphans);
     this.tombstones = new TombstoneCollector(transactions, engine);
     this.storage = new StorageControl(transactions, engine);
-    engine.catchUp(clock);
+    engine.advanceClock(clock);
     connection.authorizer(authorizer);
   }
 
@@ -89,8 +89,8 @@ public final class ReplicaCore implements AutoCloseable {
   }
 
   /// Replaces the stored list of cluster members.
-  public void saveMembers(List<RememberedMember> members) {
-    transactions.inTransaction(() -> engine.remember(members));
+  public void saveMembers(List<PersistedMember> members) {
+    transactions.inTransaction(() -> engine.saveMembers(members));
   }
 
   /// Stores the cluster ID, 0 to 65,535.

@@ -7,7 +7,7 @@ import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaChange;
-import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.RemoteResult;
@@ -36,7 +36,7 @@ public final class SchemaManager {
   /// Changes the replicated tables to match the `CREATE TABLE` and `CREATE INDEX` statements in
   /// `texts`.
   ///
-  /// @throws SchemaRefused if the change is not possible; the database is unchanged
+  /// @throws SchemaException if the change is not possible; the database is unchanged
   public SchemaResult applyFiles(List<SchemaText> texts, Permission permission) {
     SchemaResult result =
         changeTables(
@@ -46,7 +46,7 @@ public final class SchemaManager {
                     texts,
                     permission,
                     usesClusterSchema ? clusterSchema().tables() : List.of()));
-    authorizer.setFileTables(result.outcome().places());
+    authorizer.setFileTables(result.outcome().locations());
     return result;
   }
 
@@ -69,7 +69,7 @@ public final class SchemaManager {
   }
 
   SchemaResult applyClusterSchema(boolean filesChanged) {
-    return changeTables(() -> clusterSchema().follow(filesChanged));
+    return changeTables(() -> clusterSchema().reconcile(filesChanged));
   }
 
   private ClusterSchema clusterSchema() {
@@ -88,38 +88,38 @@ public final class SchemaManager {
 
   /// Replaces all triggers with newly generated replication triggers.
   public void recreateTriggers() {
-    transactions.inTransaction(engine::makeTriggersAnew);
+    transactions.inTransaction(engine::recreateTriggers);
   }
 
   /// Restores the values that [dev.verdigris.crr.conflicts.PendingUniqueValues] has preserved.
   public void restorePendingUniqueValues() {
-    transactions.inTransaction(() -> transactions.resolveConflicts(engine::unpackConflicts));
+    transactions.inTransaction(() -> transactions.resolveConflicts(engine::restorePendingUniqueValues));
   }
 
   private SchemaResult changeTables(Supplier<SchemaChange.Outcome> change) {
     return transactions.runWithRetries(
-        MergeRetryPolicy.savepoints(),
+        MergeRetryPolicy.withSavepoints(),
         retryPolicy -> {
           VersionVector versionVector = transactions.versionVector();
           DbVersion version = versionVector.get(transactions.actor()).head().next();
           engine.refresh();
-          engine.sql().enforceReferences(false); // Foreign keys would prevent table rebuilds.
+          engine.sql().enforceForeignKeys(false); // Foreign keys would prevent table rebuilds.
           SchemaChange.Outcome outcome;
           engine.beginCapture(version);
-          engine.writeClocksAtOnce();
+          engine.writeClocksImmediately();
           try {
             outcome = change.get();
           } finally {
             engine.endCapture();
           }
           engine.refresh();
-          engine.lookAtReferences(outcome.changed());
-          engine.settleTriggers();
+          engine.recheckForeignKeys(outcome.changed());
+          engine.reconcileTriggers();
           // Cached statements were compiled for the old tables.
-          transactions.connection().forgetStatements();
-          PendingVersionVector pending = versionVector.draft();
+          transactions.connection().clearStatementCache();
+          PendingVersionVector pending = versionVector.beginTransaction();
           Commit commit = transactions.recordVersion(pending, version);
-          Engine.Taken merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+          Engine.ApplyResult merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
           transactions.recordMergedRows(merged);
           transactions.recordSchemaChange();
           boolean hasParked = engine.hasParked();

@@ -58,13 +58,13 @@ public final class StorageControl {
     Duration listenerTimeout =
         mode == Checkpoint.Mode.TRUNCATE ? FEED_LISTENER_TIMEOUT : readerTimeout;
     FeedListener listener = transactions.feedListener();
-    boolean released = listener == null || listener.letGo(listenerTimeout);
+    boolean released = listener == null || listener.releaseSnapshots(listenerTimeout);
     try {
       return released && connection.checkpoint(mode).complete();
     } finally {
       connection.busyTimeout(Connections.BUSY_TIMEOUT);
       if (listener != null) {
-        listener.holdAgain();
+        listener.reacquireSnapshot();
       }
     }
   }
@@ -74,7 +74,7 @@ public final class StorageControl {
     var pruner = new LogPruner(engine.sql());
     LogPruner.Position position = LogPruner.Position.START;
     while (position != null) {
-      LogPruner.Found found = pruner.look(position, LOG_ENTRIES_PER_STEP);
+      LogPruner.ScanResult found = pruner.scan(position, LOG_ENTRIES_PER_STEP);
       if (!found.isEmpty()) {
         pruneLog(found);
       }
@@ -83,13 +83,13 @@ public final class StorageControl {
   }
 
   /// Removes the version log entries that a scan has found.
-  public void pruneLog(LogPruner.Found found) {
+  public void pruneLog(LogPruner.ScanResult found) {
     transactions.inTransaction(() -> engine.prune(found));
   }
 
   /// Stores the size of the version log after a sweep; see [LogPruner#keptBytes].
   public void saveLogBytesKept(long bytes) {
-    transactions.inTransaction(() -> engine.noteLogKept(bytes));
+    transactions.inTransaction(() -> engine.saveLogKeptBytes(bytes));
   }
 
   /// See [Engine#logGrowth].
@@ -100,12 +100,12 @@ public final class StorageControl {
   /// Writes some data and deletes it again, to test whether the disk accepts writes.
   public void probeDisk() {
     transactions.inTransaction(engine::writeProbe);
-    transactions.inTransaction(engine::dropProbe);
+    transactions.inTransaction(engine::dropWriteProbe);
   }
 
   /// Frees the page cache and the buffers of the last transaction.
   public void releaseMemory() {
-    engine.forgetTouched();
+    engine.clearCaptured();
     Connections.releaseMemory(connection);
   }
 }

@@ -25,25 +25,25 @@ public final class TombstoneCollector {
   }
 
   public TombstoneGcState loadState() {
-    return engine.standing();
+    return engine.loadGcState();
   }
 
   public void saveState(TombstoneGcState state) {
-    transactions.inTransaction(() -> engine.keep(state));
+    transactions.inTransaction(() -> engine.saveGcState(state));
   }
 
   /// Returns the causal length given to a row for which no clock exists.
   public long initialCausalLength() {
-    return engine.firstLife();
+    return engine.initialCausalLength();
   }
 
   /// Raises the initial causal length. Does nothing if it is already at least `causalLength`.
   public void raiseInitialCausalLength(long causalLength) {
     transactions.inTransaction(
         () -> {
-          if (engine.beginLives(causalLength)) {
+          if (engine.raiseInitialCausalLength(causalLength)) {
             // Cached statements were compiled with the old triggers.
-            transactions.connection().forgetStatements();
+            transactions.connection().clearStatementCache();
           }
         });
   }
@@ -61,12 +61,12 @@ public final class TombstoneCollector {
     boolean committed = false;
     try {
       engine.refresh();
-      PendingVersionVector pending = transactions.versionVector().draft();
+      PendingVersionVector pending = transactions.versionVector().beginTransaction();
       DbVersion version = pending.get(transactions.actor()).head().next();
       engine.beginCapture(version);
       Reaper.Position next;
       try {
-        next = engine.claim(from, CLOCKS_PER_STEP);
+        next = engine.upgradeCausalLengths(from, CLOCKS_PER_STEP);
       } finally {
         engine.endCapture();
       }
@@ -95,7 +95,7 @@ public final class TombstoneCollector {
   }
 
   /// Removes the tombstones that a scan has found and returns their number.
-  public int remove(Reaper.Found found) {
+  public int remove(Reaper.ScanResult found) {
     int[] removed = {0};
     transactions.inTransaction(() -> removed[0] = engine.reap(found));
     return removed[0];
@@ -111,9 +111,9 @@ public final class TombstoneCollector {
     long maxCausalLength = 0;
     Reaper.Position position = Reaper.Position.START;
     while (position != null) {
-      Reaper.Found found = reaper.look(position, CLOCKS_PER_STEP, rules);
+      Reaper.ScanResult found = reaper.scan(position, CLOCKS_PER_STEP, rules);
       removed += found.isEmpty() ? 0 : remove(found);
-      maxCausalLength = Math.max(maxCausalLength, found.lastLife());
+      maxCausalLength = Math.max(maxCausalLength, found.maxCausalLength());
       position = found.next();
     }
     raiseInitialCausalLength(maxCausalLength + 1);

@@ -1,7 +1,7 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.merge.AttemptFailed;
+import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.model.ActorId;
@@ -13,7 +13,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Feed;
 import dev.verdigris.store.FeedListener;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.feed.FeedQueue;
 import dev.verdigris.time.HybridClock;
@@ -46,7 +46,7 @@ public final class TransactionManager {
     this.authorizer = authorizer;
     this.clock = clock;
     this.actor = engine.actor();
-    this.versionVector = engine.loadBook();
+    this.versionVector = engine.loadVersionVector();
   }
 
   Connection connection() {
@@ -127,7 +127,7 @@ public final class TransactionManager {
     if (connection.inTransaction()) { // SQLite may already have rolled back automatically.
       engine.sql().control("ROLLBACK");
     }
-    engine.undone();
+    engine.onRollback();
   }
 
   void rollbackUnless(boolean committed) {
@@ -154,10 +154,10 @@ public final class TransactionManager {
   ///
   /// @return null if no replicated row was touched, in which case the version is not used
   @Nullable Commit recordVersion(PendingVersionVector pending, DbVersion version) {
-    if (!connection.inTransaction() || engine.isLost()) {
-      throw new TransactionLost();
+    if (!connection.inTransaction() || engine.mustRollBack()) {
+      throw new TransactionRolledBackException();
     }
-    engine.fireFirst();
+    engine.ensureCaptureFiresFirst();
     if (authorizer.takeSchemaChange()) {
       recordSchemaChange();
     }
@@ -165,14 +165,14 @@ public final class TransactionManager {
       return null;
     }
     if (feed != null) {
-      engine.showCaptured(feed::touch);
+      engine.forEachCaptured(feed::touch);
     }
     Timestamp timestamp = clock.now();
     Seq lastSeq = engine.record(version, timestamp);
     if (engine.tables().haveConflicts()) {
-      resolveConflicts(() -> engine.keepPromises(version));
+      resolveConflicts(() -> engine.maintainConstraints(version));
     }
-    pending.ownStored(actor, version);
+    pending.recordLocalCommit(actor, version);
     return new Commit(
         pending.get(actor),
         version,
@@ -206,11 +206,11 @@ public final class TransactionManager {
   /// Merges remote versions within the current transaction.
   @FunctionalInterface
   interface Merge {
-    Engine.Taken run() throws AttemptFailed;
+    Engine.ApplyResult run() throws MergeAttemptException;
   }
 
   /// Runs `merge` in [merge mode][ClientSqlAuthorizer#beginMerging].
-  Engine.Taken inMergeMode(Merge merge) throws AttemptFailed {
+  Engine.ApplyResult inMergeMode(Merge merge) throws MergeAttemptException {
     authorizer.beginMerging();
     try {
       return merge.run();
@@ -220,9 +220,9 @@ public final class TransactionManager {
   }
 
   /// Adds the rows that a merge has changed to the change feed.
-  void recordMergedRows(Engine.Taken merged) {
+  void recordMergedRows(Engine.ApplyResult merged) {
     if (feed != null) {
-      merged.touched().forEachPart(feed::touch);
+      merged.touched().forEachPage(feed::touch);
     }
   }
 
@@ -230,7 +230,7 @@ public final class TransactionManager {
   /// [#commit].
   @FunctionalInterface
   interface MergeAttempt<T> {
-    T run(MergeRetryPolicy retryPolicy) throws AttemptFailed;
+    T run(MergeRetryPolicy retryPolicy) throws MergeAttemptException;
   }
 
   /// Repeats `attempt` until it commits. Each failure makes the retry policy more conservative.
@@ -242,10 +242,10 @@ public final class TransactionManager {
         T result = attempt.run(retryPolicy);
         committed = true;
         return result;
-      } catch (AttemptFailed failure) {
-        retryPolicy.learn(failure);
+      } catch (MergeAttemptException failure) {
+        retryPolicy.escalate(failure);
       } catch (SqliteException failure) {
-        if (!retryPolicy.learn(failure)) {
+        if (!retryPolicy.escalate(failure)) {
           throw failure;
         }
       } finally {

@@ -7,8 +7,8 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.PickedKey;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.GeneratedKey;
+import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
-  public void keepSchema(String reason) {
+  public void forbidSchemaChanges(String reason) {
     authorizer.forbidSchemaChanges(reason);
   }
 
@@ -52,11 +52,11 @@ public final class WriteSession implements LocalSession {
     }
     Statement statement = withGeneratedKeys(connection.cached(sql));
     if (authorizer.takeNeedsClocks()) {
-      statement.keepNoLonger(); // A cached statement would bypass the authorizer.
+      statement.disableCaching(); // A cached statement would bypass the authorizer.
       privileged.writeClocksAtOnce();
     }
     if (authorizer.takeStatementIsDdl()) {
-      statement.keepNoLonger(); // The next client may not be allowed to run DDL.
+      statement.disableCaching(); // The next client may not be allowed to run DDL.
     }
     return statement;
   }
@@ -64,7 +64,7 @@ public final class WriteSession implements LocalSession {
   /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.
   private boolean tryRunInternally(String sql) {
     return privileged.tryRunForeignKeysOff(sql)
-        || ClusterStatement.mayBe(sql)
+        || ClusterStatement.mayMatch(sql)
             && (privileged.tryRunPostgresSteps(sql, this::execute) || privileged.tryRunDdl(sql));
   }
 
@@ -89,17 +89,17 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
-  public @Nullable Long pickedKey() {
-    return privileged.keys().justPicked();
+  public @Nullable Long generatedKey() {
+    return privileged.keys().lastGeneratedKey();
   }
 
   @Override
-  public @Nullable PickedKey pickedKeyOfTable() {
-    Long key = pickedKey();
+  public @Nullable GeneratedKey generatedKeyWithTable() {
+    Long key = generatedKey();
     ReplicatedTable table = key == null ? null : privileged.keys().lastTable();
     return key == null || table == null
         ? null
-        : new PickedKey(table.name(), table.keys().getFirst(), key);
+        : new GeneratedKey(table.name(), table.keys().getFirst(), key);
   }
 
   @Override
@@ -108,7 +108,7 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
-  public @Nullable String refusal() {
+  public @Nullable String denialReason() {
     return authorizer.denialReason();
   }
 
@@ -135,13 +135,13 @@ public final class WriteSession implements LocalSession {
     privileged.disableForeignKeys();
   }
 
-  /// See [KeyGenerator#note].
+  /// See [KeyGenerator#startRecording].
   public void recordGeneratedKeys(List<Long> keysToReuse) {
-    privileged.keys().note(keysToReuse);
+    privileged.keys().startRecording(keysToReuse);
   }
 
   public List<Long> takeGeneratedKeys() {
-    return privileged.keys().takeNoted();
+    return privileged.keys().stopRecording();
   }
 
   /// Interrupts statements once the deadline passes.
@@ -151,7 +151,7 @@ public final class WriteSession implements LocalSession {
 
   private void beginStatement() {
     if (!connection.inTransaction()) {
-      throw new TransactionLost();
+      throw new TransactionRolledBackException();
     }
     privileged.fireFirst();
     privileged.keys().beginStatement();

@@ -43,11 +43,11 @@ public final class ClusterWrites {
             try {
               result = replica.merger().apply(batch);
               disk.commitSucceeded();
-              commits.updateVersionVector(result.books());
+              commits.updateVersionVector(result.updatedVersions());
               if (result.schema() != null) {
                 reportClusterSchemaChange(result.schema());
               }
-              commits.publish(result.settled());
+              commits.publish(result.orphanCommit());
             } catch (RuntimeException e) {
               disk.suspectDiskFailure(e);
               if (Writer.isFatal(e)) {
@@ -85,7 +85,7 @@ public final class ClusterWrites {
         });
   }
 
-  /// See [SchemaAdministration#govern].
+  /// See [SchemaAdministration#setDdlMode].
   public SchemaResult setDdlMode(Deadline deadline, Ddl mode) {
     return writer.callLocal(
         deadline,
@@ -103,7 +103,7 @@ public final class ClusterWrites {
       LOG.log(Level.INFO, "applied the cluster schema changed={0}", outcome.changed());
     }
     outcome
-        .refused()
+        .failures()
         .forEach(
             (table, reason) ->
                 LOG.log(
@@ -123,7 +123,7 @@ public final class ClusterWrites {
     commits.publish(result.commit());
   }
 
-  /// See [Replication#beginLives]. Each step is a separate job, so that other writes can interleave.
+  /// See [Replication#raiseInitialCausalLength]. Each step is a separate job, so that other writes can interleave.
   public long raiseInitialCausalLength(long causalLength) {
     long initialCausalLength =
         writer.callLocal(

@@ -52,7 +52,7 @@ public final class CommitNotifier {
   public void add(List<Commit> commits) {
     if (!commits.isEmpty()) {
       synchronized (versionVector) {
-        versionVector.put(actor, commits.getLast().book());
+        versionVector.put(actor, commits.getLast().actorVersions());
       }
       pending.addAll(commits);
     }

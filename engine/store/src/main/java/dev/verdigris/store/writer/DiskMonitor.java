@@ -25,7 +25,7 @@ public final class DiskMonitor {
   /// The failure state of one kind of write.
   private static final class FailureState {
     private final String operation;
-    private volatile Health.@Nullable Unwell current;
+    private volatile Health.@Nullable Unhealthy current;
 
     FailureState(String operation) {
       this.operation = operation;
@@ -34,7 +34,7 @@ public final class DiskMonitor {
     synchronized void recordFailure(SqliteException failure) {
       if (current == null) {
         current =
-            new Health.Unwell(
+            new Health.Unhealthy(
                 Instant.now(),
                 "disk writes are failing for " + operation + ": " + failure.message());
         LOG.log(
@@ -53,7 +53,7 @@ public final class DiskMonitor {
     }
 
     private synchronized void recordRecovery() {
-      Health.Unwell previous = current;
+      Health.Unhealthy previous = current;
       if (previous != null) {
         current = null;
         LOG.log(
@@ -115,7 +115,7 @@ public final class DiskMonitor {
           "database disk is nearly full; writes fail once it is full free_mib={0,number,#}"
               + " total_mib={1,number,#}",
           measured.freeBytes() >> 20,
-          measured.allBytes() >> 20);
+          measured.totalBytes() >> 20);
     }
   }
 
@@ -124,15 +124,15 @@ public final class DiskMonitor {
   }
 
   public Health health() {
-    Health.Unwell commit = commits.current;
-    Health.Unwell checkpoint = checkpoints.current;
-    return commit != null ? commit : checkpoint != null ? checkpoint : new Health.Well();
+    Health.Unhealthy commit = commits.current;
+    Health.Unhealthy checkpoint = checkpoints.current;
+    return commit != null ? commit : checkpoint != null ? checkpoint : new Health.Healthy();
   }
 
   /// Returns the disk error among the causes of `thrown`, or null if there is none.
   private static @Nullable SqliteException findDiskError(Throwable thrown) {
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SqliteException failure && failure.isOfDisk()) {
+      if (cause instanceof SqliteException failure && failure.isDiskError()) {
         return failure;
       }
     }

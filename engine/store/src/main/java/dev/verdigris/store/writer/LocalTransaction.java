@@ -1,6 +1,6 @@
 package dev.verdigris.store.writer;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
@@ -104,7 +104,7 @@ public final class LocalTransaction<T extends @Nullable Object, X extends Except
 
   private LocalResult<T> requireResult() {
     if (result == null) {
-      throw new InvariantViolation("a transaction was committed without having run");
+      throw new InvariantViolationError("a transaction was committed without having run");
     }
     return result;
   }

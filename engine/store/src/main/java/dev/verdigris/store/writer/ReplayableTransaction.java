@@ -3,7 +3,7 @@ package dev.verdigris.store.writer;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.InteractiveTransaction;
-import dev.verdigris.store.TransactionChanged;
+import dev.verdigris.store.SerializationFailureException;
 import dev.verdigris.store.replica.WriteSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class ReplayableTransaction implements InteractiveTransaction {
 
   private record CompletedStep<T extends @Nullable Object>(
       Step<T> step, long digest, List<Long> keys) implements Entry {
-    /// @throws TransactionChanged if the step has a different result
+    /// @throws SerializationFailureException if the step has a different result
     void replay(WriteSession session) {
       session.recordGeneratedKeys(keys);
       long newDigest;
@@ -43,8 +43,8 @@ public final class ReplayableTransaction implements InteractiveTransaction {
       }
     }
 
-    private static TransactionChanged serializationFailure() {
-      return new TransactionChanged(
+    private static SerializationFailureException serializationFailure() {
+      return new SerializationFailureException(
           "could not serialize access: a concurrent write changed data that this transaction read"
               + " or wrote; retry the transaction");
     }
@@ -96,7 +96,7 @@ public final class ReplayableTransaction implements InteractiveTransaction {
   }
 
   @Override
-  public void together(Deadline deadline, Runnable work) {
+  public void runOnWriter(Deadline deadline, Runnable work) {
     runInSession(
         deadline,
         session -> {
@@ -193,7 +193,7 @@ public final class ReplayableTransaction implements InteractiveTransaction {
       return lease;
     }
     if (!isReplayable()) {
-      throw new TransactionChanged(
+      throw new SerializationFailureException(
           "could not serialize access: the transaction was idle while other writes were waiting and"
               + " is too large to replay; retry the transaction");
     }

@@ -1,6 +1,6 @@
 package dev.verdigris.store.writer;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
@@ -521,8 +521,8 @@ public final class Writer implements AutoCloseable {
   /// Returns whether an error makes further writes impossible. A full or failing disk does not,
   /// because it may recover.
   static boolean isFatal(Throwable thrown) {
-    return thrown instanceof InvariantViolation
-        || thrown instanceof SqliteException failure && failure.isFatal() && !failure.isOfDisk();
+    return thrown instanceof InvariantViolationError
+        || thrown instanceof SqliteException failure && failure.isFatal() && !failure.isDiskError();
   }
 
   /// Finishes the running job, rejects the queued ones and closes the replica.

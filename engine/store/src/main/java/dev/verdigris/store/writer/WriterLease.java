@@ -2,7 +2,7 @@ package dev.verdigris.store.writer;
 
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.concurrent.BlockingResult;
 import dev.verdigris.store.replica.WriteSession;
 import java.util.concurrent.TimeUnit;
@@ -197,7 +197,7 @@ final class WriterLease {
   private static Throwable failureOf(LocalTransaction<?, RuntimeException> transaction) {
     try {
       transaction.await();
-      return new TransactionLost();
+      return new TransactionRolledBackException();
     } catch (RuntimeException | Error failure) {
       return failure;
     }

@@ -19,25 +19,25 @@ import java.util.List;
 public final class BackupSection implements ComponentType<BackupConfig> {
   private static final long YEAR_SECONDS = 31_536_000;
 
-  private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).live();
+  private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).reloadable();
   private static final Key<Duration> INTERVAL =
       Key.of("backup.interval_secs", Types.seconds(60, YEAR_SECONDS))
           .orElse(BackupConfig.INTERVAL)
-          .live();
+          .reloadable();
   private static final Key<Long> KEEP =
-      Key.of("backup.keep", Types.number(1, 10_000)).orElse((long) BackupConfig.KEEP).live();
+      Key.of("backup.keep", Types.number(1, 10_000)).orElse((long) BackupConfig.KEEP).reloadable();
 
-  private static final Key<String> BUCKET = Key.of("backup.s3.bucket", Types.TEXT).live();
+  private static final Key<String> BUCKET = Key.of("backup.s3.bucket", Types.TEXT).reloadable();
   private static final Key<String> PREFIX =
-      Key.of("backup.s3.prefix", Types.TEXT).orElse("").live();
-  private static final Key<URI> ENDPOINT = Key.of("backup.s3.endpoint", BackupSection::url).live();
-  private static final Key<Path> CA_FILE = Key.of("backup.s3.ca_file", Types.PATH).live();
+      Key.of("backup.s3.prefix", Types.TEXT).orElse("").reloadable();
+  private static final Key<URI> ENDPOINT = Key.of("backup.s3.endpoint", BackupSection::url).reloadable();
+  private static final Key<Path> CA_FILE = Key.of("backup.s3.ca_file", Types.PATH).reloadable();
   private static final Key<String> REGION =
-      Key.of("backup.s3.region", Types.TEXT).orElse("us-east-1").live();
+      Key.of("backup.s3.region", Types.TEXT).orElse("us-east-1").reloadable();
   private static final Key<String> ACCESS_KEY =
-      Key.of("backup.s3.access_key_id", Types.TEXT).live();
+      Key.of("backup.s3.access_key_id", Types.TEXT).reloadable();
   private static final Key<String> SECRET =
-      Key.of("backup.s3.secret_access_key", Types.TEXT).secret().live();
+      Key.of("backup.s3.secret_access_key", Types.TEXT).secret().reloadable();
 
   private static URI url(Setting setting) throws InvalidValueException {
     try {

@@ -9,7 +9,7 @@ import dev.verdigris.component.TrustedAuthorities;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
-import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -169,7 +169,7 @@ final class ScheduledBackups implements AutoCloseable {
       retryDelay = RETRY_MIN;
       Duration delay = interval.minus(Duration.between(begin, end));
       return scheduleNext(delay.isNegative() ? Duration.ZERO : delay);
-    } catch (BackupRefused
+    } catch (BackupRejectedException
         | IOException
         | UncheckedIOException
         | SqliteException
@@ -208,7 +208,7 @@ final class ScheduledBackups implements AutoCloseable {
 
   private static String reason(Exception problem) {
     return problem instanceof IOException ioFailure
-        ? FileProblem.named(ioFailure)
+        ? FileProblem.describeWithPath(ioFailure)
         : String.valueOf(problem.getMessage());
   }
 

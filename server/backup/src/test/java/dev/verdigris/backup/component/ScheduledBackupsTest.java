@@ -190,11 +190,11 @@ class ScheduledBackupsTest {
   /// Creates an HTTPS object store that lists one backup, and writes its CA certificate to a file.
   private HttpsServer store(Path authorityFile) throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-    authority.credentials().save(authorityFile, directory.resolve("ca.key"), Existing.REFUSE);
+    authority.credentials().save(authorityFile, directory.resolve("ca.key"), Existing.FAIL);
     var serverKeys = new KeyFiles(directory.resolve("store.pem"), directory.resolve("store.key"));
     authority
         .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
-        .save(serverKeys.certificate(), serverKeys.key(), Existing.REFUSE);
+        .save(serverKeys.certificate(), serverKeys.key(), Existing.FAIL);
     HttpsServer store =
         HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     store.setHttpsConfigurator(new HttpsConfigurator(serverContext(serverKeys)));

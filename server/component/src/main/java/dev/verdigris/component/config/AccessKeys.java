@@ -15,20 +15,20 @@ public final class AccessKeys {
               USERS + ".*.passwords",
               Types.listOf(hash(PasswordHash::parse, "`verdigris access password`")))
           .secret()
-          .live();
+          .reloadable();
   public static final Key<List<TokenHash>> TOKENS =
       Key.of(USERS + ".*.tokens", Types.listOf(hash(TokenHash::parse, "`verdigris access token`")))
           .secret()
-          .live();
+          .reloadable();
   public static final Key<List<String>> CERTIFICATES =
-      Key.of(USERS + ".*.certificates", Types.listOf(Types.TEXT)).live();
+      Key.of(USERS + ".*.certificates", Types.listOf(Types.TEXT)).reloadable();
 
   /// Corrosion's single token, which defines one more user.
   public static final Key<String> BEARER_TOKEN =
       Key.of("api.authorization.bearer-token", Types.TEXT)
-          .or("api.authorization.bearer", "api.authz.bearer-token", "api.authz.bearer")
+          .withAliases("api.authorization.bearer", "api.authz.bearer-token", "api.authz.bearer")
           .secret()
-          .live();
+          .reloadable();
 
   private AccessKeys() {}
 

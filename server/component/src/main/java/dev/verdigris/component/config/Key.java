@@ -42,7 +42,7 @@ public record Key<T>(
     return new Key<>(path, type, aliases, value, traits);
   }
 
-  public Key<T> or(String... moreAliases) {
+  public Key<T> withAliases(String... moreAliases) {
     var all = new ArrayList<>(aliases);
     all.addAll(List.of(moreAliases));
     return new Key<>(path, type, List.copyOf(all), defaultValue, traits);
@@ -69,7 +69,7 @@ public record Key<T>(
 
   /// Marks the key as reloadable. A component must then apply changes in its `reload` method; any
   /// other key needs an entry in the server's `ReloadBindings`.
-  public Key<T> live() {
+  public Key<T> reloadable() {
     return with(Trait.RELOADABLE);
   }
 

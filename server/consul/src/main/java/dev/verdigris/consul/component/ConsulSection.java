@@ -21,7 +21,7 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final String TLS = "consul.client.tls";
 
   private static final Key<String> ADDRESS =
-      Key.of("consul.client.address", ConsulSection::address).live().orElse(ConsulConfig.ADDRESS);
+      Key.of("consul.client.address", ConsulSection::address).reloadable().orElse(ConsulConfig.ADDRESS);
   private static final Key<Path> CA_FILE = file("consul.client.tls.ca_file");
   private static final Key<Path> CERT_FILE = file("consul.client.tls.cert_file");
   private static final Key<Path> KEY_FILE = file("consul.client.tls.key_file");
@@ -35,15 +35,15 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final Key<List<String>> TAGS = texts("consul.tags");
 
   private static Key<Path> file(String path) {
-    return Key.of(path, Types.PATH).live();
+    return Key.of(path, Types.PATH).reloadable();
   }
 
   private static Key<String> text(String path) {
-    return Key.of(path, Types.TEXT).live();
+    return Key.of(path, Types.TEXT).reloadable();
   }
 
   private static Key<List<String>> texts(String path) {
-    return Key.of(path, Types.listOf(Types.TEXT)).orElse(List.of()).live();
+    return Key.of(path, Types.listOf(Types.TEXT)).orElse(List.of()).reloadable();
   }
 
   private static String address(Setting setting) throws InvalidValueException {

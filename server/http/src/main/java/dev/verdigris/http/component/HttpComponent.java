@@ -54,7 +54,7 @@ final class HttpComponent implements Component<ApiSettings> {
 
   @Override
   public void reload(ApiSettings next) {
-    server().admit(next.endpointName());
+    server().setEndpointName(next.endpointName());
   }
 
   @Override
@@ -92,7 +92,7 @@ final class HttpComponent implements Component<ApiSettings> {
   public void awaitResponsive() throws InterruptedException {
     HttpServer started = server;
     if (started != null) {
-      started.awaitTurn();
+      started.awaitEventLoops();
     }
   }
 

@@ -19,7 +19,7 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
   private static final int PEERS_MAX = 100;
 
   @Override
-  public @Nullable HealthStatus take() throws InterruptedException {
+  public @Nullable HealthStatus current() throws InterruptedException {
     NodeContext node = context.node();
     try {
       LagView behind = node.lag();
@@ -27,7 +27,7 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
       List<PeerBehind> peers = node.peersBehind();
       return new HealthStatus(
           context.health(),
-          node.store().room(),
+          node.store().diskSpace(),
           behind.versions(),
           behind.age(),
           stats.swim().alive(),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isAuthorized whether the credential is still valid; may be called from any thread
 public record RequestPrincipal(Identity identity, BooleanSupplier isAuthorized) {
   public boolean hasRole(Role needed) {
-    return identity.may(needed);
+    return identity.hasRole(needed);
   }
 
   /// Returns the error message for a schema change by this user, or null if the user may change the

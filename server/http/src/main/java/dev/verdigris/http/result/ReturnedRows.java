@@ -55,7 +55,7 @@ public final class ReturnedRows {
                 + (BYTES_MAX >> 20)
                 + " MiB with RETURNING: list fewer columns, or change fewer rows at once");
       }
-    } catch (RowValues.Unsendable unsendable) {
+    } catch (RowValues.UnsendableRowException unsendable) {
       throw SqlFailureException.executionFailed(unsendable.message());
     }
   }

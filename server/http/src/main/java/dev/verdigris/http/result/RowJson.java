@@ -54,7 +54,7 @@ public final class RowJson {
       RowValues.appendInParts(
           json, statement, part -> lines.appendPart(part.array(), part.length()));
       append(json.raw(END), lines);
-    } catch (RowValues.Unsendable unsendable) {
+    } catch (RowValues.UnsendableRowException unsendable) {
       throw SqlFailureException.executionFailed(unsendable.message());
     }
   }

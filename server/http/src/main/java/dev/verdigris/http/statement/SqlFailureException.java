@@ -216,7 +216,7 @@ public final class SqlFailureException extends RuntimeException {
               + " MiB in total, because it must fit in one replication message",
           failure);
     }
-    if (failure.isOfDisk()) {
+    if (failure.isDiskError()) {
       boolean full = failure.code() == ResultCode.FULL;
       return new SqlFailureException(
           full ? Kind.DISK_FULL : Kind.DISK,

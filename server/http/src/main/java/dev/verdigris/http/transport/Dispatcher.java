@@ -7,7 +7,7 @@ import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -116,7 +116,7 @@ public final class Dispatcher {
     } catch (RuntimeException unexpected) {
       LOG.log(Level.ERROR, "HTTP request failed uri=" + exchange.head().uri(), unexpected);
       sendError(exchange, INTERNAL_ERROR);
-    } catch (InvariantViolation | OutOfMemoryError fatal) {
+    } catch (InvariantViolationError | OutOfMemoryError fatal) {
       sendError(exchange, INTERNAL_ERROR);
       throw fatal;
     }

@@ -22,7 +22,7 @@ public final class RequestAuthenticator {
     this.endpointName = endpointName;
     this.identities = identities;
     this.anonymous =
-        new RequestPrincipal(new Identity("anyone", Role.ADMIN), () -> !identities.haveTokens());
+        new RequestPrincipal(new Identity("anyone", Role.ADMIN), () -> !identities.hasTokens());
   }
 
   /// Changes the endpoint name that subsequent requests must match.
@@ -38,14 +38,14 @@ public final class RequestAuthenticator {
     if (expected != null && requested != null && !requested.equals(expected)) {
       throw new HttpStatusException(Response.empty(isVisibleAscii(requested) ? 421 : 400));
     }
-    if (!identities.haveTokens()) {
+    if (!identities.hasTokens()) {
       return anonymous;
     }
     Login login = identities.byToken(head.token());
     if (login == null) {
       throw new HttpStatusException(Response.empty(401));
     }
-    return new RequestPrincipal(login.identity(), () -> identities.now(login) != null);
+    return new RequestPrincipal(login.identity(), () -> identities.revalidate(login) != null);
   }
 
   private static boolean isVisibleAscii(String value) {

@@ -23,12 +23,12 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
   private static final String PROMETHEUS = "telemetry.prometheus";
   private static final Key<InetSocketAddress> BIND_ADDR =
       Key.of("telemetry.prometheus.bind_addr", Types.ADDRESS)
-          .or("telemetry.prometheus.addr")
-          .live();
+          .withAliases("telemetry.prometheus.addr")
+          .reloadable();
   private static final Key<Source> OPEN_TELEMETRY =
-      Key.of("telemetry.open-telemetry", Types.choice(Source.class)).live();
+      Key.of("telemetry.open-telemetry", Types.choice(Source.class)).reloadable();
   private static final Key<URI> ENDPOINT =
-      Key.of("telemetry.open-telemetry.exporter.endpoint", TelemetrySection::url).live();
+      Key.of("telemetry.open-telemetry.exporter.endpoint", TelemetrySection::url).reloadable();
 
   /// The standard collector ports for OTLP over gRPC, which Corrosion uses, and over HTTP.
   private static final int GRPC_PORT = 4_317;

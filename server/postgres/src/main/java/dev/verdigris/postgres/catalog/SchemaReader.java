@@ -239,7 +239,7 @@ final class SchemaReader implements Schema {
   }
 
   @Override
-  public List<String> unique(String table, String constraint) {
+  public List<String> uniqueColumns(String table, String constraint) {
     return List.of(); // needed only for write statements
   }
 

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.sql.Command;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
@@ -75,7 +75,7 @@ public final class TableColumns {
                   instanceof PostgresCommand.Run query
           ? query.outputs()
           : List.of();
-    } catch (MalformedSql _) {
+    } catch (MalformedSqlException _) {
       return List.of(); // SQLite accepts syntax that PostgreSQL does not
     }
   }
@@ -84,7 +84,7 @@ public final class TableColumns {
     return switch (type) {
       case TypeHint.Named(String name) -> name;
       case TypeHint.ArrayOf(TypeHint element) -> declaration(element, schema) + "[]";
-      case TypeHint.Like(String table, String name) -> {
+      case TypeHint.OfColumn(String table, String name) -> {
         List<Column> columns = schema.columns(table);
         yield columns == null
             ? UNKNOWN

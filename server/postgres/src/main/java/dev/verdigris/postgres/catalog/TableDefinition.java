@@ -5,7 +5,7 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.MalformedSql;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.parser.Sql;
@@ -57,7 +57,7 @@ final class TableDefinition {
   static @Nullable Command parsed(String sql) {
     try {
       return Sql.parse(sql);
-    } catch (MalformedSql _) {
+    } catch (MalformedSqlException _) {
       return null;
     }
   }
@@ -78,7 +78,7 @@ final class TableDefinition {
     List<String> childColumns = List.of();
     for (Constraint constraint : constraints) {
       switch (constraint) {
-        case Constraint.Called(Name constraintName, _) -> {
+        case Constraint.ConstraintName(Name constraintName, _) -> {
           name = constraintName.text();
           continue; // the name belongs to the next constraint
         }
@@ -92,7 +92,7 @@ final class TableDefinition {
             checks.add(new Check(name, columnsIn(check.expression()), check.expression().sql()));
         case Constraint.Generated computed when column != null ->
             generated.put(column, computed.value().sql());
-        case Constraint.Reference reference -> {
+        case Constraint.ForeignKey reference -> {
           childColumns =
               column == null
                   ? reference.columns().stream().map(Name::folded).toList()

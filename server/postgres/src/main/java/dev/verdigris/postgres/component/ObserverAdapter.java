@@ -7,27 +7,27 @@ import dev.verdigris.store.Commit;
 /// Reports the activity of PostgreSQL sessions to the server's [ClientObserver].
 record ObserverAdapter(ClientObserver observer) implements SessionListener {
   @Override
-  public void began() {
+  public void onSessionStarted() {
     observer.onPostgresLogin();
   }
 
   @Override
-  public void ended() {
+  public void onSessionEnded() {
     observer.onPostgresLogout();
   }
 
   @Override
-  public void queried(long nanos, boolean succeeded) {
+  public void onQueryFinished(long nanos, boolean succeeded) {
     observer.onQuery(nanos, succeeded);
   }
 
   @Override
-  public void transacted(long nanos, boolean committed) {
+  public void onTransactionFinished(long nanos, boolean committed) {
     observer.onPostgresTransaction(nanos, committed);
   }
 
   @Override
-  public void committed(Commit commit, long nanos) {
+  public void onCommitted(Commit commit, long nanos) {
     observer.onPostgresCommit(commit.version(), nanos);
   }
 }

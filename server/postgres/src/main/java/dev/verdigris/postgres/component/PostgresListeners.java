@@ -70,7 +70,7 @@ final class PostgresListeners implements AutoCloseable {
 
     try {
       var next = new ArrayList<Renewed>();
-      server.use(rules(config, next));
+      server.reconfigure(rules(config, next));
       certificates = List.copyOf(next);
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
@@ -144,7 +144,7 @@ final class PostgresListeners implements AutoCloseable {
                       certificates.forEach(PostgresListeners::look);
                       if (Instant.now().isAfter(remindAt)) {
                         certificates.forEach(PostgresListeners::remind);
-                        remindAt = Instant.now().plus(Certificates.REMINDER);
+                        remindAt = Instant.now().plus(Certificates.WARNING_INTERVAL);
                       }
                     }
                   } catch (InterruptedException _) {
@@ -155,7 +155,7 @@ final class PostgresListeners implements AutoCloseable {
 
   private static void remind(Renewed each) {
     try {
-      CertificateExpiryWarner.tell(Revocations.load(each.files().crlFiles()), Instant.now());
+      CertificateExpiryWarner.logWarnings(Revocations.load(each.files().crlFiles()), Instant.now());
     } catch (TlsException problem) {
       LOG.log(
           Level.WARNING,
@@ -165,12 +165,12 @@ final class PostgresListeners implements AutoCloseable {
   }
 
   private static void look(Renewed each) {
-    if (!each.changes().haveCome()) {
+    if (!each.changes().pollForChange()) {
       return;
     }
     try {
       Credentials own = Credentials.load(each.files().own());
-      each.tls().use(own.key(), own.chain(), clients(each.files()));
+      each.tls().reload(own.key(), own.chain(), clients(each.files()));
       LOG.log(
           Level.INFO,
           "the certificates of api.pg have changed on disk, new connections" + " use them");

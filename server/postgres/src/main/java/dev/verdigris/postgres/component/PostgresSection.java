@@ -24,7 +24,7 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
 
   private static final Key<InetSocketAddress> BIND_ADDR =
       Key.of(TABLE + ".*.bind_addr", Types.ADDRESS)
-          .or(TABLE + ".bind_addr", TABLE + ".*.addr", TABLE + ".addr")
+          .withAliases(TABLE + ".bind_addr", TABLE + ".*.addr", TABLE + ".addr")
           .required();
   private static final Key<Boolean> READONLY = key("readonly", Types.FLAG).orElse(false);
   private static final Key<Boolean> TRUST = key("trust", Types.FLAG).orElse(false);
@@ -49,7 +49,7 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
 
   /// One that may be written in a single table as well as in a list of them.
   private static <T> Key<T> key(String name, Type<T> type) {
-    return Key.of(TABLE + ".*." + name, type).or(TABLE + "." + name).live();
+    return Key.of(TABLE + ".*." + name, type).withAliases(TABLE + "." + name).reloadable();
   }
 
   @Override

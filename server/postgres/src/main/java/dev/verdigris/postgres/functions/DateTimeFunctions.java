@@ -123,8 +123,8 @@ final class DateTimeFunctions {
 
   /// Returns the current time, which stays constant throughout a statement.
   private String now() {
-    if (run != connection.run()) {
-      run = connection.run();
+    if (run != connection.currentExecutionId()) {
+      run = connection.currentExecutionId();
       now = clock();
     }
     return now;

@@ -85,7 +85,7 @@ final class CatalogFixture implements AutoCloseable, Schema {
   }
 
   @Override
-  public List<String> unique(String table, String constraint) {
+  public List<String> uniqueColumns(String table, String constraint) {
     return List.of();
   }
 

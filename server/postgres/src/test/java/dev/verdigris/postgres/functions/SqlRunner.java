@@ -105,7 +105,7 @@ final class SqlRunner implements AutoCloseable {
         PgType element = type(of);
         yield element == null ? null : element.arrayType();
       }
-      case TypeHint.Like _, TypeHint.OfParameter _, TypeHint.Unknown _ -> null;
+      case TypeHint.OfColumn _, TypeHint.OfParameter _, TypeHint.Unknown _ -> null;
     };
   }
 

@@ -79,7 +79,7 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
         rows.row(row(statement));
       }
     } catch (SqliteException failure) {
-      throw translate(failure, session.refusal());
+      throw translate(failure, session.denialReason());
     }
   }
 
@@ -116,7 +116,7 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
   private static QueryException translate(SqliteException failure, @Nullable String denial) {
     boolean nodeAtFault =
         failure.isInterrupted()
-            || failure.isOfDisk()
+            || failure.isDiskError()
             || failure.isFatal()
             || failure.isBusy()
             || failure.code() == ResultCode.TOOBIG;

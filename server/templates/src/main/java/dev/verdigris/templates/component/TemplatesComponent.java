@@ -98,7 +98,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   public void rendered(Template template, Rendering rendering) {
     Instant now = Instant.now();
     String problem =
-        rendering.command().isWell() ? null : "the command " + rendering.command().described();
+        rendering.command().isSuccess() ? null : "the command " + rendering.command().describe();
     State before = states.getOrDefault(template, State.NEW);
     boolean isWritten = rendering.isWritten();
     states.replace(

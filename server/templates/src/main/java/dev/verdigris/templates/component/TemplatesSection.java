@@ -32,7 +32,7 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
           .orElse(TemplatesConfig.DELAY_MOST.toMillis());
 
   private static <T> Key<T> key(String name, Type<T> type) {
-    return Key.of(TABLE + ".*." + name, type).live();
+    return Key.of(TABLE + ".*." + name, type).reloadable();
   }
 
   @Override

@@ -4,7 +4,7 @@ import dev.verdigris.bench.scenario.Latencies;
 import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
 import dev.verdigris.cli.nodes.NodeProcess;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
@@ -127,7 +127,7 @@ record ColdJoin(int rows, double perSecond, Duration measured, NetworkSettings n
   private void awaitRows(NodeProcess joiner) throws InterruptedException {
     var count = new Statement("SELECT count(*) FROM machines", List.of());
     boolean caughtUp =
-        Waiting.until(
+        Polling.until(
             () -> {
               joiner.requireRunning();
               var rowCount = new AtomicLong();

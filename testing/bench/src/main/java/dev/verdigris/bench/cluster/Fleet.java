@@ -4,7 +4,7 @@ import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.NodeStatus;
 import dev.verdigris.cli.nodes.Topology;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class Fleet implements AutoCloseable {
   /// Waits until all of `nodes` have the same versions, with no gaps or partial versions.
   void awaitConvergence(List<NodeProcess> nodes, Duration limit) throws InterruptedException {
     boolean converged =
-        Waiting.until(
+        Polling.until(
             () -> {
               nodes.forEach(NodeProcess::requireRunning);
               try {

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class ReplicationLatencyProbe {
     var poller = new RowPoller(databases, measured, rows);
     try (poller) {
       load.run();
-      if (!Waiting.until(() -> poller.minRowsSeen() == rows, PAUSE, TIMEOUT)) {
+      if (!Polling.until(() -> poller.minRowsSeen() == rows, PAUSE, TIMEOUT)) {
         throw new IllegalStateException("rows are missing after " + TIMEOUT.toSeconds() + " s");
       }
     }

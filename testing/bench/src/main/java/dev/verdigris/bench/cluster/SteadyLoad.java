@@ -3,7 +3,7 @@ package dev.verdigris.bench.cluster;
 import dev.verdigris.bench.scenario.CacheWarmthProbe;
 import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ record SteadyLoad(
       try (poller) {
         load.run();
         boolean arrived =
-            Waiting.until(() -> poller.minRowsSeen() == rows, ARRIVE_PAUSE, ARRIVE_TIMEOUT);
+            Polling.until(() -> poller.minRowsSeen() == rows, ARRIVE_PAUSE, ARRIVE_TIMEOUT);
         if (!arrived) {
           throw new IllegalStateException(
               "rows are missing on some node after " + ARRIVE_TIMEOUT.toSeconds() + " s");

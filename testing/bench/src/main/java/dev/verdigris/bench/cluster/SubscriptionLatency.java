@@ -3,7 +3,7 @@ package dev.verdigris.bench.cluster;
 import dev.verdigris.bench.scenario.Latencies;
 import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.bench.scenario.Scenario;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ record SubscriptionLatency(
         CpuTime before = CpuTime.by(fleet);
         load.run();
         boolean received =
-            Waiting.until(
+            Polling.until(
                 () ->
                     local.received() == rows
                         && remote.received() == rows

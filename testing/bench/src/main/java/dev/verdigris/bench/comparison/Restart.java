@@ -1,6 +1,6 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ record Restart() implements ComparisonBenchmark {
       throws InterruptedException {
     ServerProcess spare = cluster.nodes().getLast();
     boolean caughtUp =
-        Waiting.until(
+        Polling.until(
             () -> {
               spare.requireRunning();
               return cluster.spareHasRows(group, rows);

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.RowSink;
@@ -54,7 +54,7 @@ final class VerdigrisCluster implements Cluster {
       node.process().start();
     }
     boolean responds =
-        Waiting.until(
+        Polling.until(
             () ->
                 nodes.stream()
                     .allMatch(

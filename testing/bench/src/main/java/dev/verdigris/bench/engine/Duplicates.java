@@ -6,7 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -105,8 +105,8 @@ final class Duplicates implements Benchmark {
   private static void push(Intake intake, List<Changeset.Full> arriving) {
     for (int pass = 0; pass < PASSES; pass++) {
       for (Changeset.Full changeset : arriving) {
-        InvariantViolation.check(
-            intake.pushed(changeset) == Intake.Sighting.DUPLICATE,
+        InvariantViolationError.check(
+            intake.offerPushed(changeset) == Intake.PushResult.DUPLICATE,
             "the changeset must be a duplicate");
       }
     }

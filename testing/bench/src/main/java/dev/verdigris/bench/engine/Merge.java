@@ -2,8 +2,8 @@ package dev.verdigris.bench.engine;
 
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,8 +75,8 @@ final class Merge extends MergeBenchmark {
     Changeset decode() {
       try {
         return with(bare, ChangesetCodec.decode(changes));
-      } catch (MalformedMessage e) {
-        throw new InvariantViolation(String.valueOf(e.getMessage()));
+      } catch (MalformedMessageException e) {
+        throw new InvariantViolationError(String.valueOf(e.getMessage()));
       }
     }
 

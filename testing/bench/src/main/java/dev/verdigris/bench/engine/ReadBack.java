@@ -2,7 +2,7 @@ package dev.verdigris.bench.engine;
 
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import org.jspecify.annotations.Nullable;
 
 /// Measures reading local versions back, as a node does after each commit and when serving a sync.
@@ -110,13 +110,13 @@ final class ReadBack implements Benchmark {
       for (int i = 0; i < scale.of(VERSIONS); i++) {
         read(database, new DbVersion(2L + i), changes);
       }
-      InvariantViolation.check(
+      InvariantViolationError.check(
           changes[0] == 2L * scale.of(VERSIONS), "all changes must be read back");
     } else {
       for (int i = 0; i < READS; i++) {
         read(database, new DbVersion(1), changes);
       }
-      InvariantViolation.check(changes[0] == operations(scale), "all changes must be read back");
+      InvariantViolationError.check(changes[0] == operations(scale), "all changes must be read back");
     }
   }
 

@@ -47,7 +47,7 @@ record IdleQueries(int queries, int transactions) implements Scenario {
                   : "SELECT *, 1 AS stamp FROM orders WHERE id = "
                       + (WRITTEN * OrdersFixture.ORDERS_PER_CUSTOMER + i));
         }
-        fixture.live().awaitTold();
+        fixture.live().awaitPublished();
         double now = cpuMicros(fixture, round++);
         measurements.add(
             new Measurement(
@@ -69,7 +69,7 @@ record IdleQueries(int queries, int transactions) implements Scenario {
               for (int i = 1; i <= transactions; i++) {
                 fixture.stamp(i % WRITTEN, 1, (long) round * transactions + i);
               }
-              fixture.live().awaitTold();
+              fixture.live().awaitPublished();
             });
     return nanos / 1e3 / transactions;
   }

@@ -36,7 +36,7 @@ record ManyQueries(int orders, int queries, int transactions) implements Scenari
       for (int i = 1; i < queries; i++) {
         subscriber.subscribe(query(i, i % fixture.customers()));
       }
-      fixture.live().awaitTold();
+      fixture.live().awaitPublished();
       progress.accept("writing " + transactions + " transactions");
       int subscribed = Math.min(queries, fixture.customers());
       return new OrderWriteLoad(TRANSACTIONS_PER_SECOND, transactions, subscribed, 1)

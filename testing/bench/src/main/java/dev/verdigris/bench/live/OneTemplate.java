@@ -60,12 +60,12 @@ record OneTemplate(int orders, int queries, int changes) implements Scenario {
     for (int i = from; i < to; i++) {
       subscriber.subscribe("SELECT id, total, stamp FROM orders WHERE customer = " + i);
     }
-    fixture.live().awaitTold();
+    fixture.live().awaitPublished();
   }
 
   /// Returns the live heap size after all events have been published.
   private static long heapBytes(OrdersFixture fixture) {
-    fixture.live().awaitTold();
+    fixture.live().awaitPublished();
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }

@@ -42,7 +42,7 @@ record OrderWriteLoad(int perSecond, int transactions, int customers, int orders
                         transactions,
                         number ->
                             versions[warmUp + number] = write(fixture, random, warmUp + number));
-                fixture.live().awaitTold();
+                fixture.live().awaitPublished();
               });
     }
     var durable = new long[versions.length];

@@ -99,7 +99,7 @@ final class SubscriberThread implements AutoCloseable {
   ///
   /// @param durableNanos the commit times by stamp; 0 for stamps to exclude
   long[] eventLatencyNanos(long[] durableNanos) {
-    live.awaitTold();
+    live.awaitPublished();
     while (!ready.isEmpty()) {
       LockSupport.parkNanos(100_000);
     }

@@ -51,7 +51,7 @@ final class CrashRecoveryCheck {
 
   private void run(boolean withSyncCheck) {
     try (Replica replica = Replica.open(TortureSchema.replica(directory), TortureSchema.clock())) {
-      checkVersions(replica.books());
+      checkVersions(replica.versionVector());
       if (withSyncCheck) {
         checkSyncToNewReplica(replica);
       }
@@ -93,7 +93,7 @@ final class CrashRecoveryCheck {
               RangeSet applied =
                   versionsByActor
                       .getOrDefault(TortureSchema.peer(round), ActorVersions.EMPTY)
-                      .held();
+                      .completeVersions();
               RangeSet missing = versions.minus(applied);
               if (!missing.isEmpty()) {
                 violations.add("merged versions are missing from round " + round + ": " + missing);
@@ -187,7 +187,7 @@ final class CrashRecoveryCheck {
     try (Replica newReplica = Replica.open(memory, TortureSchema.clock())) {
       newReplica.applySchema(TortureSchema.schema(TortureSchema.HOT_COLUMNS_MAX));
       replica
-          .books()
+          .versionVector()
           .forEach(
               (actor, actorVersions) -> {
                 var changesets = new ArrayList<Changeset>();
@@ -207,7 +207,7 @@ final class CrashRecoveryCheck {
       }
     }
     long head =
-        replica.books().getOrDefault(TortureSchema.LOCAL_ACTOR, ActorVersions.EMPTY).head().value();
+        replica.versionVector().getOrDefault(TortureSchema.LOCAL_ACTOR, ActorVersions.EMPTY).head().value();
     Commit commit =
         replica
             .transact(

@@ -195,11 +195,11 @@ public final class Victim {
         result -> {
           if (result != null) {
             result
-                .books()
+                .updatedVersions()
                 .forEach(
                     (_, actorVersions) ->
                         actorVersions
-                            .held()
+                            .completeVersions()
                             .ranges()
                             .forEach(
                                 range ->

@@ -86,7 +86,7 @@ class EngineBenchTest {
         ReplicaDatabase replica = databases.replicaLoaded(Table.CORROSION);
         PlainDatabase plain = databases.plainLoaded(Table.CORROSION)) {
       assertThat(count(replica, Table.NAME)).isEqualTo(1000).isEqualTo(count(plain, Table.NAME));
-      assertThat(replica.replica().books().get(ReplicaDatabase.OWNER)).isNotNull();
+      assertThat(replica.replica().versionVector().get(ReplicaDatabase.OWNER)).isNotNull();
     }
   }
 

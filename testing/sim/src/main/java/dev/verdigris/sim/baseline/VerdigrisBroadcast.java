@@ -76,7 +76,7 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
     var map = new ClusterMap(peers);
     for (Node node : nodes) {
       if (node.zone == zone) {
-        node.broadcast.map(map, zone);
+        node.broadcast.useMap(map, zone);
       }
     }
   }
@@ -136,7 +136,7 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
     }
 
     private void settle() {
-      broadcast.settle(now(), this::perform);
+      broadcast.flush(now(), this::perform);
     }
 
     private void perform(Effect effect) {
@@ -159,7 +159,7 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
 
     private void send(int to, Message.Push push) {
       push.rumors().forEach(rumor -> harness.countPayload(index, to, numberOf(rumor)));
-      int idCount = push.held().size() + push.wanted().size();
+      int idCount = push.advertised().size() + push.requested().size();
       if (idCount > 0) {
         harness.sendControl(index, to, idCount * ID_BYTES, () -> nodes[to].receive(push));
       } else {
@@ -176,15 +176,15 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
         if (harness.arrived(index, numberOf(rumor))) {
           broadcast.relay(rumor, push.sender(), now());
         } else {
-          broadcast.duplicate(rumor.changeset());
+          broadcast.onDuplicate(rumor.changeset());
         }
       }
-      for (RumorId id : push.held()) {
+      for (RumorId id : push.advertised()) {
         if (!harness.hasSeen(index, messages.getOrDefault(id, -1))) {
-          broadcast.heard(id, push.sender(), now());
+          broadcast.onAdvertised(id, push.sender(), now());
         }
       }
-      push.wanted().forEach(id -> broadcast.wanted(id, push.sender(), now()));
+      push.requested().forEach(id -> broadcast.onRequested(id, push.sender(), now()));
       settle();
     }
   }

@@ -78,7 +78,7 @@ public final class InvariantChecker {
         !before.head().isAfter(now.head()),
         () -> node + ": the head of " + actor + " fell from " + before + " to " + now);
     LazyAssert.check(
-        now.isComplete() || now.held().containsAll(before.held()),
+        now.isComplete() || now.completeVersions().containsAll(before.completeVersions()),
         () -> node + ": lost versions of " + actor + ": had " + before + ", has " + now);
     versionVector.put(actor, now);
   }
@@ -109,19 +109,19 @@ public final class InvariantChecker {
       case Effect.StopTimer _,
           Effect.OpenSync _,
           Effect.SendSync _,
-          Effect.Serve _,
-          Effect.GiveSnapshot _,
-          Effect.TakeSnapshot _,
-          Effect.GrantSync _,
+          Effect.ServeChanges _,
+          Effect.SendSnapshot _,
+          Effect.ReceiveSnapshot _,
+          Effect.GrantSyncCredit _,
           Effect.CloseSync _,
           Effect.ResolveBootstrap _,
-          Effect.Remember _,
-          Effect.ProduceAgain _,
-          Effect.KeepStanding _,
-          Effect.Forget _,
-          Effect.BeginLives _,
-          Effect.Joined _ -> {}
-      case Effect.Announce(var event) -> {
+          Effect.SaveMembers _,
+          Effect.Rebroadcast _,
+          Effect.SaveGcState _,
+          Effect.AllowTombstoneGc _,
+          Effect.RaiseInitialCausalLength _,
+          Effect.JoinCompleted _ -> {}
+      case Effect.EmitEvent(var event) -> {
         if (event instanceof Event.ClockSetBack) {
           lastCommit = Timestamp.ZERO;
           clockWentBack = true;
@@ -133,7 +133,7 @@ public final class InvariantChecker {
   private void sent(long to, Message message) {
     switch (message) {
       case Message.SwimPacket packet -> {
-        Timestamp packetGeneration = packet.sender().birth();
+        Timestamp packetGeneration = packet.sender().generation();
         if (clockWentBack
             && generation.isAfter(packetGeneration)) { // allowed once, for the next identity
           generation = Timestamp.ZERO;
@@ -162,7 +162,7 @@ public final class InvariantChecker {
   }
 
   private void sent(long to, Rumor rumor, ActorId self) {
-    if (rumor.duty() instanceof RelayInstruction.Hops(int left)) {
+    if (rumor.instruction() instanceof RelayInstruction.Hops(int left)) {
       LazyAssert.check(
           left >= 0 && left <= HOPS_MAX,
           () -> node + ": a broadcast message has " + left + " hops left");

@@ -1,6 +1,6 @@
 package dev.verdigris.sim.check;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import java.util.function.Supplier;
 
 /// Assertions with lazily built messages, because checks run millions of times and almost always
@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 public final class LazyAssert {
   private LazyAssert() {}
 
-  /// Throws [InvariantViolation] if `condition` is false.
+  /// Throws [InvariantViolationError] if `condition` is false.
   public static void check(boolean condition, Supplier<String> otherwise) {
     if (!condition) {
-      throw new InvariantViolation(otherwise.get());
+      throw new InvariantViolationError(otherwise.get());
     }
   }
 }

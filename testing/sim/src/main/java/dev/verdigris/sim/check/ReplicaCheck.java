@@ -1,6 +1,6 @@
 package dev.verdigris.sim.check;
 
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.SqlValue;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,7 +18,7 @@ public final class ReplicaCheck {
   /// Checks the invariants that hold at all times.
   ///
   ///
-  /// @throws dev.verdigris.model.InvariantViolation if one is violated
+  /// @throws dev.verdigris.model.InvariantViolationError if one is violated
   public static void checkAlways(ReplicaState node, ModelReplica model) {
     for (Map.Entry<RowKey, ModelReplica.Row> entry : model.rows().entrySet()) {
       checkClaimed(node, entry.getKey(), entry.getValue());
@@ -26,7 +26,7 @@ public final class ReplicaCheck {
     for (RowKey key : node.rows().keySet()) {
       ModelReplica.@Nullable Row row = model.rows().get(key);
       if (row == null) {
-        throw new InvariantViolation(node.node() + " shows a row that was never written: " + key);
+        throw new InvariantViolationError(node.node() + " shows a row that was never written: " + key);
       }
       LazyAssert.check(
           row.writers().stream().anyMatch(node::holds),
@@ -81,7 +81,7 @@ public final class ReplicaCheck {
   /// Checks the invariants that hold after convergence.
   ///
   ///
-  /// @throws dev.verdigris.model.InvariantViolation if one is violated
+  /// @throws dev.verdigris.model.InvariantViolationError if one is violated
   public static void checkConverged(ReplicaState node, ModelReplica model) {
     checkAlways(node, model);
     model

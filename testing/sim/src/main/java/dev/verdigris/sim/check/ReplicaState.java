@@ -17,6 +17,6 @@ public record ReplicaState(
     SortedMap<RowKey, SortedMap<String, SqlValue>> rows) {
   boolean holds(Origin origin) {
     ActorVersions actorVersions = versionVector.get(origin.actor());
-    return actorVersions != null && actorVersions.holds(origin.version());
+    return actorVersions != null && actorVersions.contains(origin.version());
   }
 }

@@ -127,7 +127,7 @@ public final class SimStream {
       network.sent(message);
       End other = other();
       if (message instanceof SyncMessage.Changes changes) {
-        other.unreadBytes += Effect.GrantSync.costOf(changes);
+        other.unreadBytes += Effect.GrantSyncCredit.costOf(changes);
       }
       travel(
           () -> {
@@ -200,7 +200,7 @@ public final class SimStream {
       boolean drainedSome = false;
       while (!closed && receiver != null && !unread.isEmpty()) {
         if (unread.peek() instanceof SyncMessage.Changes changes) {
-          int cost = Effect.GrantSync.costOf(changes);
+          int cost = Effect.GrantSyncCredit.costOf(changes);
           if (granted < cost) {
             break;
           }

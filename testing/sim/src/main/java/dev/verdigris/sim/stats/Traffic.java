@@ -52,7 +52,7 @@ public final class Traffic {
 
   public void add(Message message) {
     switch (message) {
-      case Message.SwimPacket packet -> add(Kind.SWIM, PacketSize.atMost(packet));
+      case Message.SwimPacket packet -> add(Kind.SWIM, PacketSize.upperBound(packet));
       case Message.Push push -> {
         long bytes = 0;
         for (Message.Rumor rumor : push.rumors()) {
@@ -69,10 +69,10 @@ public final class Traffic {
         switch (message) {
           case SyncMessage.Changes(var changeset) -> changeset.estimatedBytes();
           case SyncMessage.State(_, var state, _) ->
-              (long) VECTOR_ENTRY_BYTES * state.books().size();
+              (long) VECTOR_ENTRY_BYTES * state.actors().size();
           case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
           case SyncMessage.Start _,
-              SyncMessage.Holds _,
+              SyncMessage.Watermarks _,
               SyncMessage.Equal _,
               SyncMessage.Rejected _,
               SyncMessage.RequestDone _,

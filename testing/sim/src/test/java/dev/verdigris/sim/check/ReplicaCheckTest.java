@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.InvariantViolation;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SqlValue;
 import java.util.Collections;
@@ -39,7 +39,7 @@ class ReplicaCheckTest {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
     assertThatCode(this::check).doesNotThrowAnyException();
     assertThatThrownBy(() -> ReplicaCheck.checkConverged(replicaState(), model))
-        .isInstanceOf(InvariantViolation.class)
+        .isInstanceOf(InvariantViolationError.class)
         .hasMessageContaining("is missing");
   }
 
@@ -48,7 +48,7 @@ class ReplicaCheckTest {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
     markApplied(A, 1);
     assertThatThrownBy(this::check)
-        .isInstanceOf(InvariantViolation.class)
+        .isInstanceOf(InvariantViolationError.class)
         .hasMessageContaining("shows")
         .hasMessageContaining("absent");
   }
@@ -69,7 +69,7 @@ class ReplicaCheckTest {
     markApplied(B, 1);
     putRow("one");
     assertThatThrownBy(this::check)
-        .isInstanceOf(InvariantViolation.class)
+        .isInstanceOf(InvariantViolationError.class)
         .hasMessageContaining("still shows");
   }
 
@@ -78,7 +78,7 @@ class ReplicaCheckTest {
     model.merge(wrote(A, 1, cell("name", "one", 1, 1)));
     putRow("one");
     assertThatThrownBy(this::check)
-        .isInstanceOf(InvariantViolation.class)
+        .isInstanceOf(InvariantViolationError.class)
         .hasMessageContaining("has applied none of the versions");
   }
 
@@ -86,7 +86,7 @@ class ReplicaCheckTest {
   void detectsRowThatWasNeverWritten() {
     putRow("from nowhere");
     assertThatThrownBy(this::check)
-        .isInstanceOf(InvariantViolation.class)
+        .isInstanceOf(InvariantViolationError.class)
         .hasMessageContaining("never written");
   }
 

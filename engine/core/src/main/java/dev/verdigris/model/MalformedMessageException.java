@@ -1,15 +1,15 @@
 package dev.verdigris.model;
 
 /// Thrown when external bytes are not a valid encoding. No state has been changed.
-public final class MalformedMessage extends Exception {
+public final class MalformedMessageException extends Exception {
   private static final long serialVersionUID = 1;
 
   /// @param problem describes what is wrong with the bytes
-  public MalformedMessage(String problem) {
+  public MalformedMessageException(String problem) {
     super(problem);
   }
 
-  public MalformedMessage(String field, long value) {
+  public MalformedMessageException(String field, long value) {
     super("invalid " + field + ": " + value);
   }
 }

@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Waits for a condition by polling.
-public final class Waiting {
-  private Waiting() {}
+public final class Polling {
+  private Polling() {}
 
   /// Evaluates `condition` at the given interval until it is true.
   ///

@@ -3,12 +3,12 @@ package dev.verdigris.sql.resolver;
 import dev.verdigris.sql.Span;
 
 /// Thrown when a name in a query is unknown or ambiguous. The message matches SQLite's.
-public final class UnknownName extends RuntimeException {
+public final class UnresolvedNameException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient Span span;
 
-  UnknownName(String message, Span span) {
+  UnresolvedNameException(String message, Span span) {
     super(message);
     this.span = span;
   }

@@ -6,4 +6,4 @@ import org.jspecify.annotations.Nullable;
 /// A member as stored in the database, so that a restarted node can find its cluster again.
 ///
 /// @param rttMin the minimum round-trip time to the member; null if none was measured
-public record RememberedMember(MemberUpdate update, @Nullable Duration rttMin) {}
+public record PersistedMember(MemberUpdate update, @Nullable Duration rttMin) {}

@@ -1,7 +1,7 @@
 package dev.verdigris.sql;
 
 /// Thrown when SQL cannot be parsed. The message matches SQLite's where SQLite has one.
-public final class MalformedSql extends RuntimeException {
+public final class MalformedSqlException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /// The category of the error.
@@ -17,7 +17,7 @@ public final class MalformedSql extends RuntimeException {
   private final Code code;
   private final int offset;
 
-  public MalformedSql(Code code, String message, int offset) {
+  public MalformedSqlException(Code code, String message, int offset) {
     super(message);
     this.code = code;
     this.offset = offset;

@@ -12,7 +12,7 @@ import java.util.List;
 
 /// A transport that is initialized but not yet listening. The slow part of start-up is done, and no
 /// peer can reach it yet.
-public final class TransportStart implements AutoCloseable {
+public final class PreparedTransport implements AutoCloseable {
   /// The number of sockets for outbound connections when no client port is configured.
   private static final int CLIENT_SOCKETS = 2;
 
@@ -21,7 +21,7 @@ public final class TransportStart implements AutoCloseable {
   private final EventLoopGroup loops;
   private final List<Channel> clients; // the sockets of outbound connections
 
-  private TransportStart(
+  private PreparedTransport(
       TransportContext context, TlsContexts tls, EventLoopGroup loops, List<Channel> clients) {
     this.context = context;
     this.tls = tls;
@@ -33,7 +33,7 @@ public final class TransportStart implements AutoCloseable {
   ///
   /// @throws IOException if an address cannot be bound, or the native QUIC library does not load on
   ///     this platform
-  public static TransportStart begin(
+  public static PreparedTransport prepare(
       TransportConfig config, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
     if (!QuicTransport.isAvailable()) {
@@ -55,7 +55,7 @@ public final class TransportStart implements AutoCloseable {
             Sockets.bind(
                 loops, config.clientBindAddress(), config, QuicCodecs.client(tls, context)));
       }
-      return new TransportStart(context, tls, loops, List.copyOf(clients));
+      return new PreparedTransport(context, tls, loops, List.copyOf(clients));
     } catch (IOException | InterruptedException | RuntimeException e) {
       QuicTransport.stop(loops);
       throw e;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects a directory from which unpacked native libraries can be loaded. Many hosts and containers
 /// mount the temporary directory `noexec` or limit its size. Thread-safe.
-public final class UnpackFolder {
+public final class UnpackDirectory {
   /// The system property that specifies the directory. If it is unset, the temporary directory is
   /// tried first, then the user's cache directory.
   public static final String PROPERTY = "verdigris.unpack";
@@ -19,7 +19,7 @@ public final class UnpackFolder {
   /// The free space required, which exceeds the size of the largest library.
   private static final long FREE_BYTES_MIN = 16 << 20;
 
-  private UnpackFolder() {}
+  private UnpackDirectory() {}
 
   /// Returns the temporary directory of this process.
   public static Path temporary() {

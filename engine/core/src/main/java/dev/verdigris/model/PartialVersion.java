@@ -4,8 +4,8 @@ package dev.verdigris.model;
 ///
 /// @param received the sequence numbers stored so far; never all of them
 /// @param lastSeq the last sequence number of the transaction
-public record Partial(RangeSet held, Seq lastSeq) {
+public record PartialVersion(RangeSet received, Seq lastSeq) {
   public RangeSet missing() {
-    return RangeSet.of(SeqRange.upTo(lastSeq)).minus(held);
+    return RangeSet.of(SeqRange.upTo(lastSeq)).minus(received);
   }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Thrown when a schema cannot be applied. Nothing was changed. The message gives the location, the
 /// reason and the remedy. `docs/guides/schema.md` lists the codes.
-public final class SchemaRefused extends RuntimeException {
+public final class SchemaException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /// The kind of error. The names appear in logs and JSON output.
@@ -44,31 +44,31 @@ public final class SchemaRefused extends RuntimeException {
 
   private final Code code;
   private final String problem;
-  private final transient @Nullable SourceLocation place;
+  private final transient @Nullable SourceLocation location;
   private final int constraint;
 
-  public SchemaRefused(Code code, String problem) {
+  public SchemaException(Code code, String problem) {
     this(code, problem, null);
   }
 
-  SchemaRefused(Code code, String problem, @Nullable SourceLocation place) {
-    this(code, problem, place, ResultCode.CONSTRAINT);
+  SchemaException(Code code, String problem, @Nullable SourceLocation location) {
+    this(code, problem, location, ResultCode.CONSTRAINT);
   }
 
   /// Creates an exception for rows that violate a constraint.
   ///
   /// @param constraint see [#constraint]
-  SchemaRefused(Code code, String problem, @Nullable SourceLocation place, int constraint) {
-    super((place == null ? "" : place + ": ") + problem);
+  SchemaException(Code code, String problem, @Nullable SourceLocation location, int constraint) {
+    super((location == null ? "" : location + ": ") + problem);
     this.code = code;
     this.problem = problem;
-    this.place = place;
+    this.location = location;
     this.constraint = constraint;
   }
 
   /// Returns this error with the given location, unless it already has one.
-  SchemaRefused at(@Nullable SourceLocation fallbackLocation) {
-    return place != null ? this : new SchemaRefused(code, problem, fallbackLocation, constraint);
+  SchemaException at(@Nullable SourceLocation fallbackLocation) {
+    return location != null ? this : new SchemaException(code, problem, fallbackLocation, constraint);
   }
 
   public Code code() {
@@ -82,8 +82,8 @@ public final class SchemaRefused extends RuntimeException {
   }
 
   /// Returns the location of the error, or null if it is not tied to a statement of the schema.
-  public @Nullable SourceLocation place() {
-    return place;
+  public @Nullable SourceLocation location() {
+    return location;
   }
 
   /// Returns the reason and the remedy, without the location.

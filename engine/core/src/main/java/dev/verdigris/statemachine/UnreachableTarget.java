@@ -7,4 +7,4 @@ import java.time.Duration;
 /// @param target its address, or its configured name if that does not resolve
 /// @param reason a human-readable cause
 /// @param duration the time since the first failure after it was last reached
-public record Unreached(String whom, String why, Duration since) {}
+public record UnreachableTarget(String target, String reason, Duration duration) {}

@@ -8,7 +8,7 @@ import java.time.Duration;
 /// @param until this member allows tombstones older than this time to be collected; in seconds
 ///     since 1970, or 0 if it allows none
 /// @param offlineFor how long this node has observed the member to be offline
-public record Blocker(ActorId member, Reason why, long until, Duration absent) {
+public record GcBlocker(ActorId member, Reason reason, long until, Duration offlineFor) {
   public enum Reason {
     /// The member is offline.
     AWAY,

@@ -1,7 +1,7 @@
 package dev.verdigris.net;
 
 /// Thrown for malformed input from a peer. Only the affected stream or datagram is discarded.
-public final class MalformedFrame extends Exception {
+public final class MalformedFrameException extends Exception {
   private static final long serialVersionUID = 1L;
 
   /// What was wrong, as counted in [TransportStats#malformed].
@@ -21,11 +21,11 @@ public final class MalformedFrame extends Exception {
   private final Reason reason;
 
   /// Creates the exception for a handler. `detail` is logged and must not contain secrets.
-  public MalformedFrame(String detail) {
+  public MalformedFrameException(String detail) {
     this(Reason.REJECTED, detail);
   }
 
-  MalformedFrame(Reason reason, String detail) {
+  MalformedFrameException(Reason reason, String detail) {
     super(detail);
     this.reason = reason;
   }

@@ -2,10 +2,10 @@ package dev.verdigris.store;
 
 /// Thrown when an interactive transaction cannot continue because a concurrent write changed a
 /// result that it had returned. It is rolled back, and a retry from the start may succeed.
-public final class TransactionChanged extends RuntimeException {
+public final class SerializationFailureException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  public TransactionChanged(String message) {
+  public SerializationFailureException(String message) {
     super(message);
   }
 }

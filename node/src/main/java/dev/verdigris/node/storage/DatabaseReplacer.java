@@ -16,7 +16,7 @@ import java.util.List;
 /// If SQLite can read the existing database, it replaces the content in one transaction. Programs
 /// that have the database open then see the new content, and a crash leaves either the old or the
 /// new content. A file that SQLite cannot read is moved aside, because no program can be using it.
-public final class Replacement {
+public final class DatabaseReplacer {
   /// How long to wait for another program's write lock.
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
@@ -24,7 +24,7 @@ public final class Replacement {
   private final Path database;
   private final BackupProgress progress;
 
-  public Replacement(StagingDirectory staging, Path database, BackupProgress progress) {
+  public DatabaseReplacer(StagingDirectory staging, Path database, BackupProgress progress) {
     this.staging = staging;
     this.database = database;
     this.progress = progress;
@@ -32,7 +32,7 @@ public final class Replacement {
 
   /// @param from the new database, which is not modified and must not be open elsewhere @param
   ///     notes receives messages for the operator
-  public void by(Path from, List<String> notes) throws IOException {
+  public void replaceWith(Path from, List<String> notes) throws IOException {
     if (!Files.exists(database) || Files.size(database) == 0) {
       installCopy(from);
       return;
@@ -50,7 +50,7 @@ public final class Replacement {
           installCopy(from);
         }
         case ResultCode.BUSY, ResultCode.LOCKED ->
-            throw new BackupRefused(
+            throw new BackupRejectedException(
                 "another program has locked " + database + "; stop that program and try again");
         default -> throw e;
       }
@@ -65,7 +65,7 @@ public final class Replacement {
       if (pageSize(source) != pageSize(target)) { // the page size cannot change in WAL mode
         target.exec("PRAGMA journal_mode = DELETE");
       }
-      target.replaceBy(source, remaining -> progress.at("pages to write", remaining));
+      target.restoreFrom(source, remaining -> progress.report("pages to write", remaining));
       // if readers block it, the node checkpoints later
       target.checkpoint(Checkpoint.Mode.TRUNCATE);
     }
@@ -110,13 +110,13 @@ public final class Replacement {
 
   private void installCopy(Path from) throws IOException {
     Path copy = staging.file("placed.db");
-    progress.at("copying", 0);
+    progress.report("copying", 0);
     DatabaseFiles.copy(from, copy);
     DatabaseFiles.copyPermissions(from, copy);
     for (String suffix : List.of("-wal", "-shm", "-journal")) {
       Files.deleteIfExists(sibling(suffix)); // left over from a deleted database
     }
-    progress.at("installing the database", 0);
+    progress.report("installing the database", 0);
     staging.publish(copy);
   }
 }

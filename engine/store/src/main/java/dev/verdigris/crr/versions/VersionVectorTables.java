@@ -5,7 +5,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Partial;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -22,11 +22,11 @@ import java.util.TreeMap;
 /// A local version is recorded only in the version log, which saves one page write per local
 /// transaction. The local head is therefore the maximum of the stored head, which covers versions
 /// received back from peers, and the last version in the local log.
-public final class BookTables {
+public final class VersionVectorTables {
   private final EngineSql sql;
   private final Sites sites;
 
-  public BookTables(EngineSql sql, Sites sites) {
+  public VersionVectorTables(EngineSql sql, Sites sites) {
     this.sql = sql;
     this.sites = sites;
   }
@@ -80,29 +80,29 @@ public final class BookTables {
     return new ActorVersions(new DbVersion(head), RangeSet.ofAll(gaps), partials(site));
   }
 
-  private NavigableMap<DbVersion, Partial> partials(long site) {
+  private NavigableMap<DbVersion, PartialVersion> partials(long site) {
     Statement rows =
         sql.get(
             "SELECT version, first_seq, last_seq, last_of_version "
                 + "FROM __vg_buffer b WHERE site = ?1 AND NOT EXISTS (SELECT 1 FROM __vg_parked p "
                 + "WHERE p.site = b.site AND p.version = b.version)");
     rows.bindLong(1, site);
-    var partials = new TreeMap<DbVersion, Partial>();
+    var partials = new TreeMap<DbVersion, PartialVersion>();
     while (rows.step()) {
       RangeSet received = RangeSet.of(rows.columnLong(1), rows.columnLong(2));
       var lastSeq = new Seq(rows.columnLong(3));
       partials.merge(
-          new DbVersion(rows.columnLong(0)), new Partial(received, lastSeq), BookTables::combine);
+          new DbVersion(rows.columnLong(0)), new PartialVersion(received, lastSeq), VersionVectorTables::combine);
     }
     rows.reset();
     return partials;
   }
 
   /// Combines two partials. The lower last sequence number wins, as in the in-memory version vector.
-  private static Partial combine(Partial a, Partial b) {
+  private static PartialVersion combine(PartialVersion a, PartialVersion b) {
     Seq last = a.lastSeq().isAfter(b.lastSeq()) ? b.lastSeq() : a.lastSeq();
-    RangeSet received = a.held().plus(b.held()).intersect(RangeSet.of(SeqRange.upTo(last)));
-    return new Partial(received, last);
+    RangeSet received = a.received().plus(b.received()).intersect(RangeSet.of(SeqRange.upTo(last)));
+    return new PartialVersion(received, last);
   }
 
   /// Writes a head and gaps. [ChunkBuffer] writes the buffered chunks.
@@ -114,13 +114,13 @@ public final class BookTables {
         .bindLong(1, site)
         .bindLong(2, delta.head().value())
         .run();
-    for (RangeSet.Range gap : delta.gapsGone()) {
+    for (RangeSet.Range gap : delta.removedGaps()) {
       sql.get("DELETE FROM __vg_gap WHERE site = ?1 AND first = ?2")
           .bindLong(1, site)
           .bindLong(2, gap.first())
           .run();
     }
-    for (RangeSet.Range gap : delta.gapsNew()) {
+    for (RangeSet.Range gap : delta.addedGaps()) {
       sql.get("INSERT INTO __vg_gap VALUES (?1, ?2, ?3)")
           .bindLong(1, site)
           .bindLong(2, gap.first())
