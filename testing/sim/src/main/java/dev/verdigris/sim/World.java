@@ -60,7 +60,7 @@ final class World {
     network = new SimNetwork(worldConfig.latencyModel(), schedule, seededRandom.of("network"));
     failures = seededRandom.stream("failures");
     sampling = seededRandom.stream("sampling");
-    newActorIds = seededRandom.stream("anew");
+    newActorIds = seededRandom.stream("new actors");
     RandomGenerator actors = seededRandom.stream("actors");
     for (int i = 0; i < worldConfig.latencyModel().hosts(); i++) {
       var actor = new ActorId(actors.nextLong(), actors.nextLong());
