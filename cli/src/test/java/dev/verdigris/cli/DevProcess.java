@@ -3,8 +3,8 @@ package dev.verdigris.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.nodes.JavaCommand;
-import dev.verdigris.cli.nodes.Ports;
 import dev.verdigris.cli.nodes.Polling;
+import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the launcher script in a simulated distribution directory, with a shell script in place of
 /// the JDK.
 class LauncherTest {
-  /// A fake `java` that writes the AOT cache if asked to, and otherwise prints its arguments one per
-  /// line and exits with 7.
+  /// A fake `java` that writes the AOT cache if asked to, and otherwise prints its arguments one
+  /// per line and exits with 7.
   private static final String JAVA =
       """
       for argument; do

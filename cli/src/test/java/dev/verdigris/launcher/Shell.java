@@ -55,9 +55,9 @@ final class Shell {
     install(file, "#!/bin/sh\n" + script + "\n");
   }
 
-  /// Writes an executable from a child process. If this process opened the file, a child forked by a
-  /// concurrent test could inherit the descriptor, and running the file would fail with "Text file
-  /// busy".
+  /// Writes an executable from a child process. If this process opened the file, a child forked by
+  /// a concurrent test could inherit the descriptor, and running the file would fail with "Text
+  /// file busy".
   static void install(Path program, String text) throws IOException {
     var writer =
         new ProcessBuilder("/bin/sh", "-c", "cat >\"$0\" && chmod 755 \"$0\"", program.toString())

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// `Byte`, `Short`, `Integer`, `Long`, `Float`, `Double`, `String` or `byte[]`. Failures are
 /// reported as [VerdigrisException].
 ///
-/// A node sometimes restarts internally with a new actor ID, for example after it has joined a large
-/// cluster from a snapshot. This object and its [LiveQuery] subscriptions stay valid; calls wait
-/// until the restart is complete.
+/// A node sometimes restarts internally with a new actor ID, for example after it has joined a
+/// large cluster from a snapshot. This object and its [LiveQuery] subscriptions stay valid; calls
+/// wait until the restart is complete.
 ///
 /// All methods are thread-safe and may be called from virtual threads. One JVM can run several
 /// nodes, each with its own data directory.
@@ -131,8 +131,8 @@ public final class VerdigrisNode implements AutoCloseable {
     return gate.call((actor, _) -> actor.members().stream().map(VerdigrisNode::toMember).toList());
   }
 
-  /// Returns the ID under which this node writes, as 32 hexadecimal digits. It changes when the node
-  /// restarts as a new actor.
+  /// Returns the ID under which this node writes, as 32 hexadecimal digits. It changes when the
+  /// node restarts as a new actor.
   public String actorId() {
     return gate.call((actor, _) -> actor.actor().toString());
   }
@@ -154,7 +154,10 @@ public final class VerdigrisNode implements AutoCloseable {
               .forEach(
                   (writer, applied) -> {
                     if (applied.head().value() > 0) {
-                      versions.append(writer).append(applied.head()).append(applied.completeVersions());
+                      versions
+                          .append(writer)
+                          .append(applied.head())
+                          .append(applied.completeVersions());
                     }
                   });
           ContentDigest content = actor.store().digest();

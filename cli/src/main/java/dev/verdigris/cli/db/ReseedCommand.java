@@ -10,8 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Resets a node to a backup as part of a new cluster. Running it on every node rolls back the whole
-/// cluster.
+/// Resets a node to a backup as part of a new cluster. Running it on every node rolls back the
+/// whole cluster.
 @Command(
     name = "reseed",
     description =

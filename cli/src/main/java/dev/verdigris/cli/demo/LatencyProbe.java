@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// other nodes until the row appears.
 ///
 /// The interval starts when the writer receives its response, and ends when a reader, which started
-/// polling before the write, receives the row. A sample therefore overestimates by up to one polling
-/// interval and never underestimates. A row that is seen before the writer's response counts as
-/// zero.
+/// polling before the write, receives the row. A sample therefore overestimates by up to one
+/// polling interval and never underestimates. A row that is seen before the writer's response
+/// counts as zero.
 final class LatencyProbe {
   static final Table TABLE =
       new Table(

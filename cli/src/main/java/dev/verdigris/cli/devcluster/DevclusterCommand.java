@@ -34,7 +34,8 @@ public final class DevclusterCommand implements Callable<Integer> {
   private static final String STATE_VARIABLE = "CORRO_DEVCLUSTER_STATE_DIR";
   private static final String SCHEMA_VARIABLE = "CORRO_DEVCLUSTER_SCHEMA_DIR";
 
-  /// The only topology type of `corro-devcluster`, whose command line has this word before the file.
+  /// The only topology type of `corro-devcluster`, whose command line has this word before the
+  /// file.
   private static final Path SIMPLE = Path.of("simple");
 
   /// The upper bound of a generated seed. It is small because users retype the seed.

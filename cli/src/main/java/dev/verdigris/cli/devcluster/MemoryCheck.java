@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Checks that the host has enough memory for the nodes. Otherwise the kernel's out-of-memory killer
-/// could end unrelated processes.
+/// Checks that the host has enough memory for the nodes. Otherwise the kernel's out-of-memory
+/// killer could end unrelated processes.
 public final class MemoryCheck {
   /// The memory use of a node with little data. Shared pages are counted for every node.
   private static final int NODE_MIB = 150;

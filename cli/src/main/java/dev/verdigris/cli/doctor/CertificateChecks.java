@@ -46,7 +46,8 @@ public final class CertificateChecks {
       TlsIdentity identity = TlsIdentity.load(files);
       identity.certificates().forEach(each -> checkValidity(each, "gossip.tls"));
       checkRevocationLists(identity.revocations());
-      for (String objection : CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
+      for (String objection :
+          CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
         findings.add(
             Finding.fault(
                 "peers will reject " + objection,

@@ -1,5 +1,5 @@
-/// The `doctor` command and its diagnostic rules. Each rule inspects the host or a response from the
-/// node's admin socket, and returns findings with a suggested fix. Start with `HostChecks`,
+/// The `doctor` command and its diagnostic rules. Each rule inspects the host or a response from
+/// the node's admin socket, and returns findings with a suggested fix. Start with `HostChecks`,
 /// `PeerChecks` and `DataChecks`.
 ///
 /// The rules change nothing and can run on any thread. `docs/operations/troubleshooting.md`

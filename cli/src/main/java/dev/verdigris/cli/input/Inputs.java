@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Locates and reads the demo's input. The size is limited because all rows stay in memory for later
-/// updates.
+/// Locates and reads the demo's input. The size is limited because all rows stay in memory for
+/// later updates.
 public final class Inputs {
   /// Larger inputs are rejected because the demo would take more than a minute.
   public static final int ROWS_MAX = 200_000;
@@ -41,8 +41,8 @@ public final class Inputs {
     return tables;
   }
 
-  /// Reads CSV with a header or NDJSON. The format is detected from the file extension, or else from
-  /// the first character.
+  /// Reads CSV with a header or NDJSON. The format is detected from the file extension, or else
+  /// from the first character.
   ///
   /// @throws InputException if the file is unreadable, malformed, empty or too large
   public static Table read(Path file) {

@@ -81,8 +81,8 @@ record TableText(String text, boolean isGuessed) {
     }
   }
 
-  /// Recognizes binary formats that users may pass by mistake. Returns a description with advice, or
-  /// null for other content.
+  /// Recognizes binary formats that users may pass by mistake. Returns a description with advice,
+  /// or null for other content.
   private static @Nullable String describeBinaryFormat(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, 16), StandardCharsets.ISO_8859_1);
     if (start.startsWith("PK\u0003\u0004") || start.startsWith("\u00d0\u00cf\u0011\u00e0")) {
@@ -109,8 +109,8 @@ record TableText(String text, boolean isGuessed) {
     return zeros[1] == 0 && zeros[0] > length / 4 ? StandardCharsets.UTF_16BE : null;
   }
 
-  /// Converts CRLF to LF. Text with mixed line endings is left unchanged, because the endings inside
-  /// its values may be intentional.
+  /// Converts CRLF to LF. Text with mixed line endings is left unchanged, because the endings
+  /// inside its values may be intentional.
   private static String withLineFeeds(String text) {
     String changed = text.replace("\r\n", "\n");
     long lines = changed.chars().filter(c -> c == '\n').count();

@@ -9,7 +9,8 @@ import java.util.List;
 /// JVM and its options, so that it benefits from the distribution's AOT cache. Other programs can
 /// specify a distribution's launcher with [#LAUNCHER].
 public final class JavaCommand {
-  /// The system property that specifies a launcher to use instead of the current JVM and class path.
+  /// The system property that specifies a launcher to use instead of the current JVM and class
+  /// path.
   public static final String LAUNCHER = "verdigris.launcher";
 
   /// Several nodes share a possibly small machine for only a few minutes, so the C2 compiler would

@@ -19,15 +19,15 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of nodes on the loopback interface. The nodes trust a CA that is generated for each run
-/// and whose key is never written to disk. The cluster is closed at the latest when this process
-/// exits.
+/// A cluster of nodes on the loopback interface. The nodes trust a CA that is generated for each
+/// run and whose key is never written to disk. The cluster is closed at the latest when this
+/// process exits.
 public final class LocalCluster implements AutoCloseable {
   /// More nodes would starve each other of CPU.
   public static final int NODES_MAX = 32;
 
-  /// Another process may take a port between its selection and its use. New ports are then selected,
-  /// up to this number of attempts.
+  /// Another process may take a port between its selection and its use. New ports are then
+  /// selected, up to this number of attempts.
   private static final int PORT_ATTEMPTS_MAX = 3;
 
   /// The number of nodes that start concurrently. Starting dozens at once would cause startup
@@ -63,8 +63,8 @@ public final class LocalCluster implements AutoCloseable {
     return prepare(Topology.complete(size, Link.DIRECT), schemaSql, detached, 0);
   }
 
-  /// Creates certificates and configuration files in a private temporary directory, without starting
-  /// the nodes. The nodes require an API token.
+  /// Creates certificates and configuration files in a private temporary directory, without
+  /// starting the nodes. The nodes require an API token.
   ///
   /// @param schemaSql the schema for all nodes
   /// @param detached whether the nodes may keep running after this process exits

@@ -39,8 +39,8 @@ public final class NodeProcess {
   private @Nullable Process process;
   private boolean isLowPriority;
 
-  /// @param detached whether the node may outlive this process. Otherwise it stops when this process
-  ///     exits, even if it is killed
+  /// @param detached whether the node may outlive this process. Otherwise it stops when this
+  ///     process exits, even if it is killed
   NodeProcess(String name, NodeFiles files, boolean detached) {
     this.name = name;
     this.files = files;
@@ -96,8 +96,8 @@ public final class NodeProcess {
     process = builder.start();
   }
 
-  /// Returns the command line. A detached node ignores SIGHUP so that it survives the closing of the
-  /// terminal.
+  /// Returns the command line. A detached node ignores SIGHUP so that it survives the closing of
+  /// the terminal.
   private List<String> command(List<String> arguments) {
     var java = new ArrayList<String>(isLowPriority ? List.of("nice", "-n", "19") : List.of());
     java.addAll(JavaCommand.with(arguments));
@@ -146,8 +146,8 @@ public final class NodeProcess {
     return process != null && process.isAlive();
   }
 
-  /// Returns the CPU time that the process has used, or zero if it is not running or the system does
-  /// not report it.
+  /// Returns the CPU time that the process has used, or zero if it is not running or the system
+  /// does not report it.
   public synchronized Duration cpu() {
     return process == null
         ? Duration.ZERO

@@ -43,9 +43,9 @@ public record Ports(int api, int gossip, int source, int advertised) {
     return new Ports(api, gossip, 0, advertised);
   }
 
-  /// Finds distinct free ports for the given number of nodes. The ports are not reserved, so another
-  /// process may take one before its node starts or while it is down. To make that unlikely, they
-  /// are outside the ephemeral range.
+  /// Finds distinct free ports for the given number of nodes. The ports are not reserved, so
+  /// another process may take one before its node starts or while it is down. To make that
+  /// unlikely, they are outside the ephemeral range.
   public static List<Ports> free(int nodes) throws IOException {
     return free(Collections.nCopies(nodes, ANY));
   }

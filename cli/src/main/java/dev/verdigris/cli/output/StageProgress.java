@@ -3,8 +3,8 @@ package dev.verdigris.cli.output;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 
-/// Shows the progress of a long operation on one line of standard error, updated once per second. It
-/// prints nothing if standard error is not a terminal.
+/// Shows the progress of a long operation on one line of standard error, updated once per second.
+/// It prints nothing if standard error is not a terminal.
 public final class StageProgress {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final String CLEAR_LINE = "\r\u001b[K";

@@ -7,8 +7,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Locates the file that stores the prompt's history. Only its owner may read it, because statements
-/// can contain sensitive data.
+/// Locates the file that stores the prompt's history. Only its owner may read it, because
+/// statements can contain sensitive data.
 final class HistoryFile {
   private HistoryFile() {}
 

@@ -21,8 +21,8 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// The interactive SQL prompt. It reads entries and prints their results until the user quits. After
-/// an error, it prints the message and continues.
+/// The interactive SQL prompt. It reads entries and prints their results until the user quits.
+/// After an error, it prints the message and continues.
 public final class Prompt {
   private static final Size FALLBACK_SIZE = Size.of(80, 24);
 

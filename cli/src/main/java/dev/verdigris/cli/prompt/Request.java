@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/// Runs a request to the node on its own thread, so that the user can abandon it without waiting for
-/// the node. After that, its output is discarded.
+/// Runs a request to the node on its own thread, so that the user can abandon it without waiting
+/// for the node. After that, its output is discarded.
 final class Request {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final Output output;

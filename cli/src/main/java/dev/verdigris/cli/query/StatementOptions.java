@@ -103,8 +103,8 @@ final class StatementOptions {
 
   /// Removes statements that are redundant here, so that an SQLite dump can be loaded. An enclosing
   /// `BEGIN` and `COMMIT`, which may follow leading `PRAGMA` statements, is removed because all
-  /// statements run in one transaction anyway. Writes to `sqlite_sequence` are removed because nodes
-  /// generate keys themselves.
+  /// statements run in one transaction anyway. Writes to `sqlite_sequence` are removed because
+  /// nodes generate keys themselves.
   private static List<StatementText> withoutDumpBoilerplate(List<StatementText> statements) {
     var remaining = new ArrayList<>(statements);
     remaining.removeIf(statement -> SEQUENCE_WRITE.matcher(statement.text()).lookingAt());

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Sends status notifications to systemd when the process runs in a unit of `Type=notify`. Without a
-/// service manager, its methods do nothing.
+/// Sends status notifications to systemd when the process runs in a unit of `Type=notify`. Without
+/// a service manager, its methods do nothing.
 public final class ServiceManager {
   private static final System.Logger LOG = System.getLogger(ServiceManager.class.getName());
 
@@ -62,8 +62,8 @@ public final class ServiceManager {
     send("STATUS=" + status);
   }
 
-  /// Reports that the service is ready and starts the periodic check. Each completed [Check] sends a
-  /// keep-alive. If a check hangs, systemd's watchdog kills and restarts the process.
+  /// Reports that the service is ready and starts the periodic check. Each completed [Check] sends
+  /// a keep-alive. If a check hangs, systemd's watchdog kills and restarts the process.
   public void notifyReady(Check check) {
     if (socket == null) {
       return;

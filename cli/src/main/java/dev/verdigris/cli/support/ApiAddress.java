@@ -7,8 +7,8 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 
-/// The address of a node's HTTP API as a user writes it: `host:8080`, `:8080` for the local host, or
-/// a base URL. The host name is resolved only when needed.
+/// The address of a node's HTTP API as a user writes it: `host:8080`, `:8080` for the local host,
+/// or a base URL. The host name is resolved only when needed.
 ///
 /// @param node the base URL, without a path
 public record ApiAddress(URI node) {

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Checks that a database file is readable before SQLite opens it, because SQLite reports every such
-/// problem as "unable to open database file".
+/// Checks that a database file is readable before SQLite opens it, because SQLite reports every
+/// such problem as "unable to open database file".
 public final class DatabaseFile {
   private DatabaseFile() {}
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// options (including `--config`), the environment, the default configuration file, and a node that
 /// `agent --dev` runs in the working directory. Each source is read only when needed.
 ///
-/// @param configFile the `--config` option. This and the following components are null if the option
-///     was not given
+/// @param configFile the `--config` option. This and the following components are null if the
+///     option was not given
 public record Target(
     CliEnvironment context,
     @Nullable Path configFile,

@@ -12,7 +12,8 @@ final class TemplateSpecParser {
 
   private TemplateSpecParser() {}
 
-  /// @throws IllegalArgumentException if a file name is missing or the command has an unclosed quote
+  /// @throws IllegalArgumentException if a file name is missing or the command has an unclosed
+  ///     quote
   static Template parse(String spec) {
     String[] parts = spec.split(COLON, 3);
     if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TopologyTest {
-  /// @param joins two-letter strings, each consisting of a node's name and the name of its bootstrap
-  ///     peer
+  /// @param joins two-letter strings, each consisting of a node's name and the name of its
+  ///     bootstrap peer
   private static Topology of(String... joins) {
     var bootstrapPeers = new LinkedHashMap<String, Set<String>>();
     for (String join : joins) {

@@ -211,8 +211,8 @@ class TargetTest {
     return new Target(context(), config, null, null, null);
   }
 
-  /// Returns the connection error, which contains the resolved address. Nothing listens on the ports
-  /// that these tests use.
+  /// Returns the connection error, which contains the resolved address. Nothing listens on the
+  /// ports that these tests use.
   private static String connectionError(Target target) {
     try {
       target.api().transact(List.of(Statement.of("SELECT 1")), null);

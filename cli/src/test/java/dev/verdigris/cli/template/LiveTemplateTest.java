@@ -126,7 +126,9 @@ class LiveTemplateTest implements TemplateListener {
     write("INSERT INTO apps VALUES ('api', 8080)");
     awaitOutput("2 apps");
 
-    assertThat(live.subscriptionCount()).as("the subscription to the first query is closed").isEqualTo(1);
+    assertThat(live.subscriptionCount())
+        .as("the subscription to the first query is closed")
+        .isEqualTo(1);
     assertThat(failures).isEmpty();
   }
 

@@ -3,8 +3,8 @@ package dev.verdigris.client;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// Exponential backoff with full jitter. The upper bound of the delay doubles with each attempt, and
-/// the delay is random so that the clients of a restarted node do not all reconnect at once.
+/// Exponential backoff with full jitter. The upper bound of the delay doubles with each attempt,
+/// and the delay is random so that the clients of a restarted node do not all reconnect at once.
 final class Backoff {
   static final Duration INITIAL_MAX_DELAY = Duration.ofMillis(100);
   static final Duration MAX_DELAY = Duration.ofSeconds(10);

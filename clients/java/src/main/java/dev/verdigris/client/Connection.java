@@ -24,8 +24,8 @@ final class Connection implements AutoCloseable {
   /// can carry them.
   private static final int SINGLE_WRITE_BYTES_MAX = 64 * 1024;
 
-  /// How long to wait for the end of the stream from a server that closes the connection immediately
-  /// after its response.
+  /// How long to wait for the end of the stream from a server that closes the connection
+  /// immediately after its response.
   private static final int CLOSE_WAIT_MILLIS = 1;
 
   private static final int HEADERS_MAX = 1_000;
@@ -99,8 +99,8 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Some servers close the connection after each response without sending `Connection: close`. They
-  /// do so immediately, so the client waits briefly for that after the first response only.
+  /// Some servers close the connection after each response without sending `Connection: close`.
+  /// They do so immediately, so the client waits briefly for that after the first response only.
   private boolean staysOpen() throws IOException {
     tcpSocket.setSoTimeout(CLOSE_WAIT_MILLIS);
     try {

@@ -33,8 +33,8 @@ final class EventStream implements AutoCloseable {
   private @Nullable Response response;
   private @Nullable JsonParser events;
 
-  /// The live query of this stream; null until the first change ID is known. This field and `cursor`
-  /// are guarded by `this`.
+  /// The live query of this stream; null until the first change ID is known. This field and
+  /// `cursor` are guarded by `this`.
   private SharedStreams.@Nullable Query query;
 
   private volatile SharedStream.@Nullable Cursor cursor;

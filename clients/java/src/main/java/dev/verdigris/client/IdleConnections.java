@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A thread-safe pool of idle connections.
 ///
-/// There is no background thread: expired connections are closed when other connections are taken or
-/// returned. After the last request, some therefore stay open until the server closes them.
+/// There is no background thread: expired connections are closed when other connections are taken
+/// or returned. After the last request, some therefore stay open until the server closes them.
 final class IdleConnections {
   /// The pool that all clients in the process share, because programs often create a client for a
   /// single request.
   ///
   /// Like the JDK's pool, it honors the system properties `http.keepAlive` and
-  /// `http.maxConnections`. Servers keep idle connections for at least 5 seconds, so a shorter limit
-  /// avoids reusing one just as the server closes it.
+  /// `http.maxConnections`. Servers keep idle connections for at least 5 seconds, so a shorter
+  /// limit avoids reusing one just as the server closes it.
   static final IdleConnections GLOBAL =
       new IdleConnections(
           Boolean.parseBoolean(System.getProperty("http.keepAlive", "true"))

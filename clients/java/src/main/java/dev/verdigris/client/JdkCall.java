@@ -12,9 +12,9 @@ import java.net.URI;
 import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
 
-/// Sends requests with the JDK's `HttpURLConnection`, for programs that use settings which only that
-/// class honors. Every transaction after the first on a connection takes an extra millisecond, in
-/// which the JDK checks that the connection is still open.
+/// Sends requests with the JDK's `HttpURLConnection`, for programs that use settings which only
+/// that class honors. Every transaction after the first on a connection takes an extra millisecond,
+/// in which the JDK checks that the connection is still open.
 final class JdkCall {
   private JdkCall() {}
 

@@ -119,7 +119,8 @@ final class ReconnectingStream implements AutoCloseable {
 
   /// Waits for the next event.
   ///
-  /// @return the event, or null if the stream failed, in which case the next [#awaitOpen] reconnects
+  /// @return the event, or null if the stream failed, in which case the next [#awaitOpen]
+  ///     reconnects
   @Nullable Map<?, ?> next(EventStream source) {
     try {
       Map<?, ?> event = source.next();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// therefore never wait for each other, and events that all of them have consumed are
 /// garbage-collected.
 final class SharedStream implements Runnable {
-  /// The maximum number of events by which a subscriber may lag. A slower subscriber is disconnected
-  /// and resumes on its own stream, where it exerts backpressure on the node.
+  /// The maximum number of events by which a subscriber may lag. A slower subscriber is
+  /// disconnected and resumes on its own stream, where it exerts backpressure on the node.
   static final int LAG_EVENTS_MAX = 1_000;
 
   /// An element of the event list.

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the subscribers of each live query in this process, so that many subscribers of the same
-/// query can share one stream from the node. This works because a node assigns identical queries the
-/// same query ID and the same change IDs.
+/// query can share one stream from the node. This works because a node assigns identical queries
+/// the same query ID and the same change IDs.
 ///
 /// This class is thread-safe.
 final class SharedStreams {
@@ -35,7 +35,8 @@ final class SharedStreams {
   /// @param lastChangeId the ID of the last change that the subscriber consumed
   /// @param isCounted whether the subscriber is already counted as separate
   /// @param transferStream hands over the subscriber's stream so that it can become the shared one
-  /// @return the cursor in the shared stream, or null if the subscriber keeps its own stream for now
+  /// @return the cursor in the shared stream, or null if the subscriber keeps its own stream for
+  ///     now
   SharedStream.@Nullable Cursor join(
       Query query, long lastChangeId, boolean isCounted, Supplier<EventStream> transferStream) {
     synchronized (queries) {
@@ -60,8 +61,8 @@ final class SharedStreams {
 
   /// Unregisters a subscriber.
   ///
-  /// @param wasSeparate whether it was counted as separate; otherwise it has already left the shared
-  ///     stream
+  /// @param wasSeparate whether it was counted as separate; otherwise it has already left the
+  ///     shared stream
   void leave(Query query, boolean wasSeparate) {
     synchronized (queries) {
       Subscribers subscribers = queries.get(query);

@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A subscription to a live query. It delivers the rows of the result and then every change to them,
-/// until it is closed.
+/// A subscription to a live query. It delivers the rows of the result and then every change to
+/// them, until it is closed.
 ///
 /// If the connection fails, the subscription reconnects and resumes after the last change it
 /// delivered. If it cannot resume, because the node no longer retains the changes or the client
-/// failed over to another node, it restarts with a [LiveEvent.Start] and the full result. Change IDs
-/// are consecutive, so a missed change is always detected.
+/// failed over to another node, it restarts with a [LiveEvent.Start] and the full result. Change
+/// IDs are consecutive, so a missed change is always detected.
 ///
 /// Only one thread may iterate, but any thread may call [#close] and [#position].
 public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {

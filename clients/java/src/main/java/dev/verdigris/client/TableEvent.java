@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An event of [TableUpdates], which identifies a changed row by its primary key. The key values are
-/// in primary key order, and each is a `Long`, `Double`, `String` or `byte[]`.
+/// An event of [TableUpdates], which identifies a changed row by its primary key. The key values
+/// are in primary key order, and each is a `Long`, `Double`, `String` or `byte[]`.
 public sealed interface TableEvent {
   /// Marks the start of the stream, and is sent again after each reconnection. Earlier changes are
   /// not reported, including those made while disconnected, so a program that keeps a copy of the

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param rowsAffected the number of rows that each statement changed
 /// @param seconds the duration, as measured by the node
-/// @param version the `db_version` assigned to the transaction; null if it changed no replicated row
+/// @param version the `db_version` assigned to the transaction; null if it changed no replicated
+///     row
 /// @param actorId the node's actor ID, as 32 hexadecimal digits
 /// @param returned the data that each statement returned
 public record TransactionResult(

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 /// Only one thread may use it at a time. That thread must not be virtual, because older Java
 /// versions would pin its carrier thread.
 final class UninterruptibleSocket extends Socket {
-  /// Limits the size of each read and write, because the JDK copies the data through a native buffer
-  /// that it caches per thread.
+  /// Limits the size of each read and write, because the JDK copies the data through a native
+  /// buffer that it caches per thread.
   private static final int TRANSFER_BYTES_MAX = 128 * 1024;
 
   private final SocketChannel channel;
@@ -32,8 +32,8 @@ final class UninterruptibleSocket extends Socket {
   private final SelectionKey key;
   private int readTimeoutMillis;
 
-  /// Set after a write. The response cannot have arrived yet, so the next read waits before it tries
-  /// the channel.
+  /// Set after a write. The response cannot have arrived yet, so the next read waits before it
+  /// tries the channel.
   private boolean hasJustWritten;
 
   UninterruptibleSocket() throws IOException {

@@ -18,8 +18,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
 /// A client for the HTTP API of one or more nodes. Requests go to the node that last accepted a
-/// connection, and fail over to the next node if that one is unreachable. Connections are pooled and
-/// reused.
+/// connection, and fail over to the next node if that one is unreachable. Connections are pooled
+/// and reused.
 ///
 /// This class is thread-safe.
 public final class VerdigrisClient {
@@ -152,8 +152,8 @@ public final class VerdigrisClient {
   /// @param timeout the time after which the node cancels the query, rounded up to whole seconds;
   ///     null for the node's default, zero for no limit
   /// @return the duration of the query in seconds, as measured by the node
-  /// @throws ClientException if the node rejects the query or the response is incomplete. `sink` may
-  ///     already have received some rows
+  /// @throws ClientException if the node rejects the query or the response is incomplete. `sink`
+  ///     may already have received some rows
   public double query(Statement statement, @Nullable Duration timeout, RowSink sink) {
     try (InputStream in = postQuery(timeout, Json.statement(statement));
         JsonParser json = Json.parser(in)) {
@@ -197,7 +197,8 @@ public final class VerdigrisClient {
     }
   }
 
-  /// @param defaultTimeout the timeout that the node applies if `timeout` is null; zero for no limit
+  /// @param defaultTimeout the timeout that the node applies if `timeout` is null; zero for no
+  ///     limit
   private InputStream post(
       String path,
       @Nullable Duration timeout,

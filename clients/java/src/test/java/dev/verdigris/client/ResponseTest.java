@@ -25,8 +25,8 @@ class ResponseTest {
           + RawHttpServer.BODY.substring(7)
           + "\r\n0\r\n";
 
-  /// Sends two requests on one connection, which works only if the client finds the end of the first
-  /// response.
+  /// Sends two requests on one connection, which works only if the client finds the end of the
+  /// first response.
   private static void assertParsed(String response) throws IOException {
     try (var node =
         new RawHttpServer(

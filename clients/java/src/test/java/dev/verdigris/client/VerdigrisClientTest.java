@@ -259,8 +259,8 @@ class VerdigrisClientTest {
         .isEqualTo(0.5);
   }
 
-  /// The connection to the first node is pooled, and the client may notice that it is dead only when
-  /// using it.
+  /// The connection to the first node is pooled, and the client may notice that it is dead only
+  /// when using it.
   @Test
   void failsOverWhenNodeStopsAfterResponding() throws IOException {
     response = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";

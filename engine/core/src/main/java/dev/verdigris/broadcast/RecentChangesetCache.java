@@ -88,7 +88,8 @@ final class RecentChangesetCache {
   Changeset.@Nullable Full serve(RumorId id, ActorId requester) {
     capacity =
         Math.min(
-            capacity + CAPACITY_PER_REQUEST, Math.max(limits.cacheEntriesMax(), SMALL_CLUSTER_CAPACITY));
+            capacity + CAPACITY_PER_REQUEST,
+            Math.max(limits.cacheEntriesMax(), SMALL_CLUSTER_CAPACITY));
     Item item = items.get(id);
     if (item == null
         || item.servedTo.size() >= limits.responsesMax()

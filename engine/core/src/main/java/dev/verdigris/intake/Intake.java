@@ -169,7 +169,8 @@ public final class Intake {
       queue.uncover(item);
       if (item.session() != null) {
         unapplied.computeIfPresent(item.session(), (_, count) -> count == 1 ? null : count - 1);
-        credits.merge(item.session(), Effect.GrantSyncCredit.costOf(item.changeset()), Integer::sum);
+        credits.merge(
+            item.session(), Effect.GrantSyncCredit.costOf(item.changeset()), Integer::sum);
       }
     }
     applying = List.of();

@@ -115,8 +115,8 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
   ///
   /// Bytes after the last value are ignored, as in cr-sqlite.
   ///
-  /// @throws MalformedMessageException if the bytes are not a packed key; earlier values have already been
-  ///     visited
+  /// @throws MalformedMessageException if the bytes are not a packed key; earlier values have
+  ///     already been visited
   public void visit(Visitor visitor) throws MalformedMessageException {
     visit(bytes, 0, bytes.length, visitor);
   }
@@ -223,7 +223,8 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
         public void blob(int index, byte[] bytes, int from, int length) {}
       };
 
-  private static long number(byte[] bytes, int at, int count, int end) throws MalformedMessageException {
+  private static long number(byte[] bytes, int at, int count, int end)
+      throws MalformedMessageException {
     requireBytes(at, count, end);
     long number = 0;
     for (int i = at; i < at + count; i++) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// at every start and when it learns that it was declared down.
 ///
 /// @param generation the hybrid time at which this identity was created
-public record Identity(ActorId actor, NodeAddress address, Timestamp generation, ClusterId cluster) {
+public record Identity(
+    ActorId actor, NodeAddress address, Timestamp generation, ClusterId cluster) {
   public boolean supersedes(Identity other) {
     return actor.equals(other.actor) && generation.isAfter(other.generation);
   }

@@ -203,7 +203,10 @@ public final class Stability {
     for (Map.Entry<ActorId, ActorVersions> entry : local.actors().entrySet()) {
       ActorVersions peerVersions = remote.actors().get(entry.getKey());
       if (peerVersions != null
-          && !peerVersions.completeVersions().intersect(entry.getValue().completeVersions()).isEmpty()) {
+          && !peerVersions
+              .completeVersions()
+              .intersect(entry.getValue().completeVersions())
+              .isEmpty()) {
         return false;
       }
     }
@@ -328,8 +331,7 @@ public final class Stability {
                 ? absence
                 : new Absence(absence.address(), absence.duration().plus(elapsed)));
     // Only the majority side of a network partition may stop waiting. Otherwise each side would
-    // make
-    // the other stale.
+    // make the other stale.
     long awaitedCount = members.values().stream().filter(absence -> !absence.isExpired()).count();
     boolean majorityActive = 2L * (active.size() + 1) > awaitedCount + 1;
     members.replaceAll(

@@ -44,7 +44,8 @@ public final class Needs {
 
   private static void addWholeVersions(
       ActorId actor, ActorVersions local, ActorVersions remote, List<Need> needs) {
-    RangeSet missing = remote.completeVersions().minus(local.completeVersions()).minus(local.partialVersions());
+    RangeSet missing =
+        remote.completeVersions().minus(local.completeVersions()).minus(local.partialVersions());
     for (RangeSet.Range range : missing.ranges()) {
       needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
     }
@@ -67,7 +68,9 @@ public final class Needs {
               if (!local.contains(version)) {
                 PartialVersion known = local.partials().get(version);
                 RangeSet useful =
-                    known == null ? partial.received() : partial.received().intersect(known.missing());
+                    known == null
+                        ? partial.received()
+                        : partial.received().intersect(known.missing());
                 if (!useful.isEmpty()) {
                   needs.add(new Need.Part(actor, version, useful));
                 }

@@ -37,7 +37,8 @@ public final class PeerLag {
   public void onPeerState(ActorId peer, SyncState remote, Moment now) {
     long versions = 0;
     for (Map.Entry<ActorId, ActorVersions> local : localState.state().actors().entrySet()) {
-      ActorVersions peerVersions = remote.actors().getOrDefault(local.getKey(), ActorVersions.EMPTY);
+      ActorVersions peerVersions =
+          remote.actors().getOrDefault(local.getKey(), ActorVersions.EMPTY);
       versions += missing(local.getValue(), peerVersions);
     }
     record(peer, versions, now);

@@ -369,7 +369,11 @@ public final class SyncClient {
               new Effect.EmitEvent(
                   new Event.NodeStale(
                       session.peer,
-                      localState.get(self).completeVersions().minus(peerViewOfSelf.completeVersions()).count(),
+                      localState
+                          .get(self)
+                          .completeVersions()
+                          .minus(peerViewOfSelf.completeVersions())
+                          .count(),
                       session.peerWatermarks.gcWatermark())));
     }
     sendNextRequests(id, session, out);
@@ -583,7 +587,8 @@ public final class SyncClient {
       peerSelector.recordCompletion(session.peer, clock.now());
     }
     out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
-    out.accept(new Effect.EmitEvent(new Event.SyncEnded(id, session.peer, end, session.changesets)));
+    out.accept(
+        new Effect.EmitEvent(new Event.SyncEnded(id, session.peer, end, session.changesets)));
   }
 
   /// Returns when a sync with each current peer last completed.

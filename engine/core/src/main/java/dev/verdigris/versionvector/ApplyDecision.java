@@ -36,7 +36,10 @@ public sealed interface ApplyDecision {
   ///
   /// @param supersedesBuffered whether buffered chunks of the version exist and must be discarded
   record Merge(
-      Changeset.Full changeset, boolean supersedesBuffered, ActorVersions before, ActorVersions after)
+      Changeset.Full changeset,
+      boolean supersedesBuffered,
+      ActorVersions before,
+      ActorVersions after)
       implements ToStore {
     @Override
     public ActorId actor() {
@@ -47,7 +50,8 @@ public sealed interface ApplyDecision {
   /// Buffer the chunk, because other chunks are still missing.
   ///
   /// @param progress the state of the version including this chunk
-  record Buffer(Changeset.Full chunk, PartialVersion progress, ActorVersions before, ActorVersions after)
+  record Buffer(
+      Changeset.Full chunk, PartialVersion progress, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override
     public ActorId actor() {

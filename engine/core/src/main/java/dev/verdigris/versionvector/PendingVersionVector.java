@@ -57,8 +57,7 @@ public final class PendingVersionVector {
     Seq last = chunk.lastSeq();
     if (known != null) {
       // Nodes may disagree on the last sequence number: a node on which later versions overwrote
-      // the
-      // end of the transaction reports a lower one. No rows survive above the lowest.
+      // the end of the transaction reports a lower one. No rows survive above the lowest.
       last = last.isAfter(known.lastSeq()) ? known.lastSeq() : last;
       received = known.received().plus(received).intersect(RangeSet.of(SeqRange.upTo(last)));
     }
@@ -93,7 +92,8 @@ public final class PendingVersionVector {
 
   /// Records that a decision was carried out in the current transaction.
   ///
-  /// @throws InvariantViolationError if the actor's versions have changed since the decision was made
+  /// @throws InvariantViolationError if the actor's versions have changed since the decision was
+  ///     made
   public void recordStored(ApplyDecision.ToStore decision) {
     InvariantViolationError.check(
         get(decision.actor()).equals(decision.before()),

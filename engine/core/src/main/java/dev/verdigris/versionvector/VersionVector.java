@@ -42,7 +42,8 @@ public final class VersionVector {
   /// Applies a pending vector whose transaction is durable.
   ///
   /// @return an immutable map of the changed actors' new versions
-  /// @throws InvariantViolationError if another pending vector was published since this one was started
+  /// @throws InvariantViolationError if another pending vector was published since this one was
+  ///     started
   public SortedMap<ActorId, ActorVersions> publish(PendingVersionVector durable) {
     InvariantViolationError.check(
         durable.generation() == generation,

@@ -208,12 +208,14 @@ public final class MessageCodec {
     if (last > RelayInstruction.Slice.POSITION_MAX
         || siblings < 0
         || siblings > RelayInstruction.Slice.SIBLINGS_MAX) {
-      throw new MalformedMessageException("invalid relay slice: last=" + last + " siblings=" + siblings);
+      throw new MalformedMessageException(
+          "invalid relay slice: last=" + last + " siblings=" + siblings);
     }
     return new RelayInstruction.Slice(first, last, (int) siblings);
   }
 
-  private static List<RumorId> readIds(WireReader in, ActorId[] actors) throws MalformedMessageException {
+  private static List<RumorId> readIds(WireReader in, ActorId[] actors)
+      throws MalformedMessageException {
     int count = in.count(WireFormat.RUMOR_IDS_PER_PUSH_MAX, RUMOR_ID_BYTES_MIN, "rumor IDs");
     var ids = new ArrayList<RumorId>(count);
     for (int i = 0; i < count; i++) {

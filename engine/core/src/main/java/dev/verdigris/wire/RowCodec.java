@@ -104,7 +104,8 @@ final class RowCodec {
         + ValueCodec.sizeOf(change.value());
   }
 
-  static List<Change> read(WireReader in, String[] names, long seqBase) throws MalformedMessageException {
+  static List<Change> read(WireReader in, String[] names, long seqBase)
+      throws MalformedMessageException {
     int start = in.remaining();
     int count = in.count(WireFormat.CHANGES_PER_CHANGESET_MAX, CELL_BYTES_MIN, "changes");
     var changes = new Change[count];

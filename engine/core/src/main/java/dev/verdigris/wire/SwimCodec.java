@@ -79,7 +79,8 @@ final class SwimCodec {
         sender, incarnation, to, toAddress, body, updates, readLocalityUpdates(in));
   }
 
-  private static List<LocalityUpdate> readLocalityUpdates(WireReader in) throws MalformedMessageException {
+  private static List<LocalityUpdate> readLocalityUpdates(WireReader in)
+      throws MalformedMessageException {
     int count =
         in.count(WireFormat.LOCALITY_UPDATES_PER_PACKET_MAX, ActorId.BYTES + 1, "locality updates");
     var localityUpdates = new ArrayList<LocalityUpdate>(count);
@@ -324,7 +325,8 @@ final class SwimCodec {
     byte[] ip = in.raw(length, "address");
     var address = NodeAddress.of(ip, in.u16("port"));
     if (address.isIpv4() != (length == IPV4_BYTES)) {
-      throw new MalformedMessageException("an IPv4 address must be encoded in 4 bytes, not in mapped form");
+      throw new MalformedMessageException(
+          "an IPv4 address must be encoded in 4 bytes, not in mapped form");
     }
     return address;
   }

@@ -3,8 +3,8 @@ package dev.verdigris.wire;
 /// The version and size limits of the wire format.
 ///
 /// `docs/internals/wire.md` describes every field. When a limit is exceeded, decoders throw
-/// [dev.verdigris.model.MalformedMessageException] and encoders throw [IllegalArgumentException], so code
-/// that batches outgoing data must stay within the limits.
+/// [dev.verdigris.model.MalformedMessageException] and encoders throw [IllegalArgumentException],
+/// so code that batches outgoing data must stay within the limits.
 public final class WireFormat {
   /// Incremented only for a change that older nodes cannot skip.
   public static final int VERSION = 1;

@@ -169,7 +169,8 @@ class BroadcastTest {
           .hasSize(5)
           .doesNotHaveDuplicates()
           .doesNotContain(1L, 2L);
-      assertThat(rumors()).allMatch(rumor -> rumor.instruction().equals(new RelayInstruction.Hops(3)));
+      assertThat(rumors())
+          .allMatch(rumor -> rumor.instruction().equals(new RelayInstruction.Hops(3)));
     }
   }
 

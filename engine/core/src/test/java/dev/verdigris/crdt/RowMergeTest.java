@@ -64,7 +64,8 @@ class RowMergeTest {
       }
       write();
       length = merge.causalLength();
-      sentinel = merge.hasSentinel() ? new Stamp(merge.sentinelActor(), merge.sentinelVersion()) : null;
+      sentinel =
+          merge.hasSentinel() ? new Stamp(merge.sentinelActor(), merge.sentinelVersion()) : null;
       for (int column = 0; column < COLUMNS; column++) {
         cells[column] =
             merge.columnVersion(column) == 0

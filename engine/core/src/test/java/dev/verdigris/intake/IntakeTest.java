@@ -106,7 +106,8 @@ class IntakeTest {
   void actorLimitRejectsNewActorsButNotKnownOnes() {
     Intake intake = intake(100, 100);
     for (int i = 0; i < ACTORS_STORED_MAX; i++) {
-      assertThat(intake.offerPushed(whole(new ActorId(7, i), 1))).isNotEqualTo(PushResult.DUPLICATE);
+      assertThat(intake.offerPushed(whole(new ActorId(7, i), 1)))
+          .isNotEqualTo(PushResult.DUPLICATE);
       store(flush(intake));
       intake.onBatchFinished(false);
     }

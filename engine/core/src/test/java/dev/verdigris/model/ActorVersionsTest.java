@@ -18,7 +18,8 @@ class ActorVersionsTest {
       new ActorVersions(
           new DbVersion(10),
           RangeSet.of(3, 4),
-          new TreeMap<>(Map.of(new DbVersion(7), new PartialVersion(RangeSet.of(0, 4), new Seq(9)))));
+          new TreeMap<>(
+              Map.of(new DbVersion(7), new PartialVersion(RangeSet.of(0, 4), new Seq(9)))));
 
   @Test
   void containsVersionsUpToHeadExceptGapsAndPartials() {

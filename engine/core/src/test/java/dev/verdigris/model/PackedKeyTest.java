@@ -64,7 +64,9 @@ class PackedKeyTest {
   })
   void rejectsMalformedKeys(String hex, String message) {
     var key = new PackedKey(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(key::unpack).isInstanceOf(MalformedMessageException.class).hasMessage(message);
+    assertThatThrownBy(key::unpack)
+        .isInstanceOf(MalformedMessageException.class)
+        .hasMessage(message);
     assertThatThrownBy(key::requireWellFormed)
         .isInstanceOf(MalformedMessageException.class)
         .hasMessage(message);

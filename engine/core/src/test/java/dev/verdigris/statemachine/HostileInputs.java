@@ -190,7 +190,8 @@ final class HostileInputs {
       long version = random.nextLong(head) + 1;
       long lastSeq = counter(0);
       if (!gaps.contains(version)) {
-        partials.put(new DbVersion(version), new PartialVersion(ranges(0, lastSeq), new Seq(lastSeq)));
+        partials.put(
+            new DbVersion(version), new PartialVersion(ranges(0, lastSeq), new Seq(lastSeq)));
       }
     }
     return new ActorVersions(new DbVersion(head), gaps, partials);

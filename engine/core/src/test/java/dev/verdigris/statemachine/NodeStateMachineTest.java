@@ -64,7 +64,10 @@ class NodeStateMachineTest {
       writer.commit(1);
       cluster.run(Duration.ofMillis(50));
       for (Host host : cluster.hosts) {
-        late += host.node().versionsOf(writer.actor).contains(writer.store.localVersions().head()) ? 0 : 1;
+        late +=
+            host.node().versionsOf(writer.actor).contains(writer.store.localVersions().head())
+                ? 0
+                : 1;
       }
     }
     assertThat(late).as("late deliveries out of 600").isLessThan(12);

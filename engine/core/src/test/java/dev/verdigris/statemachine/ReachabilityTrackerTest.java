@@ -122,7 +122,8 @@ class ReachabilityTrackerTest {
     tracker.checkIsolation(true, now, this::recordEvent);
     assertThat(events)
         .containsExactly(
-            new Event.Isolated(MINUTE, List.of(new Event.ConnectionAttempt("10.0.0.1:8787", false, null))));
+            new Event.Isolated(
+                MINUTE, List.of(new Event.ConnectionAttempt("10.0.0.1:8787", false, null))));
   }
 
   @Test

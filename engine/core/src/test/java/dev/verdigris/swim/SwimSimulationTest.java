@@ -263,8 +263,7 @@ class SwimSimulationTest {
       assertThat(host.swim().stats().updatesPending()).isLessThanOrEqualTo(64);
     }
     // Members falsely reported as down must be rediscovered among the invented ones, at three per
-    // 15
-    // seconds.
+    // 15 seconds.
     cluster.runUntil(Duration.ofMinutes(15), cluster::hasConverged);
     assertThat(cluster.hasConverged()).as(cluster.context()).isTrue();
   }

@@ -104,7 +104,9 @@ class AdvertisedSyncStateTest {
       for (var entry : advertised.actors().entrySet()) {
         ActorVersions original = stored.actors().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
         ActorVersions truncated = entry.getValue();
-        assertThat(original.completeVersions().containsAll(truncated.completeVersions())).as("seed %d", seed).isTrue();
+        assertThat(original.completeVersions().containsAll(truncated.completeVersions()))
+            .as("seed %d", seed)
+            .isTrue();
         assertThat(original.partials())
             .as("seed %d", seed)
             .containsAllEntriesOf(truncated.partials());

@@ -152,7 +152,8 @@ class SyncClientTest {
     stateWithSnapshot(FIRST, 100);
     assertThat(effects)
         .contains(
-            new Effect.ReceiveSnapshot(FIRST, 1_000), new Effect.CloseSync(SECOND, SyncEnd.REJECTED));
+            new Effect.ReceiveSnapshot(FIRST, 1_000),
+            new Effect.CloseSync(SECOND, SyncEnd.REJECTED));
     assertThat(requested()).isEmpty();
     effects.clear();
     client.onRoundTimer(PEERS, false, now.plus(Duration.ofMinutes(9)), effects::add);

@@ -67,7 +67,8 @@ class PendingVersionVectorTest {
     var pending = versionVector.beginTransaction();
     var early = decide(pending, ApplyDecision.Buffer.class, chunk(A, 1, 0, 4, 9));
     pending.recordStored(decide(pending, ApplyDecision.Buffer.class, chunk(A, 1, 5, 6, 9)));
-    assertThatThrownBy(() -> pending.recordStored(early)).isInstanceOf(InvariantViolationError.class);
+    assertThatThrownBy(() -> pending.recordStored(early))
+        .isInstanceOf(InvariantViolationError.class);
   }
 
   @Test
@@ -84,7 +85,8 @@ class PendingVersionVectorTest {
   @Test
   void wholeVersionSupersedesBufferedChunks() {
     store(chunk(A, 1, 0, 4, 9));
-    var decision = decide(versionVector.beginTransaction(), ApplyDecision.Merge.class, chunk(A, 1, 0, 9, 9));
+    var decision =
+        decide(versionVector.beginTransaction(), ApplyDecision.Merge.class, chunk(A, 1, 0, 9, 9));
     assertThat(decision.supersedesBuffered()).isTrue();
   }
 
@@ -105,7 +107,8 @@ class PendingVersionVectorTest {
   @Test
   void clearDecisionListsOnlyIncompleteVersions() {
     store(whole(A, 2), chunk(A, 4, 0, 1, 2));
-    var decision = decide(versionVector.beginTransaction(), ApplyDecision.Clear.class, cleared(A, 1, 6));
+    var decision =
+        decide(versionVector.beginTransaction(), ApplyDecision.Clear.class, cleared(A, 1, 6));
     assertThat(decision.versions().ranges())
         .containsExactly(new RangeSet.Range(1, 1), new RangeSet.Range(3, 6));
     assertThat(decision.buffered()).containsExactly(new DbVersion(4));

@@ -178,7 +178,8 @@ final class GoldenMessages {
         new SyncMessage.Changes(new Changeset.Cleared(A, VersionRange.of(2, 1_000))));
     cases.put("request-done/plain", new SyncMessage.RequestDone());
     cases.put(
-        "holds/plain", new SyncMessage.Watermarks(new GcWatermarks(1_800_000_000, 1_799_900_000, 3)));
+        "holds/plain",
+        new SyncMessage.Watermarks(new GcWatermarks(1_800_000_000, 1_799_900_000, 3)));
     cases.put(
         "state/snapshot", new SyncMessage.State(CLOCK, new SyncState(new TreeMap<>()), 90_000_000));
     cases.put("want-snapshot/plain", new SyncMessage.WantSnapshot());
@@ -263,7 +264,8 @@ final class GoldenMessages {
 
   private static SyncState state() {
     var partials = new TreeMap<DbVersion, PartialVersion>();
-    partials.put(new DbVersion(8), new PartialVersion(RangeSet.ofBounds(0, 99, 200, 299), new Seq(999)));
+    partials.put(
+        new DbVersion(8), new PartialVersion(RangeSet.ofBounds(0, 99, 200, 299), new Seq(999)));
     partials.put(new DbVersion(10), new PartialVersion(RangeSet.of(5, 5), new Seq(5)));
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     versionsByActor.put(

@@ -165,7 +165,8 @@ final class RandomMessages {
       long version = 1 + random.nextLong(head);
       long lastSeq = counter(1);
       if (!gaps.contains(version)) {
-        partials.put(new DbVersion(version), new PartialVersion(ranges(0, lastSeq), new Seq(lastSeq)));
+        partials.put(
+            new DbVersion(version), new PartialVersion(ranges(0, lastSeq), new Seq(lastSeq)));
       }
     }
     return new ActorVersions(new DbVersion(head), gaps, partials);

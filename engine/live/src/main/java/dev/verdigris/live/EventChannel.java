@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Distributes the events of one query or table to its subscribers.
 ///
 /// Events form a linked list, and each subscriber points to the entry up to which it has read.
-/// Events therefore stay in memory only while a subscriber needs them, and all subscribers share the
-/// same arrays. Guarded by its own monitor, which is never held while blocking.
+/// Events therefore stay in memory only while a subscriber needs them, and all subscribers share
+/// the same arrays. Guarded by its own monitor, which is never held while blocking.
 final class EventChannel {
   /// The most unread bytes that are buffered for a subscriber that can catch up from disk.
   static final int LAG_BYTES_MAX = 256 * 1024;

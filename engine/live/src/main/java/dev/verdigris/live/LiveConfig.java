@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 /// The configuration of live queries.
 ///
 /// @param directory where results are stored; created if missing
-/// @param queriesMax the maximum number of live queries, at least 1; further ones are rejected. Each
-///     needs about 2 KiB of memory in addition to its result on disk
+/// @param queriesMax the maximum number of live queries, at least 1; further ones are rejected.
+///     Each needs about 2 KiB of memory in addition to its result on disk
 /// @param idleTimeout how long a query without subscribers is retained
 /// @param changeRetention how long changes are retained for clients that resume or are slow; the
 ///     last [#CHANGES_MIN] are retained longer

@@ -121,8 +121,8 @@ public final class LiveQueries implements AutoCloseable {
     this.session = new Session();
   }
 
-  /// Deletes the stored results in a directory, because their database no longer exists. No node may
-  /// be using them.
+  /// Deletes the stored results in a directory, because their database no longer exists. No node
+  /// may be using them.
   public static void deleteResults(Path directory) throws IOException {
     ResultTables.remove(directory);
   }
@@ -152,8 +152,8 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  /// Reopens from disk, as after a crash, and compares the stored results with the database. Whether
-  /// the cause was a full disk or a bug, clients can resume from their last change.
+  /// Reopens from disk, as after a crash, and compares the stored results with the database.
+  /// Whether the cause was a full disk or a bug, clients can resume from their last change.
   private void reopen() {
     lock.lock();
     try {
@@ -267,7 +267,8 @@ public final class LiveQueries implements AutoCloseable {
             }
             return expander.apply(statement);
           } catch (SqliteException failure) {
-            String rejection = failure.isDenied() ? "unsupported statement" : session.denialReason();
+            String rejection =
+                failure.isDenied() ? "unsupported statement" : session.denialReason();
             throw rejection == null
                 ? failure
                 : new SubscriptionRejectedException(Reason.NOT_A_QUERY, rejection);

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 /// Expands the text of a live query by replacing its parameters with their values.
 ///
 /// SQLite does the expansion, so that a query is identified by the same text as in Corrosion.
-/// However, SQLite writes reals with only 15 digits, writes infinities as a name, and truncates text
-/// at the first NUL. Such values are bound as a unique marker, which is then replaced with an exact
-/// literal.
+/// However, SQLite writes reals with only 15 digits, writes infinities as a name, and truncates
+/// text at the first NUL. Such values are bound as a unique marker, which is then replaced with an
+/// exact literal.
 public final class ParameterExpander {
   private static final MathContext SQLITE_PRECISION = new MathContext(15);
 

@@ -34,9 +34,9 @@ final class QueryCompiler implements Authorizer {
   /// The name prefixes of SQLite's built-in tables.
   private static final Set<String> BUILTIN_TABLE_PREFIXES = Set.of("sqlite_", "pragma_", "dbstat");
 
-  /// Non-deterministic functions. This list is applied only to views. The planner checks the query's
-  /// own functions, because SQLite's authorizer also reports functions in the default value of a
-  /// column that is read.
+  /// Non-deterministic functions. This list is applied only to views. The planner checks the
+  /// query's own functions, because SQLite's authorizer also reports functions in the default value
+  /// of a column that is read.
   private static final Set<String> NON_DETERMINISTIC =
       Set.of(
           "random",

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The live queries that differ only in their routing values, the literals that columns are compared
-/// with for equality. A write that affects none of them costs the same for one query as for ten
-/// thousand.
+/// The live queries that differ only in their routing values, the literals that columns are
+/// compared with for equality. A write that affects none of them costs the same for one query as
+/// for ten thousand.
 ///
 /// Confined to the live thread.
 final class QueryTemplate {

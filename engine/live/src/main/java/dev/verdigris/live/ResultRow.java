@@ -42,8 +42,8 @@ record ResultRow(Bytes identity, byte[] cells) {
     return new ResultRow(new Bytes(json.toByteArray()), cells);
   }
 
-  /// Returns the hash of the row's identity, which is its lookup key in the stored results. Two rows
-  /// may have the same key.
+  /// Returns the hash of the row's identity, which is its lookup key in the stored results. Two
+  /// rows may have the same key.
   long key() {
     return SeaHash.of(identity.bytes());
   }

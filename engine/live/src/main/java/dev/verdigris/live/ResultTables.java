@@ -16,8 +16,9 @@ import java.util.List;
 ///
 /// All queries share one database, so that one commit covers every result that a transaction
 /// affects. A row's `key` is a hash of its identity, and `cells` holds its values as they are sent.
-/// A query that is not `complete` has not been published to any client. `last_change` and `last_row`
-/// are the highest IDs assigned when changes were last pruned; the tables may contain higher ones.
+/// A query that is not `complete` has not been published to any client. `last_change` and
+/// `last_row` are the highest IDs assigned when changes were last pruned; the tables may contain
+/// higher ones.
 final class ResultTables {
   private static final System.Logger LOG = System.getLogger(LiveQueries.class.getName());
 

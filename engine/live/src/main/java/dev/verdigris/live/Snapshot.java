@@ -1,10 +1,10 @@
 package dev.verdigris.live;
 
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -32,7 +32,8 @@ public sealed interface Start {
 
   /// Converts the parameters of a request to a start position.
   ///
-  /// @param from the last change that the client received; 0 if it is resuming but has received none
+  /// @param from the last change that the client received; 0 if it is resuming but has received
+  ///     none
   static Start of(@Nullable Long from, boolean skipRows) {
     if (from != null && from != 0) {
       return new After(from);

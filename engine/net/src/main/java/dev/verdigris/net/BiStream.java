@@ -39,8 +39,8 @@ public interface BiStream extends AutoCloseable {
   /// Aborts the stream because the peer sent malformed data, and counts and logs the error.
   void reject(MalformedFrameException cause);
 
-  /// Resets the stream unless [#finish] was called, in which case the peer has [TransportTimes#idle]
-  /// to finish too. Never blocks.
+  /// Resets the stream unless [#finish] was called, in which case the peer has
+  /// [TransportTimes#idle] to finish too. Never blocks.
   @Override
   void close();
 }

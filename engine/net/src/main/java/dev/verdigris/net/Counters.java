@@ -55,7 +55,8 @@ final class Counters {
   }
 
   TransportStats snapshot() {
-    var byReason = new EnumMap<MalformedFrameException.Reason, Long>(MalformedFrameException.Reason.class);
+    var byReason =
+        new EnumMap<MalformedFrameException.Reason, Long>(MalformedFrameException.Reason.class);
     malformed.forEach((reason, count) -> byReason.put(reason, count.sum()));
     return new TransportStats(
         datagramsSent.sum(),

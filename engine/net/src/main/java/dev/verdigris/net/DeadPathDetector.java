@@ -3,8 +3,8 @@ package dev.verdigris.net;
 /// Decides from packet counts whether a peer still responds.
 ///
 /// QUIC abandons a connection only at the idle timeout, so data sent to a killed peer is lost until
-/// then. This class detects the failure earlier, when sent packets stay unacknowledged although they
-/// included an ack-eliciting probe. Not thread-safe.
+/// then. This class detects the failure earlier, when sent packets stay unacknowledged although
+/// they included an ack-eliciting probe. Not thread-safe.
 final class DeadPathDetector {
   /// The action that the connection must take.
   enum Action {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// been delivered. Sending and receiving an acknowledgement costs both nodes a large part of what
 /// the message costs.
 ///
-/// The QUIC library acknowledges as soon as it learns that the socket has no more packets, and sends
-/// nothing on a connection until then. This handler precedes the library in the pipeline and delays
-/// that notification. It does so only for packets that carried a unidirectional message, and only
-/// while no bidirectional stream is open. Confined to the socket's event loop.
+/// The QUIC library acknowledges as soon as it learns that the socket has no more packets, and
+/// sends nothing on a connection until then. This handler precedes the library in the pipeline and
+/// delays that notification. It does so only for packets that carried a unidirectional message, and
+/// only while no bidirectional stream is open. Confined to the socket's event loop.
 ///
 /// See RFC 9000 section 13.2 and RFC 5681 section 4.2.
 final class DelayedAcks extends ChannelInboundHandlerAdapter {

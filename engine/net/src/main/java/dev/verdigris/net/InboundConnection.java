@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// One connection that a peer opened. This node reads from it, and writes only on the bidirectional
 /// streams that the peer opened.
 ///
-/// After the handshake it sends a one-byte greeting on a separate stream. A TLS 1.3 client completes
-/// its handshake before the server has validated the client's certificate (RFC 8446 section 2), so
-/// the greeting is how the peer learns that it was accepted. Confined to the connection's event
-/// loop.
+/// After the handshake it sends a one-byte greeting on a separate stream. A TLS 1.3 client
+/// completes its handshake before the server has validated the client's certificate (RFC 8446
+/// section 2), so the greeting is how the peer learns that it was accepted. Confined to the
+/// connection's event loop.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class InboundConnection extends ChannelInboundHandlerAdapter {
   /// The greeting: the version of this transport's framing.

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// The listening sockets: one, or one per local address if the bind address is the wildcard.
 ///
 /// A single wildcard socket cannot report which address a packet arrived at. Its response would
-/// leave from the address that the kernel prefers, and a peer that dialed another address would drop
-/// it. See `docs/adr/0035-one-socket-per-address.md`.
+/// leave from the address that the kernel prefers, and a peer that dialed another address would
+/// drop it. See `docs/adr/0035-one-socket-per-address.md`.
 ///
 /// A background thread detects added and removed addresses. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure to close a socket needs no action

@@ -3,8 +3,8 @@ package dev.verdigris.net;
 /// Detects that the path MTU has shrunk, for example after a route change or the start of a tunnel.
 ///
 /// QUIC discovers the MTU once. If it shrinks later, QUIC retransmits large packets forever, while
-/// small ones arrive and keep the connection alive. The symptom is that nearly all bytes are lost; a
-/// generally lossy path would lose small packets at the same rate. Not thread-safe.
+/// small ones arrive and keep the connection alive. The symptom is that nearly all bytes are lost;
+/// a generally lossy path would lose small packets at the same rate. Not thread-safe.
 final class MtuBlackHoleDetector {
   /// Fewer losses than this can be a coincidence.
   private static final int LOST_PACKETS_MIN = 8;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// One remote address, with its outbound connection and its send queue.
 ///
 /// Senders add to the outbox and wake the event loop. The loop dials when there is something to
-/// send, and drains the outbox as the connection accepts data. After a failed dial it drops new data
-/// until the backoff ends, so a dead peer costs an occasional dial and no memory.
+/// send, and drains the outbox as the connection accepts data. After a failed dial it drops new
+/// data until the backoff ends, so a dead peer costs an occasional dial and no memory.
 ///
 /// A connection that must be replaced ([ConnectionRecyclePolicy]) stays in use until its successor
 /// is established, and then completes its open streams. So the replacement delays nothing, and at

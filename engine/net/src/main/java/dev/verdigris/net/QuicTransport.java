@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each pair of nodes uses up to two connections, one per direction. A node sends on the connection
 /// that it opened, and only reads from inbound connections, except for responses on bidirectional
-/// streams. There is at most one outbound connection per remote address; the first send opens it and
-/// later sends share it.
+/// streams. There is at most one outbound connection per remote address; the first send opens it
+/// and later sends share it.
 ///
 /// Only [#openBi] blocks. Data that cannot be sent is dropped and counted, as described in
 /// [TransportLimits]. Thread-safe.
@@ -127,8 +127,8 @@ public final class QuicTransport implements AutoCloseable {
     }
   }
 
-  /// Sends one unidirectional message. It arrives completely or not at all, in any order relative to
-  /// other messages. Never blocks.
+  /// Sends one unidirectional message. It arrives completely or not at all, in any order relative
+  /// to other messages. Never blocks.
   ///
   /// @param frames each 1 to [TransportLimits#uniFrameBytes] bytes; must not be modified afterwards
   public void sendUni(InetSocketAddress to, byte[]... frames) {
@@ -183,8 +183,8 @@ public final class QuicTransport implements AutoCloseable {
     }
   }
 
-  /// Closes the connection to an address, because the node there has restarted. Otherwise data would
-  /// be sent on the old connection until it times out.
+  /// Closes the connection to an address, because the node there has restarted. Otherwise data
+  /// would be sent on the old connection until it times out.
   public void reconnect(InetSocketAddress address) {
     Peer peer = peers.get(address);
     if (peer != null && !closed) {

@@ -17,8 +17,8 @@ import jdk.net.ExtendedSocketOptions;
 final class Sockets {
   private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
-  /// The packets read per socket readiness event. Under CPU pressure these events are rare; with one
-  /// packet per event, the others would wait in the socket buffer for up to seconds.
+  /// The packets read per socket readiness event. Under CPU pressure these events are rare; with
+  /// one packet per event, the others would wait in the socket buffer for up to seconds.
   static final int PACKETS_PER_READ_MAX = 64;
 
   private static final ChannelOption<Boolean> DONT_FRAGMENT =

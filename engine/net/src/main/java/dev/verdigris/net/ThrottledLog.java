@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// A log that peers cannot flood: it writes at most one line per second, and an identical line at
-/// most every ten minutes. Each line includes the number of lines suppressed before it. Thread-safe.
+/// most every ten minutes. Each line includes the number of lines suppressed before it.
+/// Thread-safe.
 final class ThrottledLog {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);

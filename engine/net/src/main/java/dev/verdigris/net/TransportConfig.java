@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// @param bindAddress the UDP address to listen on; port 0 chooses a free port
 /// @param clientBindAddress the source address of outbound connections; with port 0 they are spread
 ///     over several sockets
-/// @param maxMtuBytes the largest UDP payload to send, at least 1,200, without path MTU discovery; 0
-///     enables discovery
-/// @param acceptsCompression whether peers may send compressed frames; the transport only negotiates this,
-///     and the handler decompresses
-/// @param advertisedAddress the address advertised to peers if it may differ from `bindAddress`; otherwise
-///     null
+/// @param maxMtuBytes the largest UDP payload to send, at least 1,200, without path MTU discovery;
+///     0 enables discovery
+/// @param acceptsCompression whether peers may send compressed frames; the transport only
+///     negotiates this, and the handler decompresses
+/// @param advertisedAddress the address advertised to peers if it may differ from `bindAddress`;
+///     otherwise null
 public record TransportConfig(
     InetSocketAddress bindAddress,
     InetSocketAddress clientBindAddress,
@@ -54,8 +54,8 @@ public record TransportConfig(
     this(bindAddress, clientBindAddress, maxMtuBytes, times, limits, acceptsCompression, null);
   }
 
-  /// Returns a configuration that listens on `bindAddress`, dials from any port of the same address,
-  /// and otherwise uses the defaults.
+  /// Returns a configuration that listens on `bindAddress`, dials from any port of the same
+  /// address, and otherwise uses the defaults.
   public static TransportConfig at(InetSocketAddress bindAddress) {
     return new TransportConfig(
         bindAddress,
@@ -71,8 +71,8 @@ public record TransportConfig(
     return Math.max(maxMtuBytes, MTU_BYTES_MIN) - DATAGRAM_OVERHEAD_BYTES;
   }
 
-  /// Returns the largest UDP payload that is received. It is advertised to peers, because the socket
-  /// would truncate a larger packet, which would then be lost.
+  /// Returns the largest UDP payload that is received. It is advertised to peers, because the
+  /// socket would truncate a larger packet, which would then be lost.
   int receivedBytesMax() {
     return Math.max(maxMtuBytes, RECEIVED_BYTES_MAX);
   }

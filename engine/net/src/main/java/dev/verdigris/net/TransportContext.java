@@ -57,8 +57,8 @@ final class TransportContext {
             + cause.getMessage());
   }
 
-  /// Reports an unexpected exception from a handler, which is a bug. The thread's uncaught exception
-  /// handler decides whether the node keeps running.
+  /// Reports an unexpected exception from a handler, which is a bug. The thread's uncaught
+  /// exception handler decides whether the node keeps running.
   static void reportBug(Throwable thrown) {
     var thread = Thread.currentThread();
     thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);

@@ -13,10 +13,11 @@ public interface TransportHandler {
   /// @param connection a number that is unique among this transport's connections; datagrams with
   ///     the same number come from the same process
   /// @throws MalformedFrameException if the datagram is invalid; it is dropped, counted and logged
-  void datagram(InetSocketAddress from, long connection, byte[] payload) throws MalformedFrameException;
+  void datagram(InetSocketAddress from, long connection, byte[] payload)
+      throws MalformedFrameException;
 
-  /// Handles one frame of a unidirectional stream. The frames of a stream arrive in order. Called on
-  /// an event loop, so it must not block.
+  /// Handles one frame of a unidirectional stream. The frames of a stream arrive in order. Called
+  /// on an event loop, so it must not block.
   ///
   /// @throws MalformedFrameException if the frame is invalid; the rest of the stream is rejected
   void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException;

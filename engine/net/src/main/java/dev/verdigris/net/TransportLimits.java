@@ -4,20 +4,21 @@ package dev.verdigris.net;
 ///
 /// @param peers remote addresses with an outbound connection or its state; at the limit no new
 ///     address is dialed
-/// @param inboundConnections concurrent inbound connections, including incomplete handshakes; at the
-///     limit a new one is closed
+/// @param inboundConnections concurrent inbound connections, including incomplete handshakes; at
+///     the limit a new one is closed
 /// @param uniStreams open unidirectional streams from one peer; QUIC enforces the limit
 /// @param biStreams open bidirectional streams from one peer; QUIC enforces the limit
 /// @param biStreamsTotal open bidirectional streams from all peers; at the limit a new one is reset
-/// @param uniFrameBytes the largest frame on a unidirectional stream; a larger one aborts its stream
+/// @param uniFrameBytes the largest frame on a unidirectional stream; a larger one aborts its
+///     stream
 /// @param biFrameBytes the largest frame on a bidirectional stream; a larger one aborts its stream
 /// @param unfinishedBytes the partially received frames of one connection; a stream that needs more
 ///     is rejected. Must fit one frame of either kind
 /// @param queuedDatagrams datagrams queued for one peer; at the limit the oldest is dropped
 /// @param queuedUniBytes unidirectional messages queued for one peer; at the limit the oldest is
 ///     dropped
-/// @param uniBytesInFlight unidirectional messages for one peer that were passed to QUIC but not yet
-///     accepted by it
+/// @param uniBytesInFlight unidirectional messages for one peer that were passed to QUIC but not
+///     yet accepted by it
 /// @param biBufferedBytes the buffered frames per direction of a bidirectional stream; at the limit
 ///     the writer blocks
 /// @param waitingOpens requests to open a bidirectional stream that wait for one peer to become

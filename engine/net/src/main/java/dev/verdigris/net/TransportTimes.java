@@ -7,8 +7,8 @@ import java.time.Duration;
 /// @param connect the time allowed from the start of a dial to the peer's first byte
 /// @param idle a connection without traffic is closed after this time; a keep-alive is sent after
 ///     half of it
-/// @param silence how long packets may stay unacknowledged before the connection is considered dead.
-///     A shorter time detects a crashed peer sooner, and a longer one survives longer network
+/// @param silence how long packets may stay unacknowledged before the connection is considered
+///     dead. A shorter time detects a crashed peer sooner, and a longer one survives longer network
 ///     outages. Below `idle`
 /// @param sample how often the round-trip time, path MTU and silence are checked; well below
 ///     `silence`

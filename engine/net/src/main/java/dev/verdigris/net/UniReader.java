@@ -76,7 +76,8 @@ final class UniReader extends ChannelInboundHandlerAdapter {
   private void finish() throws MalformedFrameException {
     done = true;
     if (frames.isInsideFrame()) {
-      throw new MalformedFrameException(Reason.TRUNCATED, "unidirectional stream ended inside a frame");
+      throw new MalformedFrameException(
+          Reason.TRUNCATED, "unidirectional stream ended inside a frame");
     }
   }
 }

@@ -53,6 +53,7 @@ class FrameReaderTest {
     var bytes = Unpooled.buffer().writeInt(5_000).writeZero(5_000);
     assertThatThrownBy(() -> reader.read(bytes, frames::add))
         .isInstanceOfSatisfying(
-            MalformedFrameException.class, e -> assertThat(e.reason()).isEqualTo(Reason.OVER_BUDGET));
+            MalformedFrameException.class,
+            e -> assertThat(e.reason()).isEqualTo(Reason.OVER_BUDGET));
   }
 }

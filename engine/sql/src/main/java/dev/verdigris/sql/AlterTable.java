@@ -3,9 +3,8 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER TABLE`. SQLite allows one change per statement and cannot alter the default, type, primary
-/// key or foreign keys of an existing column; only PostgreSQL clients send those changes.
-///
+/// `ALTER TABLE`. SQLite allows one change per statement and cannot alter the default, type,
+/// primary key or foreign keys of an existing column; only PostgreSQL clients send those changes.
 ///
 /// @param ifExists whether a missing table is ignored
 public record AlterTable(
@@ -38,7 +37,6 @@ public record AlterTable(
   public record DropColumn(boolean ifExists, Name column, Span span) implements Change {}
 
   /// `ADD CONSTRAINT name CHECK (...)`
-  ///
   ///
   /// @param constraints one constraint, plus the nodes for its name and its `DEFERRABLE` clause
   public record AddConstraint(List<Constraint> constraints, Span span) implements Change {

@@ -4,7 +4,6 @@ import java.util.List;
 
 /// A column definition.
 ///
-///
 /// @param type the declared type as written; may be empty
 public record ColumnDefinition(Name name, String type, List<Constraint> constraints, Span span)
     implements Node {

@@ -123,10 +123,9 @@ public sealed interface Command extends Node
 
   /// PostgreSQL's `DROP TABLE a, b CASCADE`.
   ///
-  ///
   /// @param drops one or more
-  /// @param cascade whether foreign keys that reference the tables are dropped; the referencing rows
-  ///     are kept
+  /// @param cascade whether foreign keys that reference the tables are dropped; the referencing
+  ///     rows are kept
   record DropTables(List<Drop> drops, boolean cascade, Span span) implements Command {
     public DropTables {
       drops = List.copyOf(drops);

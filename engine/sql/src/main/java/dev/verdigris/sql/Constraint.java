@@ -77,7 +77,6 @@ public sealed interface Constraint extends Node {
 
   /// A foreign key: `REFERENCES`, preceded by `FOREIGN KEY` in a table constraint.
   ///
-  ///
   /// @param columns the columns of a table constraint; empty for a column constraint
   /// @param keys the referenced columns; empty for the parent table's primary key
   /// @param rules clauses such as `ON DELETE CASCADE`, in source order
@@ -91,7 +90,6 @@ public sealed interface Constraint extends Node {
   }
 
   /// `DEFERRABLE`, which applies to the preceding foreign key.
-  ///
   ///
   /// @param initiallyDeferred null if there is no `INITIALLY` clause
   record Deferrable(boolean not, @Nullable Boolean initiallyDeferred, Span span)

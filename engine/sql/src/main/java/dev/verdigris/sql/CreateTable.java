@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `CREATE TABLE`, with either column definitions or a query.
 ///
-///
 /// @param columns empty if there is a query
 /// @param constraints the table constraints
 /// @param select the query of `CREATE TABLE ... AS`; null if there are column definitions

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `CREATE TRIGGER ... BEGIN ... END`
 ///
-///
 /// @param columns the columns of `UPDATE OF`; empty for all columns
 /// @param tableSchema the table's schema, which SQLite requires to be that of the trigger
 /// @param steps the queries, inserts, updates and deletes of the body

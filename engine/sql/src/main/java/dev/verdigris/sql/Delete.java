@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `DELETE FROM table WHERE ... RETURNING ...`
 ///
-///
 /// @param returning empty if there is no `RETURNING` clause
 /// @param orderBy the order in which a `LIMIT` selects rows
 public record Delete(

@@ -3,8 +3,8 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A scalar or row-valued expression. Parentheses are not stored: the tree encodes the grouping, and
-/// the printer adds the parentheses that are needed.
+/// A scalar or row-valued expression. Parentheses are not stored: the tree encodes the grouping,
+/// and the printer adds the parentheses that are needed.
 public sealed interface Expression extends Node {
   /// Returns `left AND right`, or just `right` if `left` is null.
   static Expression and(@Nullable Expression left, Expression right) {
@@ -31,7 +31,6 @@ public sealed interface Expression extends Node {
   }
 
   /// A constant.
-  ///
   ///
   /// @param text its SQL form, such as `'it''s'`, `0x1F` or `NULL`
   record Literal(Kind kind, String text, Span span) implements Expression {
@@ -64,7 +63,6 @@ public sealed interface Expression extends Node {
   }
 
   /// A bind parameter.
-  ///
   ///
   /// @param number the 1-based number that SQLite assigns; editing the tree does not change it
   /// @param name the name with its prefix, such as `:name`, `@name` or `$name`; null for `?` and
@@ -338,7 +336,6 @@ public sealed interface Expression extends Node {
   }
 
   /// A call of a scalar, aggregate or (with `OVER`) window function.
-  ///
   ///
   /// @param star whether the argument list is `*`, as in `count(*)`
   /// @param orderBy the `ORDER BY` inside an aggregate's parentheses

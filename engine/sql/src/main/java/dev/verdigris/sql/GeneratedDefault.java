@@ -46,7 +46,6 @@ public final class GeneratedDefault {
   /// Returns the definition of a single-column primary key whose omitted values are generated. The
   /// type becomes `INTEGER`, because nodes generate keys for that type.
   ///
-  ///
   /// @param column the column with the type that the client declared
   /// @param constraints the constraints of the resulting column
   public static ColumnDefinition key(ColumnDefinition column, List<Constraint> constraints) {

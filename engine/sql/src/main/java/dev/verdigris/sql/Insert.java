@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `INSERT INTO` or `REPLACE INTO`.
 ///
-///
 /// @param conflict null if there is no conflict clause
 /// @param columns empty if there is no column list
 /// @param rows null for `DEFAULT VALUES`
@@ -32,7 +31,6 @@ public record Insert(
   }
 
   /// `ON CONFLICT (target) WHERE ... DO ...`
-  ///
   ///
   /// @param target the columns of a unique index; empty to match any index
   /// @param assignments empty for `DO NOTHING`

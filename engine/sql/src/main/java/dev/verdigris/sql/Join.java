@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Joins a source to all sources on its left. A comma is an inner join.
 ///
-///
 /// @param condition null if there is no condition or the join is natural
 public record Join(
     Kind kind, boolean natural, Source source, @Nullable Condition condition, Span span)

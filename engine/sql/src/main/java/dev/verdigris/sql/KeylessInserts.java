@@ -2,7 +2,6 @@ package dev.verdigris.sql;
 
 import dev.verdigris.sql.lexer.Lexer;
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,17 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// Rewrites an `INSERT` that would let SQLite assign a row's key, so that a SQL function generates
 /// the key instead.
 ///
-/// It scans tokens without building a tree, for two reasons: it runs on every compiled `INSERT` into
-/// such a table, although few omit a key, and it must handle statements longer than the parser's
-/// limit. The input must be valid SQLite. A statement that supplies all its keys is returned
-/// unchanged.
+/// It scans tokens without building a tree, for two reasons: it runs on every compiled `INSERT`
+/// into such a table, although few omit a key, and it must handle statements longer than the
+/// parser's limit. The input must be valid SQLite. A statement that supplies all its keys is
+/// returned unchanged.
 public final class KeylessInserts {
-  /// The name of the CTE that wraps a query whose keys may be NULL. Clients cannot use this name for
-  /// a table.
+  /// The name of the CTE that wraps a query whose keys may be NULL. Clients cannot use this name
+  /// for a table.
   private static final String ROWS_CTE = "__vg_rows";
 
   /// A table whose keys are generated.
-  ///
   ///
   /// @param names the name of the key column, followed by its aliases
   /// @param position the 0-based position of the key among the writable columns
@@ -40,8 +38,8 @@ public final class KeylessInserts {
       return Name.of(names.getFirst()).sql();
     }
 
-    /// Returns the key's position in a column list, or -1 if it is absent. If several aliases of the
-    /// key are listed, SQLite uses the last.
+    /// Returns the key's position in a column list, or -1 if it is absent. If several aliases of
+    /// the key are listed, SQLite uses the last.
     private int positionIn(List<Name> columns) {
       for (int i = columns.size() - 1; i >= 0; i--) {
         if (names.stream().anyMatch(columns.get(i)::is)) {
@@ -53,7 +51,6 @@ public final class KeylessInserts {
   }
 
   /// A statement that no longer lets SQLite assign a key.
-  ///
   ///
   /// @param sql the original text if no change was needed
   /// @param parameters the numbers of the parameters that are used only as a key; the caller must
@@ -93,7 +90,6 @@ public final class KeylessInserts {
   /// Adds key generation to an `INSERT` or `REPLACE`, or to those inside a `CREATE TRIGGER`. The
   /// rewrite is idempotent.
   ///
-  ///
   /// @param targets looks up a table by its unquoted name as written; returns null if SQLite may
   ///     assign the table's keys
   public static Completed complete(String sql, Function<String, @Nullable Target> targets) {
@@ -117,8 +113,7 @@ public final class KeylessInserts {
       }
     }
     // Keys for parameters are generated before execution. If the SQL generates any key, generate
-    // all
-    // of them there, so that they are in row order.
+    // all of them there, so that they are in row order.
     if (edits.isEmpty()
         && keyParameters.stream().allMatch(key -> parameterUses.getOrDefault(key.number, 0) == 1)) {
       return new Completed(sql, keyParameters.stream().map(KeyParameter::number).toList());
@@ -267,8 +262,8 @@ public final class KeylessInserts {
         "coalesce(" + sql.substring(start, previousEnd) + ", " + generator + ")");
   }
 
-  /// Wraps the query that begins at `start` in an outer query that generates keys in row order. Such
-  /// a query rarely returns a NULL key, but that is known only at execution.
+  /// Wraps the query that begins at `start` in an outer query that generates keys in row order.
+  /// Such a query rarely returns a NULL key, but that is known only at execution.
   private void select(int start, String generator, int position, int columns) {
     int end = endOfQuery();
     if (position < 0) {

@@ -1,13 +1,11 @@
 package dev.verdigris.sql;
 
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL identifier and its quoting style. The style matters: SQLite treats `"x"` as a string if no
 /// such column exists, but never `[x]`.
-///
 ///
 /// @param text the identifier without quotes
 public record Name(String text, Quotes quotes, Span span) {
@@ -22,7 +20,8 @@ public record Name(String text, Quotes quotes, Span span) {
 
   /// Creates a synthetic name that is quoted only if necessary.
   public static Name of(String text) {
-    return new Name(text, TokenKind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.SYNTHETIC);
+    return new Name(
+        text, TokenKind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.SYNTHETIC);
   }
 
   /// Creates a name that is always quoted, as SQLite does when it writes a new name into a

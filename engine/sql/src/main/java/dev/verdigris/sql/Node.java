@@ -3,8 +3,8 @@ package dev.verdigris.sql;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// A node of the syntax tree. Nodes are immutable; create modified copies with the `with...` methods
-/// or a [Rewriter].
+/// A node of the syntax tree. Nodes are immutable; create modified copies with the `with...`
+/// methods or a [Rewriter].
 ///
 /// Equality is structural and recursive. To compare trees from untrusted input, compare their
 /// [#sql], or use a thread with the stack size `Sql.STACK_BYTES`.
@@ -42,7 +42,6 @@ public sealed interface Node
   }
 
   /// Visits this node and its descendants in source order.
-  ///
   ///
   /// @param visitor returns whether to descend into the node that it receives
   default void walk(Predicate<? super Node> visitor) {

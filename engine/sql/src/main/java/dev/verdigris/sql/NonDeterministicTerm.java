@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// An expression whose value can differ between executions or nodes even if the data is the same.
 ///
-///
 /// @param text its SQL form, such as `random()`
 public record NonDeterministicTerm(Cause cause, String text) {
   /// What the value depends on.

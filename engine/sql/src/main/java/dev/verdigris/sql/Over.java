@@ -10,7 +10,6 @@ public sealed interface Over extends Node {
 
   /// `(base PARTITION BY ... ORDER BY ... ROWS ...)`
   ///
-  ///
   /// @param base a window from the `WINDOW` clause that this one extends
   record Window(
       @Nullable Name base,
@@ -31,7 +30,6 @@ public sealed interface Over extends Node {
   }
 
   /// `ROWS BETWEEN start AND end EXCLUDE ...`
-  ///
   ///
   /// @param end null if omitted, which means the current row
   record Frame(Unit unit, Bound start, @Nullable Bound end, Exclude exclude, Span span)

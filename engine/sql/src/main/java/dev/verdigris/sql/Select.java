@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A query: one core, or several combined from left to right by set operators such as `UNION`.
 ///
-///
 /// @param arms the cores after the first; empty unless the query is compound
 public record Select(
     @Nullable With with,
@@ -54,7 +53,6 @@ public record Select(
   public sealed interface Core extends Node {}
 
   /// `SELECT ... FROM ... WHERE ...`
-  ///
   ///
   /// @param distinct whether duplicate rows are removed
   /// @param from null if there is no `FROM` clause
@@ -182,8 +180,8 @@ public record Select(
     }
   }
 
-  /// @param offsetFirst whether it was written as `LIMIT offset, count`, which affects the numbering
-  ///     of `?` parameters
+  /// @param offsetFirst whether it was written as `LIMIT offset, count`, which affects the
+  ///     numbering of `?` parameters
   public record Limit(Expression count, @Nullable Expression offset, boolean offsetFirst, Span span)
       implements Node {
     public Limit(Expression count, @Nullable Expression offset) {

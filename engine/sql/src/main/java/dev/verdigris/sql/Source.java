@@ -27,7 +27,6 @@ public sealed interface Source extends Node {
 
   /// An optional `INDEXED BY index` or `NOT INDEXED` clause.
   ///
-  ///
   /// @param index the index that must be used; null if none is specified
   /// @param forbidden whether the use of any index is forbidden
   record Indexing(@Nullable Name index, boolean forbidden) {

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `UPDATE table SET ... FROM ... WHERE ... RETURNING ...`
 ///
-///
 /// @param conflict null if there is no conflict clause
 /// @param returning empty if there is no `RETURNING` clause
 /// @param orderBy the order in which a `LIMIT` selects rows

@@ -4,7 +4,6 @@ import java.util.List;
 
 /// A `WITH` clause, which defines common table expressions (CTEs).
 ///
-///
 /// @param recursive whether `RECURSIVE` is present; SQLite allows recursive CTEs without it
 public record With(boolean recursive, List<Table> tables, Span span) implements Node {
   public With {
@@ -17,7 +16,6 @@ public record With(boolean recursive, List<Table> tables, Span span) implements 
   }
 
   /// `name(columns) AS (SELECT ...)`
-  ///
   ///
   /// @param columns empty if the column names come from the query
   public record Table(

@@ -1,9 +1,8 @@
 package dev.verdigris.sql;
 
-import dev.verdigris.sql.parser.Sql;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.Random;

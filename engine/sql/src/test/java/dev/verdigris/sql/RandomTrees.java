@@ -28,7 +28,8 @@ final class RandomTrees {
         some(
             depth,
             4,
-            () -> new Select.Arm(any(Select.SetOperator.values()), core(depth - 1), Span.SYNTHETIC));
+            () ->
+                new Select.Arm(any(Select.SetOperator.values()), core(depth - 1), Span.SYNTHETIC));
     Select.Core last = arms.isEmpty() ? core : arms.getLast().core();
     boolean ordered = last instanceof Select.Plain;
     return new Select(
@@ -73,7 +74,8 @@ final class RandomTrees {
               oneIn(2) ? expression(below) : null,
               Span.SYNTHETIC);
       case 14 -> call(below);
-      case 15 -> new Expression.InSelect(expression(below), oneIn(2), select(below), Span.SYNTHETIC);
+      case 15 ->
+          new Expression.InSelect(expression(below), oneIn(2), select(below), Span.SYNTHETIC);
       case 16 ->
           oneIn(2) ? new Expression.Exists(select(below)) : new Expression.Subquery(select(below));
       default ->
@@ -94,7 +96,8 @@ final class RandomTrees {
       case 2 -> new Literal(Literal.Kind.REAL, any(".5", "1e3", "1_0.5"), Span.SYNTHETIC);
       case 3 -> Literal.NULL;
       case 4 -> new Expression.Parameter(1 + random.nextInt(9));
-      case 5 -> new Expression.CurrentTime(any(Expression.CurrentTime.Part.values()), Span.SYNTHETIC);
+      case 5 ->
+          new Expression.CurrentTime(any(Expression.CurrentTime.Part.values()), Span.SYNTHETIC);
       case 6 -> Expression.column(name(), name());
       default -> new Expression.Column(null, null, name());
     };
@@ -130,7 +133,8 @@ final class RandomTrees {
   }
 
   private OrderTerm term(int depth) {
-    return new OrderTerm(expression(depth), oneIn(2), any(OrderTerm.Nulls.values()), Span.SYNTHETIC);
+    return new OrderTerm(
+        expression(depth), oneIn(2), any(OrderTerm.Nulls.values()), Span.SYNTHETIC);
   }
 
   private Select.Limit limit(int depth) {

@@ -1,11 +1,10 @@
 package dev.verdigris.sql;
 
-import dev.verdigris.sql.parser.Sql;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Expression.Parameter;
+import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -11,8 +11,8 @@ import java.util.Arrays;
 /// A growable buffer of UTF-8 JSON. It encodes individual values; the caller writes the structure
 /// around them.
 ///
-/// UTF-8 input is copied in bulk and is scanned byte by byte only if it contains something that must
-/// be escaped or validated. Not thread-safe.
+/// UTF-8 input is copied in bulk and is scanned byte by byte only if it contains something that
+/// must be escaped or validated. Not thread-safe.
 public final class JsonBytes {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -117,9 +117,9 @@ public final class JsonBytes {
     return raw(Double.isFinite(value) ? RealText.of(value) : "null");
   }
 
-  /// Appends a duration in seconds, in the same format as [#number(double)]. Between one microsecond
-  /// and one second, which covers most statements, the digits come directly from the nanosecond
-  /// count, which avoids a floating-point conversion.
+  /// Appends a duration in seconds, in the same format as [#number(double)]. Between one
+  /// microsecond and one second, which covers most statements, the digits come directly from the
+  /// nanosecond count, which avoids a floating-point conversion.
   public JsonBytes seconds(long nanos) {
     if (nanos < NANOS_PER_MICRO || nanos >= NANOS_PER_SECOND) {
       return number(nanos / (double) NANOS_PER_SECOND);
@@ -160,14 +160,12 @@ public final class JsonBytes {
 
   /// Appends a string.
   ///
-  ///
   /// @throws MalformedTextException if `utf8` is not valid UTF-8; part of it has then been appended
   public JsonBytes string(MemorySegment utf8) {
     return raw('"').stringSlice(utf8).raw('"');
   }
 
   /// Appends string content without the quotes. `utf8` must not begin or end inside a character.
-  ///
   ///
   /// @throws MalformedTextException as for [#string(MemorySegment)]
   JsonBytes stringSlice(MemorySegment utf8) {

@@ -2,8 +2,8 @@ package dev.verdigris.json;
 
 import java.util.regex.Pattern;
 
-/// Formats reals for the API. The digits are those of [Double#toString], always with a decimal point
-/// or an exponent, so that a client binds the value as a real again.
+/// Formats reals for the API. The digits are those of [Double#toString], always with a decimal
+/// point or an exponent, so that a client binds the value as a real again.
 ///
 /// Magnitudes from 1e-5 up to but excluding 1e16 use plain notation (`1.0`, `0.00001`). Others use
 /// an exponent without `+` or padding (`1e16`, `5e-8`). This matches Corrosion's serializer.
@@ -34,7 +34,8 @@ public final class RealText {
     return reformat(Double.toString(value));
   }
 
-  /// Returns whether a JSON number is the notation for infinity, as opposed to an ordinary overflow.
+  /// Returns whether a JSON number is the notation for infinity, as opposed to an ordinary
+  /// overflow.
   public static boolean isInfinite(String number) {
     return READ_AS_INFINITE.matcher(number).matches();
   }

@@ -43,9 +43,8 @@ public final class RowValues {
 
   /// Appends the current row's values, comma-separated, starting at column `from`.
   ///
-  ///
-  /// @throws UnsendableRowException if the row is too large or contains text that is not UTF-8; part
-  ///     of it has then been appended
+  /// @throws UnsendableRowException if the row is too large or contains text that is not UTF-8;
+  ///     part of it has then been appended
   public static void append(JsonBytes json, Statement row, int from) {
     append(json, row, from, row.columnCount());
   }
@@ -64,7 +63,6 @@ public final class RowValues {
 
   /// Appends all values of the current row if it has at most [#SHORT_BYTES_MAX] bytes.
   ///
-  ///
   /// @return false if the row is larger; part of it has then been appended
   /// @throws UnsendableRowException if the row contains text that is not UTF-8; part of it has then
   ///     been appended
@@ -73,7 +71,6 @@ public final class RowValues {
   }
 
   /// Appends all values of the current row if their JSON needs at most about `jsonMax` bytes.
-  ///
   ///
   /// @return false if the row is larger; part of it has then been appended
   /// @throws UnsendableRowException if the row contains text that is not UTF-8; part of it has then
@@ -127,7 +124,6 @@ public final class RowValues {
 
   /// Appends all values of the current row in bounded memory, by flushing the buffer whenever it
   /// fills up.
-  ///
   ///
   /// @param sink receives `json`, which is cleared afterwards
   /// @throws UnsendableRowException as for [#append]; nothing has then been appended
@@ -203,7 +199,8 @@ public final class RowValues {
     }
   }
 
-  private static UnsendableRowException unsendable(int column, JsonBytes.MalformedTextException malformed) {
+  private static UnsendableRowException unsendable(
+      int column, JsonBytes.MalformedTextException malformed) {
     return new UnsendableRowException(
         "Conversion error from type Text at index: " + column + ", " + malformed.getMessage());
   }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 public interface Authorizer {
   /// Decides whether one action is allowed.
   ///
-  ///
   /// @param first the first argument, as documented for the [Action]
   /// @param second the second argument, as documented for the [Action]
   /// @param database `main`, `temp` or the name of an attached database

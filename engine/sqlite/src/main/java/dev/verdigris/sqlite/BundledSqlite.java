@@ -15,9 +15,9 @@ import org.sqlite.SQLiteConfig;
 /// Provides access to the SQLite library inside `org.xerial:sqlite-jdbc`, which exports only JNI
 /// functions and no SQLite symbols.
 ///
-/// SQLite passes a table of all its functions to every extension that it loads. This class therefore
-/// uses the driver once, on a temporary in-memory database, to load an extension whose entry point
-/// jumps to [#receive]. All later calls go through that table and bypass the driver.
+/// SQLite passes a table of all its functions to every extension that it loads. This class
+/// therefore uses the driver once, on a temporary in-memory database, to load an extension whose
+/// entry point jumps to [#receive]. All later calls go through that table and bypass the driver.
 ///
 /// Sources: sqlite.org/loadext.html; `sqlite3ext.h`.
 final class BundledSqlite {
@@ -44,7 +44,6 @@ final class BundledSqlite {
   /// Both native files are written to a private directory that is deleted before this method
   /// returns. A mapped library does not need its file, so even a killed process leaves nothing
   /// behind.
-  ///
   ///
   /// @throws SqliteUnavailableException if the platform or its temporary directory is unusable
   static SqliteLibrary.Source open() {
@@ -93,9 +92,8 @@ final class BundledSqlite {
     return (_, index) -> entry(table, index);
   }
 
-  /// Unpacks the library that the driver would select. The driver itself starts a subprocess to make
-  /// that choice.
-  ///
+  /// Unpacks the library that the driver would select. The driver itself starts a subprocess to
+  /// make that choice.
   ///
   /// @return false if the choice is not obvious, in which case the driver unpacks the library
   private static boolean unpack(EntryPointFile.Machine machine, Path directory) throws IOException {

@@ -2,7 +2,6 @@ package dev.verdigris.sqlite;
 
 /// The result of a WAL checkpoint.
 ///
-///
 /// @param complete false if a reader or writer prevented the checkpoint from completing
 /// @param walFrames the number of frames in the write-ahead log, or -1 if the database has none
 /// @param copiedFrames the number of those frames that are now in the database file, or -1

@@ -36,11 +36,12 @@ public final class Connection implements AutoCloseable {
   /// microseconds.
   public static final int CACHED_STATEMENTS_MAX = 128;
 
-  /// The longest SQL, in characters, that [#cached] caches, because the cache also retains the text.
+  /// The longest SQL, in characters, that [#cached] caches, because the cache also retains the
+  /// text.
   private static final int CACHED_SQL_CHARS_MAX = 16 * 1024;
 
-  /// The number of SQLite VM instructions between two checks of the [#stopWhen] condition: about ten
-  /// microseconds.
+  /// The number of SQLite VM instructions between two checks of the [#stopWhen] condition: about
+  /// ten microseconds.
   public static final int INSTRUCTIONS_PER_STOP_CHECK = 1_000;
 
   /// The number of pages that [#restoreFrom] copies between two progress reports: a few megabytes.
@@ -83,7 +84,6 @@ public final class Connection implements AutoCloseable {
   }
 
   /// Opens a database file.
-  ///
   ///
   /// @throws SqliteUnavailableException if no usable SQLite library is found
   public static Connection open(Path file, OpenMode mode) {
@@ -130,15 +130,14 @@ public final class Connection implements AutoCloseable {
 
   /// Compiles exactly one statement. Surrounding whitespace, comments and semicolons are allowed.
   ///
-  ///
   /// @throws SqliteException if compilation fails, or with [ResultCode#MISUSE] if `sql` contains no
   ///     statement or more than one
   public Statement prepare(String sql) {
     return prepareOne(sql, false);
   }
 
-  /// Compiles the first statement of `sql` and stores the rest as its [Statement#tail]. Returns null
-  /// if `sql` contains no statement.
+  /// Compiles the first statement of `sql` and stores the rest as its [Statement#tail]. Returns
+  /// null if `sql` contains no statement.
   public @Nullable Statement prepareFirst(String sql) {
     return compile(sql, false);
   }
@@ -171,8 +170,8 @@ public final class Connection implements AutoCloseable {
     cache.takeAll().forEach(this::free);
   }
 
-  /// Reloads the schema if another connection has changed it. SQLite does this only when a statement
-  /// runs, so a statement that was only compiled would report outdated columns. Inside a
+  /// Reloads the schema if another connection has changed it. SQLite does this only when a
+  /// statement runs, so a statement that was only compiled would report outdated columns. Inside a
   /// transaction, the schema then stays fixed.
   ///
   /// Sources: sqlite.org/pragma.html#pragma_schema_version.
@@ -192,7 +191,6 @@ public final class Connection implements AutoCloseable {
   }
 
   /// Runs any number of statements without parameters and discards their rows.
-  ///
   ///
   /// @throws SqliteException if a statement fails; the preceding ones have already run
   public void exec(String sql) {
@@ -236,7 +234,6 @@ public final class Connection implements AutoCloseable {
   /// Fails as COMMIT would if a deferred foreign key constraint is violated.
   ///
   /// Sources: sqlite.org/c3ref/c_dbstatus_options.html, `SQLITE_DBSTATUS_DEFERRED_FKS`.
-  ///
   ///
   /// @throws SqliteException a [constraint violation][SqliteException#isConstraint]
   public void checkDeferredForeignKeys() {
@@ -282,9 +279,9 @@ public final class Connection implements AutoCloseable {
 
   // Control.
 
-  /// Aborts the running statement with [SqliteException#isInterrupted]. Does nothing if no statement
-  /// is running or the connection is closed. Safe to call from any thread. To also stop statements
-  /// that have not started yet, use [#stopWhen].
+  /// Aborts the running statement with [SqliteException#isInterrupted]. Does nothing if no
+  /// statement is running or the connection is closed. Safe to call from any thread. To also stop
+  /// statements that have not started yet, use [#stopWhen].
   public void interrupt() {
     synchronized (handleLock) {
       if (handle != 0) {
@@ -326,8 +323,8 @@ public final class Connection implements AutoCloseable {
   }
 
   /// Calls `listener` after each commit on this connection with the number of frames in the
-  /// write-ahead log. This disables SQLite's automatic checkpoints, so the caller must run them. The
-  /// listener runs inside the commit, on its thread, and must not use the connection.
+  /// write-ahead log. This disables SQLite's automatic checkpoints, so the caller must run them.
+  /// The listener runs inside the commit, on its thread, and must not use the connection.
   ///
   /// Sources: sqlite.org/c3ref/wal_hook.html.
   public void afterCommit(IntConsumer listener) {
@@ -344,7 +341,6 @@ public final class Connection implements AutoCloseable {
   }
 
   /// Returns the declared collation of a column, such as `BINARY`.
-  ///
   ///
   /// @throws SqliteException if there is no such column
   public String collation(String table, String column) {
@@ -365,7 +361,6 @@ public final class Connection implements AutoCloseable {
   // Functions.
 
   /// Registers or replaces a SQL function. Its resources are freed only when the connection closes.
-  ///
   ///
   /// @param argumentCount 0 to 127, or -1 for any number
   public void createFunction(
@@ -446,7 +441,6 @@ public final class Connection implements AutoCloseable {
   /// This also works inside a transaction, unless the transaction has read the previous image. The
   /// [#authorizer] must allow `ATTACH`.
   ///
-  ///
   /// @param schema an identifier that needs no quoting
   public void attach(String schema, DatabaseImage image) {
     long db = requireOpen();
@@ -475,7 +469,6 @@ public final class Connection implements AutoCloseable {
   /// connection may have an open transaction, and `source` must not be written during the copy.
   ///
   /// Sources: sqlite.org/backup.html.
-  ///
   ///
   /// @param pagesLeft periodically receives the number of pages left to copy
   /// @throws SqliteException if the copy fails; with [ResultCode#READONLY] if this database is in
@@ -663,7 +656,8 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// SQLite stops reading at a NUL, so the SQL that was checked could differ from the SQL that runs.
+  /// SQLite stops reading at a NUL, so the SQL that was checked could differ from the SQL that
+  /// runs.
   private static void requireNoNul(String sql) {
     if (sql.indexOf('\0') >= 0) {
       throw misuse("SQL contains a NUL character");

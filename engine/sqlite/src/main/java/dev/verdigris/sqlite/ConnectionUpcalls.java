@@ -102,8 +102,8 @@ final class ConnectionUpcalls implements UpcallTarget {
     }
   }
 
-  /// `int (void*, sqlite3*, const char*, int)`. The commit has completed, so this must not report an
-  /// error.
+  /// `int (void*, sqlite3*, const char*, int)`. The commit has completed, so this must not report
+  /// an error.
   private int committed(int frames) {
     failures.enter();
     try {

@@ -10,9 +10,9 @@ import java.util.Locale;
 ///
 /// The file has one page of headers, symbol and code, mapped readable and executable, and one page
 /// for the dynamic section, mapped writable because older C libraries relocate it in place. Nothing
-/// is both writable and executable. A `PT_GNU_STACK` header requests a non-executable stack; without
-/// it, the loader would make all stacks executable. The second segment starts at 64 KiB, the largest
-/// page size of the supported architectures.
+/// is both writable and executable. A `PT_GNU_STACK` header requests a non-executable stack;
+/// without it, the loader would make all stacks executable. The second segment starts at 64 KiB,
+/// the largest page size of the supported architectures.
 ///
 /// Sources: System V ABI, chapters 4 and 5; `elf(5)`.
 final class EntryPointFile {
@@ -60,7 +60,6 @@ final class EntryPointFile {
     }
 
     /// Returns the architecture of this host.
-    ///
     ///
     /// @throws SqliteUnavailableException if it is not supported
     static Machine current() {

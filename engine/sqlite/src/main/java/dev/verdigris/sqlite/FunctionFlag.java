@@ -6,8 +6,8 @@ package dev.verdigris.sqlite;
 public enum FunctionFlag {
   /// The function returns the same result for the same arguments within one statement.
   DETERMINISTIC(0x800),
-  /// Only top-level SQL may call the function; views, triggers, indexes and other schema objects may
-  /// not.
+  /// Only top-level SQL may call the function; views, triggers, indexes and other schema objects
+  /// may not.
   DIRECTONLY(0x8_0000),
   /// The function has no side effects, so an untrusted schema may call it.
   INNOCUOUS(0x20_0000);

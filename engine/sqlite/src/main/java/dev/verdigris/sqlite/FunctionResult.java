@@ -3,8 +3,8 @@ package dev.verdigris.sqlite;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the result of a SQL function call. The last value set wins. The object is a reused view;
-/// see [ScalarFunction].
+/// Receives the result of a SQL function call. The last value set wins. The object is a reused
+/// view; see [ScalarFunction].
 public final class FunctionResult {
   private long context;
 

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// `corro_json_contains(selector, value)` returns whether every key of the JSON object `selector`
 /// exists in `value` with a value that recursively contains the selector's. Non-objects must be
-/// equal, and numbers must also have the same type: `1` does not equal `1.0`. Invalid JSON fails the
-/// statement. A NULL argument returns NULL.
+/// equal, and numbers must also have the same type: `1` does not equal `1.0`. Invalid JSON fails
+/// the statement. A NULL argument returns NULL.
 public final class JsonContains implements ScalarFunction {
   /// Creates the function. It is stateless, so connections can share one instance.
   public JsonContains() {}

@@ -33,8 +33,7 @@ final class Native {
   private static final byte UTF8 = 1;
 
   // From sqlite.org/c3ref/io_methods.html: the file control opcode that returns the file object,
-  // the
-  // offset of `xSync` in its method table, and the normal sync flag.
+  // the offset of `xSync` in its method table, and the normal sync flag.
   private static final int FILE_POINTER = 7;
   private static final int SYNC_OFFSET = 5 * Long.BYTES;
   private static final int SYNC_NORMAL = 2;
@@ -243,7 +242,6 @@ final class Native {
   }
 
   /// Syncs the file of the main database, if it has one.
-  ///
   ///
   /// @param out scratch space for one pointer
   static int sync(long db, MemorySegment out) {

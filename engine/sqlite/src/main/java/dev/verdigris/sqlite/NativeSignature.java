@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// The JVM generates bytecode for each distinct signature on first use, which takes milliseconds,
 /// and the exact C types would need 45 signatures. Each function is therefore called as if all its
 /// integers and pointers were 64-bit words, and as if it had as many parameters as the generic
-/// signature. The calling conventions of 64-bit Unix systems allow this: each such argument occupies
-/// a whole register, of which the function reads only the declared part; undeclared registers are
-/// ignored; and floating-point values use separate registers. Arguments passed on the stack (the
-/// seventh and later) must be pointers, which fill their slot.
+/// signature. The calling conventions of 64-bit Unix systems allow this: each such argument
+/// occupies a whole register, of which the function reads only the declared part; undeclared
+/// registers are ignored; and floating-point values use separate registers. Arguments passed on the
+/// stack (the seventh and later) must be pointers, which fill their slot.
 ///
 /// *Critical* signatures use [Linker.Option#critical].
 enum NativeSignature {

@@ -3,13 +3,14 @@ package dev.verdigris.sqlite;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// A cache of the prepared statements that Verdigris itself runs on one connection. Not thread-safe.
+/// A cache of the prepared statements that Verdigris itself runs on one connection. Not
+/// thread-safe.
 ///
 /// It is separate from [Connection#cached] because a statement that was prepared with internal
 /// privileges must never be reused for a client that sends the same text.
 public class PreparedStatements implements AutoCloseable {
-  /// The cache size. Above it, the least recently used idle statement is closed. The CRDT engine uses
-  /// about 40 fixed statements, plus a few per table and column set.
+  /// The cache size. Above it, the least recently used idle statement is closed. The CRDT engine
+  /// uses about 40 fixed statements, plus a few per table and column set.
   public static final int STATEMENTS_MAX = 1_024;
 
   private final Connection connection;
@@ -54,8 +55,8 @@ public class PreparedStatements implements AutoCloseable {
     get(sql).run();
   }
 
-  /// Runs a transaction control statement, ignoring any deadline: if it were interrupted, the caller
-  /// could not tell whether it had taken effect.
+  /// Runs a transaction control statement, ignoring any deadline: if it were interrupted, the
+  /// caller could not tell whether it had taken effect.
   public void control(String sql) {
     connection.runUninterruptibly(get(sql));
   }

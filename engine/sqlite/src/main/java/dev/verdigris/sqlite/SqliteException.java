@@ -2,8 +2,8 @@ package dev.verdigris.sqlite;
 
 import org.jspecify.annotations.Nullable;
 
-/// Thrown when SQLite reports an error. The message is SQLite's own, plus a hint if the SQL contains
-/// a Unicode space that SQLite does not treat as whitespace.
+/// Thrown when SQLite reports an error. The message is SQLite's own, plus a hint if the SQL
+/// contains a Unicode space that SQLite does not treat as whitespace.
 ///
 /// The failed statement's changes are rolled back. The enclosing transaction stays open unless
 /// SQLite had to abort it; check [Connection#inTransaction].
@@ -22,8 +22,8 @@ public final class SqliteException extends RuntimeException {
     this.offset = offset;
   }
 
-  /// Creates an exception for which [#isDenied] is true, for a denial that did not come from SQLite.
-  ///
+  /// Creates an exception for which [#isDenied] is true, for a denial that did not come from
+  /// SQLite.
   ///
   /// @param cause the underlying failure, or null
   public static SqliteException denied(String reason, @Nullable Throwable cause) {
@@ -110,8 +110,8 @@ public final class SqliteException extends RuntimeException {
     return extendedCode == ResultCode.IOERR_FSYNC || extendedCode == ResultCode.IOERR_DIR_FSYNC;
   }
 
-  /// Returns whether the database or its storage is unusable, so that retries fail until an operator
-  /// intervenes. This includes every [#isDiskError].
+  /// Returns whether the database or its storage is unusable, so that retries fail until an
+  /// operator intervenes. This includes every [#isDiskError].
   public boolean isFatal() {
     return switch (code()) {
       case ResultCode.INTERNAL,

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The search order is:
 ///
-///
 /// 1. the path or library name in the system property [#PROPERTY], or else in the environment
 /// variable [#VARIABLE]; if either is set, nothing else is tried;
 /// 2. the library inside `org.xerial:sqlite-jdbc`;
@@ -52,8 +51,8 @@ public final class SqliteLibrary {
 
   /// Resolves function addresses.
   interface Source {
-    /// Returns the address of `sqlite3_<name>`, which is entry `index` of `sqlite3_api_routines`, or
-    /// the null segment if this build omits the function.
+    /// Returns the address of `sqlite3_<name>`, which is entry `index` of `sqlite3_api_routines`,
+    /// or the null segment if this build omits the function.
     MemorySegment function(String name, int index);
   }
 
@@ -74,7 +73,6 @@ public final class SqliteLibrary {
   }
 
   /// Locates and validates the library on the first call, and returns the same instance afterwards.
-  ///
   ///
   /// @throws SqliteUnavailableException if no library is found or the configured one is unusable
   public static synchronized SqliteLibrary load() {

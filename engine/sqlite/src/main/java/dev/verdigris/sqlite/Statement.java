@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// A compiled SQL statement: bind its parameters, step through its rows, reset it and repeat.
 ///
 /// Parameters are numbered from 1, as in SQL (`?1`), and columns from 0. Text is UTF-8 and may
-/// contain NUL characters. An unpaired surrogate in a `String` is bound as `?`, and invalid UTF-8 is
-/// read as U+FFFD; read the bytes if the difference matters.
+/// contain NUL characters. An unpaired surrogate in a `String` is bound as `?`, and invalid UTF-8
+/// is read as U+FFFD; read the bytes if the difference matters.
 ///
-/// A statement is confined to the thread of its [Connection]. Using a closed statement, or reading a
-/// column when there is no current row, is a programming error and throws `IllegalStateException`.
+/// A statement is confined to the thread of its [Connection]. Using a closed statement, or reading
+/// a column when there is no current row, is a programming error and throws
+/// `IllegalStateException`.
 public final class Statement implements AutoCloseable {
   private enum State {
     READY,
@@ -81,7 +82,6 @@ public final class Statement implements AutoCloseable {
   }
 
   /// Returns the SQL with each parameter replaced by its bound value.
-  ///
   ///
   /// @throws SqliteException if the result exceeds SQLite's length limit
   public String expandedSql() {
@@ -170,9 +170,8 @@ public final class Statement implements AutoCloseable {
 
   // Execution.
 
-  /// Advances to the next row. Returns false at the end, after which [#reset] is required before the
-  /// next step.
-  ///
+  /// Advances to the next row. Returns false at the end, after which [#reset] is required before
+  /// the next step.
   ///
   /// @throws SqliteException if the statement fails; it has then been reset
   public boolean step() {
@@ -215,7 +214,6 @@ public final class Statement implements AutoCloseable {
   }
 
   /// Runs the statement to completion, discards its rows and resets it. Bindings are preserved.
-  ///
   ///
   /// @throws SqliteException if the statement fails; it has then been reset
   public void run() {

@@ -25,8 +25,8 @@ final class StatementCache {
     return all;
   }
 
-  /// Caches a statement. Returns the statement that the caller must free, which may be the argument,
-  /// or null.
+  /// Caches a statement. Returns the statement that the caller must free, which may be the
+  /// argument, or null.
   @Nullable Statement put(Statement statement) {
     Statement existing = bySql.putIfAbsent(statement.sql(), statement);
     if (existing != null) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Implements a [TableFunction] as an eponymous-only virtual table module.
 ///
 /// The module allocates two structs with `sqlite3_malloc64` and frees them when SQLite calls back:
-/// the table (`sqlite3_vtab`, three words used by SQLite) and the cursor (`sqlite3_vtab_cursor`, one
-/// word used by SQLite and one for the index into `cursors`).
+/// the table (`sqlite3_vtab`, three words used by SQLite) and the cursor (`sqlite3_vtab_cursor`,
+/// one word used by SQLite and one for the index into `cursors`).
 ///
 /// Sources: sqlite.org/vtab.html; the struct layouts in `sqlite3.h`.
 final class TableModule implements UpcallTarget {

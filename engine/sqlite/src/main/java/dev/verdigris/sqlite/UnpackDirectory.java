@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Selects a directory from which unpacked native libraries can be loaded. Many hosts and containers
-/// mount the temporary directory `noexec` or limit its size. Thread-safe.
+/// Selects a directory from which unpacked native libraries can be loaded. Many hosts and
+/// containers mount the temporary directory `noexec` or limit its size. Thread-safe.
 public final class UnpackDirectory {
   /// The system property that specifies the directory. If it is unset, the temporary directory is
   /// tried first, then the user's cache directory.
@@ -27,7 +27,6 @@ public final class UnpackDirectory {
   }
 
   /// Returns the first usable candidate, creating the directory if it is missing.
-  ///
   ///
   /// @throws IOException if none is usable; the message gives each one's problem and the remedy
   public static Path find(List<Path> candidates) throws IOException {

@@ -2,8 +2,8 @@ package dev.verdigris.sqlite;
 
 import org.jspecify.annotations.Nullable;
 
-/// Stores the throwable of a failed callback until the enclosing call into SQLite returns, because C
-/// can only propagate a code and a message. Also tracks the connection's callback nesting depth.
+/// Stores the throwable of a failed callback until the enclosing call into SQLite returns, because
+/// C can only propagate a code and a message. Also tracks the connection's callback nesting depth.
 final class UpcallFailures {
   private @Nullable Throwable pending;
   private int depth;

@@ -12,7 +12,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.Collections;
 
-/// Creates native stubs through which SQLite calls Java. Pointers are `long` values, as in [Native].
+/// Creates native stubs through which SQLite calls Java. Pointers are `long` values, as in
+/// [Native].
 ///
 /// The JVM generates bytecode for each distinct callback signature on first use, which takes
 /// milliseconds, and a node needs a dozen signatures at startup. All callbacks therefore share one

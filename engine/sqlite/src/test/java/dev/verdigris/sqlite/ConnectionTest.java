@@ -182,9 +182,9 @@ class ConnectionTest {
     }
   }
 
-  /// `xSync` is located by its offset in the method table. The neighboring methods truncate the file
-  /// or write through their argument, so this test detects a wrong offset. Durability itself cannot
-  /// be tested.
+  /// `xSync` is located by its offset in the method table. The neighboring methods truncate the
+  /// file or write through their argument, so this test detects a wrong offset. Durability itself
+  /// cannot be tested.
   @Test
   void syncDoesNotModifyFile() throws IOException {
     Path file = directory.resolve("wal.db");

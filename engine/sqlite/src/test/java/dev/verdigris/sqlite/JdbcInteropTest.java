@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Cross-checks this binding against the JDBC driver, which shares no Java code with it, on the same
-/// file.
+/// Cross-checks this binding against the JDBC driver, which shares no Java code with it, on the
+/// same file.
 class JdbcInteropTest {
   private static final String TABLE = "CREATE TABLE t (i INTEGER, r REAL, t TEXT, b BLOB)";
 

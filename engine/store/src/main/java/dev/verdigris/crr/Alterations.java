@@ -294,8 +294,8 @@ public final class Alterations {
     }
   }
 
-  /// Registers the columns that were added to a table and restores their shadow values. No other row
-  /// is modified.
+  /// Registers the columns that were added to a table and restores their shadow values. No other
+  /// row is modified.
   public void registerAddedColumns(ReplicatedTable table) {
     objects.dropTriggers(table);
     syncColumns(table);
@@ -466,8 +466,8 @@ public final class Alterations {
     exec("DROP TABLE " + quoted(table.name()));
   }
 
-  /// Turns a table into a local table that keeps all its rows. The current local transaction deletes
-  /// them for peers.
+  /// Turns a table into a local table that keeps all its rows. The current local transaction
+  /// deletes them for peers.
   public void makeLocal(ReplicatedTable table) {
     uniqueness.clearConflicts(table.name());
     exec(new AlterationSql(table).markAllDeleted());

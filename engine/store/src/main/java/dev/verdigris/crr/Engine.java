@@ -9,7 +9,6 @@ import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.merge.Merger;
-import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.crr.merge.RemoteWrites;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
 import dev.verdigris.crr.reap.CausalLengthUpgrade;
@@ -18,7 +17,6 @@ import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.MergeSql;
@@ -29,12 +27,12 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
-import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.FreshChanges;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionLog;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -45,6 +43,8 @@ import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
+import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
@@ -218,7 +218,8 @@ public final class Engine implements AutoCloseable {
     return orphans.mayHaveOrphans() || uniqueness.mayHaveLosers();
   }
 
-  private List<Orphans.PendingAction> withDeletions(List<Orphans.PendingAction> resolutions, List<RowKey> losers) {
+  private List<Orphans.PendingAction> withDeletions(
+      List<Orphans.PendingAction> resolutions, List<RowKey> losers) {
     if (losers.isEmpty()) {
       return resolutions;
     }
@@ -373,8 +374,8 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Writes the clocks and the version log for the captured rows. The log entry itself marks a local
-  /// version as applied, so the version vector tables need no update.
+  /// Writes the clocks and the version log for the captured rows. The log entry itself marks a
+  /// local version as applied, so the version vector tables need no update.
   ///
   /// @return the last sequence number
   public Seq record(DbVersion version, Timestamp timestamp) {
@@ -515,7 +516,8 @@ public final class Engine implements AutoCloseable {
     pruner.remove(found);
   }
 
-  /// Raises the causal length for rows that have no clock yet. This also changes the schema version.
+  /// Raises the causal length for rows that have no clock yet. This also changes the schema
+  /// version.
   ///
   /// @return false if it is already at least `from`
   public boolean raiseInitialCausalLength(long from) {
@@ -575,7 +577,8 @@ public final class Engine implements AutoCloseable {
     return log.growth();
   }
 
-  /// Writes a few filler pages to test that the disk accepts writes. [#dropWriteProbe] removes them.
+  /// Writes a few filler pages to test that the disk accepts writes. [#dropWriteProbe] removes
+  /// them.
   public void writeProbe() {
     sql.run("INSERT OR REPLACE INTO __vg_state VALUES ('probe', zeroblob(" + PROBE_BYTES + "))");
   }

@@ -1,7 +1,5 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.store.types.HiddenSchemaStats;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -9,6 +7,7 @@ import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.HiddenSchemaStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,6 @@ import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;
@@ -21,13 +20,14 @@ import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.Set;
 
-/// Moves values from shadow storage into tables whose triggers have been dropped. The values need no
-/// merging, because each already corresponds to its clock. A value that its column would convert
+/// Moves values from shadow storage into tables whose triggers have been dropped. The values need
+/// no merging, because each already corresponds to its clock. A value that its column would convert
 /// also stays in shadow storage.
 final class ShadowValueRestorer {
   private final EngineSql sql;

@@ -1,7 +1,6 @@
 package dev.verdigris.importer;
 
 import dev.verdigris.crr.MetadataImporter;
-import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
@@ -14,6 +13,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

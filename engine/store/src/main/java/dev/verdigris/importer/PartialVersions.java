@@ -1,7 +1,5 @@
 package dev.verdigris.importer;
 
-import dev.verdigris.store.types.ParkedVersion;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -13,6 +11,8 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Replica;
+import dev.verdigris.store.types.ParkedVersion;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.wire.ChangesetCodec;
 import dev.verdigris.wire.WireFormat;
 import java.nio.charset.StandardCharsets;

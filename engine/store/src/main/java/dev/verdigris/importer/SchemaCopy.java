@@ -1,11 +1,11 @@
 package dev.verdigris.importer;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.schema.TableRules;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Recreates the source's tables, indexes, views and triggers, except the internal ones of Corrosion
-/// and cr-sqlite.
+/// Recreates the source's tables, indexes, views and triggers, except the internal ones of
+/// Corrosion and cr-sqlite.
 final class SchemaCopy {
   private final Source source;
   private final Connection target;

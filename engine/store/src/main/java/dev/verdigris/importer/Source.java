@@ -12,7 +12,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the metadata of a Corrosion database. Tables that early 1.x versions lacked may be missing.
+/// Reads the metadata of a Corrosion database. Tables that early 1.x versions lacked may be
+/// missing.
 final class Source {
   static final String CLOCK_SUFFIX = "__crsql_clock";
   static final String KEYS_SUFFIX = "__crsql_pks";

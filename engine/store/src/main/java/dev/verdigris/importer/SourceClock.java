@@ -49,8 +49,9 @@ final class SourceClock {
     }
   }
 
-  /// Merges the clocks that cr-sqlite kept for another spelling of the same key. It is unknown which
-  /// spelling the row's values belong to, so for equal column versions the greater stamp wins.
+  /// Merges the clocks that cr-sqlite kept for another spelling of the same key. It is unknown
+  /// which spelling the row's values belong to, so for equal column versions the greater stamp
+  /// wins.
   void merge(SourceClock other) {
     if (other.causalLength > causalLength) {
       causalLength = other.causalLength;
@@ -105,8 +106,8 @@ final class SourceClock {
         causalLength, record, Arrays.asList(isAlive() ? cells : new @Nullable Cell[cells.length]));
   }
 
-  /// Adds a log entry for every sequence number that cr-sqlite assigned to the row, so that sequence
-  /// numbers mean the same on all imported nodes.
+  /// Adds a log entry for every sequence number that cr-sqlite assigned to the row, so that
+  /// sequence numbers mean the same on all imported nodes.
   void addLogEntries(PackedKey key, MetadataImporter.Rows target) {
     if (record != null) {
       target.addLogEntry(key, record, new Seq(recordSeq), recordTimestamp);

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A head is the highest version recorded as seen. Versions recorded as missing become gaps, as do
 /// partially received ones until [PartialVersions] imports them. A version above the recorded head
-/// counts as applied if a clock refers to it, since versions are merged atomically, and is otherwise
-/// a gap. The result therefore never claims a version that is not stored.
+/// counts as applied if a clock refers to it, since versions are merged atomically, and is
+/// otherwise a gap. The result therefore never claims a version that is not stored.
 final class SourceVersionVector {
   private final Source source;
   private final Map<Long, ActorId> sites;
@@ -118,8 +118,8 @@ final class SourceVersionVector {
   }
 
   /// A head must be an applied version, so a trailing gap is dropped. The local head must not
-  /// decrease, or version numbers known to peers would be reused, so it advances to an empty version
-  /// instead.
+  /// decrease, or version numbers known to peers would be reused, so it advances to an empty
+  /// version instead.
   private void fixTrailingGaps() {
     byActor.forEach(
         (actor, state) -> {

@@ -4,7 +4,6 @@ import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.crr.MetadataImporter;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
@@ -13,6 +12,7 @@ import dev.verdigris.schema.TableRules;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.wire.WireFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -180,10 +180,10 @@ final class TableImport implements AutoCloseable {
 
   /// Combines all spellings of a key into one row.
   ///
-  /// If an existing row has several clocks, it is unknown which one its values belong to and whether
-  /// other nodes have the same values. This node therefore rewrites the row with a higher column
-  /// version than any spelling had. Differences between nodes are then resolved by the merge rule,
-  /// and the node that saw more writes wins.
+  /// If an existing row has several clocks, it is unknown which one its values belong to and
+  /// whether other nodes have the same values. This node therefore rewrites the row with a higher
+  /// column version than any spelling had. Differences between nodes are then resolved by the merge
+  /// rule, and the node that saw more writes wins.
   private void flushSpellings() {
     if (spellings.isEmpty()) {
       return;

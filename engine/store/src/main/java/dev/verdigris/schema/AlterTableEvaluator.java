@@ -138,7 +138,8 @@ final class AlterTableEvaluator {
   }
 
   private void runInSqlite(AlterTable.Change change) {
-    scratch.exec(new AlterTable(false, null, Name.of(table), List.of(change), Span.SYNTHETIC).sql());
+    scratch.exec(
+        new AlterTable(false, null, Name.of(table), List.of(change), Span.SYNTHETIC).sql());
   }
 
   private CreateTable definition() {
@@ -164,7 +165,8 @@ final class AlterTableEvaluator {
 
   private void alterColumn(Name name, UnaryOperator<ColumnDefinition> change) {
     if (!hasColumn(name)) {
-      runInSqlite(new AlterTable.DropColumn(false, name, Span.SYNTHETIC)); // let SQLite report the error
+      runInSqlite(
+          new AlterTable.DropColumn(false, name, Span.SYNTHETIC)); // let SQLite report the error
     }
     recreate(
         before ->

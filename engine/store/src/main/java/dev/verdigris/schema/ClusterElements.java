@@ -52,8 +52,8 @@ record ClusterElements(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stor
         .map(SchemaElement::name);
   }
 
-  /// Returns the table's index names that are taken by a table, or by an index of a table that sorts
-  /// earlier.
+  /// Returns the table's index names that are taken by a table, or by an index of a table that
+  /// sorts earlier.
   Set<String> takenIndexNames(String table) {
     return indexes(table)
         .filter(

@@ -55,8 +55,8 @@ public final class ClusterSchema {
         && (!ClusterTable.isPresent(tables) || touched.contains(ClusterTable.NAME));
   }
 
-  /// Makes the local tables match the cluster schema. A table that cannot be changed stays as it is,
-  /// and is retried next time.
+  /// Makes the local tables match the cluster schema. A table that cannot be changed stays as it
+  /// is, and is retried next time.
   ///
   /// @param filesChanged whether schema files may have changed tables that cluster tables reference
   public SchemaChange.Outcome reconcile(boolean filesChanged) {
@@ -216,8 +216,8 @@ public final class ClusterSchema {
 
   /// Runs a client's DDL statement locally. Other nodes apply it when the schema rows reach them.
   ///
-  /// @param enforcesForeignKeys whether dropping a table runs the foreign key checks and actions for
-  ///     its rows
+  /// @param enforcesForeignKeys whether dropping a table runs the foreign key checks and actions
+  ///     for its rows
   /// @return the tables that were created or changed
   /// @throws SchemaException if a replication rule forbids the statement. The caller must roll back
   ///     its effects

@@ -16,8 +16,8 @@ import dev.verdigris.sqlite.Statement;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A client statement that changes the cluster schema: `CREATE`, `ALTER` or `DROP` of a table, or of
-/// an index on a replicated table. SQLite itself handles local objects, such as tables without a
+/// A client statement that changes the cluster schema: `CREATE`, `ALTER` or `DROP` of a table, or
+/// of an index on a replicated table. SQLite itself handles local objects, such as tables without a
 /// primary key, and reports name errors.
 ///
 /// @param table the affected table, with its local spelling if it exists

@@ -54,8 +54,8 @@ final class ClusterTable {
     return tables.find(NAME, KEY_COLUMNS) != null;
   }
 
-  /// Returns whether the schema table exists locally. Otherwise its rows are in shadow storage, like
-  /// those of any unknown table.
+  /// Returns whether the schema table exists locally. Otherwise its rows are in shadow storage,
+  /// like those of any unknown table.
   static boolean isPresent(Tables tables) {
     ReplicatedTable table = tables.find(NAME, KEY_COLUMNS);
     return table != null && table.isPresent();

@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a client's DDL statement: validates it, stores the result in the cluster schema, and changes
-/// the local tables in the same transaction.
+/// Runs a client's DDL statement: validates it, stores the result in the cluster schema, and
+/// changes the local tables in the same transaction.
 final class DdlExecutor {
   private final Engine engine;
   private final Connection connection;
@@ -179,8 +179,8 @@ final class DdlExecutor {
     completeChange(table, after);
   }
 
-  /// Rejects a rename while a row has a unique conflict, because its placeholder would be replicated
-  /// as a real value.
+  /// Rejects a rename while a row has a unique conflict, because its placeholder would be
+  /// replicated as a real value.
   ///
   /// @param column the column to check, or null for all
   private void requireNoUniqueConflicts(String table, @Nullable String column) {
@@ -260,8 +260,8 @@ final class DdlExecutor {
     }
   }
 
-  /// Turns a local table into a cluster table, keeping its rows. If another node has created a table
-  /// of that name, the missing elements are added to it.
+  /// Turns a local table into a cluster table, keeping its rows. If another node has created a
+  /// table of that name, the missing elements are added to it.
   ///
   /// @param after the new definition
   private void promote(ParsedSchema.Table before, ParsedSchema.Table after) {
@@ -370,8 +370,8 @@ final class DdlExecutor {
     }
   }
 
-  /// Returns a table including the foreign keys whose parents are still missing, so that altering it
-  /// does not drop them.
+  /// Returns a table including the foreign keys whose parents are still missing, so that altering
+  /// it does not drop them.
   private ParsedSchema.@Nullable Table withPendingForeignKeys(
       ParsedSchema.@Nullable Table local, ClusterElements elements) {
     if (local == null

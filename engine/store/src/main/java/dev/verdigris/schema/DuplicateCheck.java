@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Detects existing rows that violate a new `UNIQUE` constraint. A node that applies a remote schema
-/// change lists them as conflicts, but a local change is rejected until they are fixed.
+/// Detects existing rows that violate a new `UNIQUE` constraint. A node that applies a remote
+/// schema change lists them as conflicts, but a local change is rejected until they are fixed.
 final class DuplicateCheck {
   private final Engine engine;
   private final Map<String, Set<Conflict>> before = new HashMap<>();

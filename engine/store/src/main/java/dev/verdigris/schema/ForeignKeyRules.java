@@ -288,7 +288,9 @@ final class ForeignKeyRules {
     for (Constraint constraint : constraints) {
       if (constraint instanceof Constraint.ForeignKey reference) {
         isRemoved = !keeps.test(reference);
-        if (isRemoved && !remaining.isEmpty() && remaining.getLast() instanceof Constraint.ConstraintName) {
+        if (isRemoved
+            && !remaining.isEmpty()
+            && remaining.getLast() instanceof Constraint.ConstraintName) {
           remaining.removeLast();
         }
       } else if (!(constraint instanceof Constraint.Deferrable)) {

@@ -73,7 +73,8 @@ final class SchemaBuilder implements AutoCloseable {
   }
 
   private void run(Command command, SourceLocation location) {
-    if (command instanceof Command.Drop drop && drop.objectType() == Command.Drop.ObjectType.INDEX) {
+    if (command instanceof Command.Drop drop
+        && drop.objectType() == Command.Drop.ObjectType.INDEX) {
       dropIndex(drop, location);
     } else if (command instanceof CreateTable create && create.temporary()) {
       throw new SchemaException(
@@ -96,8 +97,8 @@ final class SchemaBuilder implements AutoCloseable {
     }
   }
 
-  /// Creates a table or index. `IF NOT EXISTS` refers to this schema, not to the node's database: it
-  /// allows repeating an identical definition.
+  /// Creates a table or index. `IF NOT EXISTS` refers to this schema, not to the node's database:
+  /// it allows repeating an identical definition.
   private void create(Command command, SourceLocation location) {
     String sql = command.span().text();
     long before = schemaVersion();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Migrates a database's replicated tables to a schema, within the current transaction.
 ///
-/// It first plans all tables and collects the destructive changes. If there are any and they are not
-/// permitted, nothing is changed. Otherwise it runs the planned steps.
+/// It first plans all tables and collects the destructive changes. If there are any and they are
+/// not permitted, nothing is changed. Otherwise it runs the planned steps.
 public final class SchemaChange {
   private final Engine engine;
   private final Connection connection;
@@ -60,8 +60,8 @@ public final class SchemaChange {
   ///     changed
   /// @param unnamed the replicated tables that the schema omits and that were kept
   /// @param locations where the schema defines each table
-  /// @param failures the cluster tables whose definition could not be applied on this node, with the
-  ///     reason
+  /// @param failures the cluster tables whose definition could not be applied on this node, with
+  ///     the reason
   /// @param overruled descriptions of the definitions that lost to concurrent ones
   public record Outcome(
       List<String> changed,
@@ -138,7 +138,8 @@ public final class SchemaChange {
     change.execute();
   }
 
-  /// Drops those of the given indexes that exist, under the same conditions as [#applyClusterTable].
+  /// Drops those of the given indexes that exist, under the same conditions as
+  /// [#applyClusterTable].
   static void dropIndexes(Engine engine, String table, Collection<String> indexes) {
     var change = new SchemaChange(engine, SchemaBuilder.build(List.of()));
     ParsedSchema.Table existing =

@@ -2,8 +2,8 @@ package dev.verdigris.schema;
 
 import org.jspecify.annotations.Nullable;
 
-/// The unit in which the cluster schema is merged: a table without its non-key columns, a column, or
-/// an index.
+/// The unit in which the cluster schema is merged: a table without its non-key columns, a column,
+/// or an index.
 ///
 /// @param name the column or index name, or an empty string for the table
 /// @param position the sort position of a column within its table

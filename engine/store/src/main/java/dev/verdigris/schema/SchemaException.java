@@ -68,7 +68,9 @@ public final class SchemaException extends RuntimeException {
 
   /// Returns this error with the given location, unless it already has one.
   SchemaException at(@Nullable SourceLocation fallbackLocation) {
-    return location != null ? this : new SchemaException(code, problem, fallbackLocation, constraint);
+    return location != null
+        ? this
+        : new SchemaException(code, problem, fallbackLocation, constraint);
   }
 
   public Code code() {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 /// @param tables the tables, sorted by name
 /// @param failures the cluster tables whose definition could not be applied on this node, with the
 ///     reason
-/// @param overruled the local definitions that lost to concurrent ones, such as `t: x INTEGER`. Each
-///     is listed until its element is redefined
+/// @param overruled the local definitions that lost to concurrent ones, such as `t: x INTEGER`.
+///     Each is listed until its element is redefined
 public record SchemaView(List<Table> tables, Map<String, String> failures, List<String> overruled) {
   public SchemaView {
     tables = List.copyOf(tables);

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decomposes a table into independently merged [elements][SchemaElement], and composes a table from
-/// them.
+/// Decomposes a table into independently merged [elements][SchemaElement], and composes a table
+/// from them.
 ///
 /// Elements from different nodes may be incompatible: a generated column or index that uses a
 /// dropped column, a type that a `STRICT` table rejects, or two names that differ only in case.
@@ -156,8 +156,8 @@ final class TableDecomposer {
       return keys.containsKey(column);
     }
 
-    /// Tries all columns at once, which nearly always works. Otherwise adds them one by one until no
-    /// more fit, because a column may depend on a later one.
+    /// Tries all columns at once, which nearly always works. Otherwise adds them one by one until
+    /// no more fit, because a column may depend on a later one.
     void addColumns(List<SchemaElement> elements) {
       List<ColumnDefinition> all = definitions(elements);
       if (isValid(all)) {

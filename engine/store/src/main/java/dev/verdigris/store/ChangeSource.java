@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 ///
 /// The methods may be called from any thread.
 public interface ChangeSource extends QueryExecutor {
-  /// Starts a feed of the rows that transactions touch. It replaces the previous feed and runs until
-  /// it is stopped.
+  /// Starts a feed of the rows that transactions touch. It replaces the previous feed and runs
+  /// until it is stopped.
   ///
   /// @param onStart runs on the calling thread once the feed has started, while writes are blocked,
   ///     so that it can take the initial read snapshot

@@ -9,8 +9,8 @@ import dev.verdigris.crr.check.Digests;
 /// @param rowCount the number of rows in replicated tables
 /// @param rows the hash of those rows
 /// @param clocks the hash of their CRDT metadata
-/// @param tombstones the hash of the metadata of deleted rows; it differs between converged nodes if
-///     one has garbage-collected more tombstones
+/// @param tombstones the hash of the metadata of deleted rows; it differs between converged nodes
+///     if one has garbage-collected more tombstones
 public record ContentDigest(long rowCount, long rows, long clocks, long tombstones) {
   static ContentDigest of(Digests.Sums sums) {
     return new ContentDigest(sums.rowCount(), sums.rows(), sums.clocks(), sums.tombstones());

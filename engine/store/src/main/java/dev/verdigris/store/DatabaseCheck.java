@@ -1,9 +1,9 @@
 package dev.verdigris.store;
 
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.store.connection.DatabaseFiles;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.CheckReport;
 import java.nio.file.Path;
 
 /// Checks the integrity of a database file, whether or not a node is running on it. The check uses

@@ -3,7 +3,8 @@ package dev.verdigris.store;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// When a caller stops waiting: at a `System.nanoTime` instant, on a condition, on either, or never.
+/// When a caller stops waiting: at a `System.nanoTime` instant, on a condition, on either, or
+/// never.
 ///
 /// Thread-safe.
 public final class Deadline {

@@ -9,9 +9,11 @@ public interface FeedListener {
   void finished();
 
   /// Releases the listener's read snapshots so that the write-ahead log can be restarted.
-  /// [#reacquireSnapshot] is always called afterwards, and nothing is written until it has returned.
+  /// [#reacquireSnapshot] is always called afterwards, and nothing is written until it has
+  /// returned.
   ///
-  /// @return false if the snapshots could not be released within `timeout`; they are then still held
+  /// @return false if the snapshots could not be released within `timeout`; they are then still
+  ///     held
   boolean releaseSnapshots(Duration timeout);
 
   /// Opens a new read snapshot of the state at the time [#releaseSnapshots] returned.

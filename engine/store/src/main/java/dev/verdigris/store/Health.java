@@ -7,8 +7,8 @@ public sealed interface Health {
   /// No write failure is known.
   record Healthy() implements Health {}
 
-  /// The disk is full, read-only or failing. Reads continue. Every write is attempted and fails with
-  /// the disk's error until the disk recovers, which the store tests automatically.
+  /// The disk is full, read-only or failing. Reads continue. Every write is attempted and fails
+  /// with the disk's error until the disk recovers, which the store tests automatically.
   ///
   /// @param since when the failure was first noticed, for display
   /// @param reason a human-readable description

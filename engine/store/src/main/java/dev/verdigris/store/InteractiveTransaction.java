@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// idle client must not hold that lock. If the transaction is idle for a few milliseconds while
 /// other writes are queued, it is rolled back, and its steps are replayed before the next one runs.
 /// If a replayed step returns a different result, a concurrent write has changed data that the
-/// client relied on. The transaction then fails with [SerializationFailureException], and the client must
-/// retry it.
+/// client relied on. The transaction then fails with [SerializationFailureException], and the
+/// client must retry it.
 ///
 /// A step that fails has no effect, and the transaction continues. Not thread-safe.
 public interface InteractiveTransaction extends AutoCloseable {
@@ -32,12 +32,14 @@ public interface InteractiveTransaction extends AutoCloseable {
   /// Runs the next step, and returns its result or throws its exception.
   ///
   /// @param deadline when to interrupt the step or stop waiting for the writer
-  /// @throws SerializationFailureException if the transaction cannot continue; the caller must close it
+  /// @throws SerializationFailureException if the transaction cannot continue; the caller must
+  ///     close it
   /// @throws StoreException if the step could not be started; it may be retried
   <T extends @Nullable Object> T run(Deadline deadline, Step<T> step);
 
-  /// Runs `work` on the writer thread, which saves a thread handoff for each step that it [runs][#run].
-  /// It must not block, and must not end the transaction except with [#pause] or [#close].
+  /// Runs `work` on the writer thread, which saves a thread handoff for each step that it
+  /// [runs][#run]. It must not block, and must not end the transaction except with [#pause] or
+  /// [#close].
   void runOnWriter(Deadline deadline, Runnable work);
 
   /// Creates a savepoint. If a name is used more than once, it refers to the latest savepoint.

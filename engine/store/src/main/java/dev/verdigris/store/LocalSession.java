@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A session is valid until the work that received it returns. Close all statements before then.
 public interface LocalSession {
-  /// The maximum size of a value or row that a client may write, so that each row fits in a message.
+  /// The maximum size of a value or row that a client may write, so that each row fits in a
+  /// message.
   int ROW_BYTES_MAX = WireFormat.VALUE_BYTES_MAX;
 
-  /// Returns whether `sql` starts with `INSERT`, `UPDATE`, `DELETE` or `REPLACE`, and so is known to
-  /// change only rows.
+  /// Returns whether `sql` starts with `INSERT`, `UPDATE`, `DELETE` or `REPLACE`, and so is known
+  /// to change only rows.
   static boolean changesRows(String sql) {
     return startsWith(sql, "INSERT ")
         || startsWith(sql, "UPDATE ")
@@ -37,8 +38,8 @@ public interface LocalSession {
   /// @throws TransactionRolledBackException if an earlier statement rolled back the transaction
   @Nullable Statement prepareFirst(String sql);
 
-  /// Compiles exactly one statement, which is cached for reuse when it is closed. Cluster-wide DDL is
-  /// executed immediately, and the returned statement is a no-op.
+  /// Compiles exactly one statement, which is cached for reuse when it is closed. Cluster-wide DDL
+  /// is executed immediately, and the returned statement is a no-op.
   Statement prepare(String sql);
 
   /// Runs one statement to completion and returns the number of rows that it changed.

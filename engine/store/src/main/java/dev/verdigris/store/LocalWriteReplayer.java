@@ -5,7 +5,6 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.ActorId;
@@ -14,6 +13,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,7 +114,8 @@ public final class LocalWriteReplayer {
             }
             return true;
           });
-      return new Outcome(previous.written() + writes.size(), previous.rejected(), previous.reason());
+      return new Outcome(
+          previous.written() + writes.size(), previous.rejected(), previous.reason());
     } catch (SqliteException e) {
       if (writes.size() == 1) {
         return new Outcome(

@@ -26,7 +26,8 @@ public final class QuiescedDatabase implements AutoCloseable {
   /// @throws dev.verdigris.sqlite.SqliteException with a busy code if a writer holds the lock for
   ///     longer
   /// @throws IllegalStateException if a reader holds an old snapshot for longer
-  public static QuiescedDatabase acquire(Path database, Duration timeout) throws InterruptedException {
+  public static QuiescedDatabase acquire(Path database, Duration timeout)
+      throws InterruptedException {
     Connection writer = Connection.open(database, OpenMode.READ_WRITE);
     boolean acquired = false;
     try {

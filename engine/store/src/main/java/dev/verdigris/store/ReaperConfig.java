@@ -50,6 +50,8 @@ public record ReaperConfig(
   /// Returns the retention of a table, or null if its tombstones are kept forever.
   public @Nullable Retention retentionOf(String table) {
     Retention specific = tables.get(table);
-    return specific != null || defaultRetention == null ? specific : new Retention(defaultRetention, null);
+    return specific != null || defaultRetention == null
+        ? specific
+        : new Retention(defaultRetention, null);
   }
 }

@@ -1,9 +1,9 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.store.types.ParkedVersion;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +51,9 @@ public record RemoteResult(
   }
 
   public static RemoteResult of(
-      SortedMap<ActorId, ActorVersions> updatedVersions, Engine.ApplyResult merged, boolean hasParked) {
+      SortedMap<ActorId, ActorVersions> updatedVersions,
+      Engine.ApplyResult merged,
+      boolean hasParked) {
     var touched = new Touched(merged.touched().count(), merged.touched().tables());
     return new RemoteResult(updatedVersions, touched, merged.parked(), hasParked, null, null);
   }

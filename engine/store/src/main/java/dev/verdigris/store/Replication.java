@@ -1,6 +1,5 @@
 package dev.verdigris.store;
 
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -9,6 +8,7 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.store.types.ChunkSink;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;

@@ -2,14 +2,13 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.conflicts.PendingUniqueValues;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.NewIdentity;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -18,6 +17,7 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.DatabaseFiles;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +56,8 @@ public final class SnapshotFile {
 
   /// Returns the actor ID of a database, or null if it is a snapshot without one.
   ///
-  /// @throws IncompatibleDatabaseException if it is not a Verdigris database, or was written by a newer version
+  /// @throws IncompatibleDatabaseException if it is not a Verdigris database, or was written by a
+  ///     newer version
   public static @Nullable ActorId actor(Path database) {
     return DatabaseFiles.peek(
         database,
@@ -145,7 +146,13 @@ public final class SnapshotFile {
   static void copyMissingVersions(
       Replica replica, EngineSql from, ActorId actor, ActorVersions available) {
     RangeSet missing =
-        available.completeVersions().minus(replica.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions());
+        available
+            .completeVersions()
+            .minus(
+                replica
+                    .versionVector()
+                    .getOrDefault(actor, ActorVersions.EMPTY)
+                    .completeVersions());
     var reader = new ChangesReader(from);
     for (RangeSet.Range range : missing.ranges()) {
       for (long version = range.first(); version <= range.last(); version++) {

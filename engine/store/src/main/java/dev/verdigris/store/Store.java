@@ -1,10 +1,7 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.HiddenSchemaReader;
-import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.crr.conflicts.ConflictTable;
-import dev.verdigris.store.types.ListedConflict;
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -26,6 +23,9 @@ import dev.verdigris.store.maintenance.WalPolicy;
 import dev.verdigris.store.reader.ReadService;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.store.replica.TransactionManager;
+import dev.verdigris.store.types.ChunkSink;
+import dev.verdigris.store.types.HiddenSchemaStats;
+import dev.verdigris.store.types.ListedConflict;
 import dev.verdigris.store.writer.ClusterWrites;
 import dev.verdigris.store.writer.CommitNotifier;
 import dev.verdigris.store.writer.DiskMonitor;
@@ -95,7 +95,12 @@ public final class Store
     this.pruning = new LogPruningTask(file, writer, replica.storage()::logGrowth);
     this.tombstoneGc =
         new TombstoneGcTask(
-            config.reaper(), clock, file, writer, pruning::requestSweep, listener::initialCausalLengthRaised);
+            config.reaper(),
+            clock,
+            file,
+            writer,
+            pruning::requestSweep,
+            listener::initialCausalLengthRaised);
     this.maintenance =
         new MaintenanceThread(
             file,
@@ -134,8 +139,8 @@ public final class Store
     }
   }
 
-  /// Gives the writer half of the page cache, because it also accesses the clock tables. The readers
-  /// share the other half.
+  /// Gives the writer half of the page cache, because it also accesses the clock tables. The
+  /// readers share the other half.
   private static ReplicaConfig writerConfig(StoreConfig config) {
     ReplicaConfig replica = config.replica();
     return replica.withCache(Math.max(replica.cacheKib() / 2, ReplicaConfig.CACHE_KIB_MIN));

@@ -11,10 +11,10 @@ import java.time.Duration;
 ///    old or the new contents. Writes are blocked during steps 1 and 2, and reads continue.
 /// 3. The write-ahead log is checkpointed and truncated, which shrinks the file. Writes continue.
 ///
-/// SQLite's `VACUUM` is not used because it would change the rowids of tables without a primary key,
-/// and stores its copy in the system's temporary directory. `incremental_vacuum` would not block
-/// writes, but it searches the freelist for every page. With 1 GB of free pages that takes 0.3 ms
-/// per page, and the cost grows with their number.
+/// SQLite's `VACUUM` is not used because it would change the rowids of tables without a primary
+/// key, and stores its copy in the system's temporary directory. `incremental_vacuum` would not
+/// block writes, but it searches the freelist for every page. With 1 GB of free pages that takes
+/// 0.3 ms per page, and the cost grows with their number.
 public interface Vacuum {
   /// The unused pages of a database file, which SQLite keeps for later writes.
   record FreePages(long count, long bytes) {}

@@ -1,13 +1,13 @@
 package dev.verdigris.crr;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Setting;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,11 +3,10 @@ package dev.verdigris.crr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.importer.CorrosionImport;
-import dev.verdigris.importer.ImportProgress;
 import dev.verdigris.importer.ImportException;
+import dev.verdigris.importer.ImportProgress;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.SqlValue;
@@ -15,6 +14,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Imports the final databases of recorded scenarios and expects exactly their rows and clocks.
 @Order(1)
 class CorrosionImportVectorsTest {
-  /// The scenarios that differ on purpose, by reason. The test fails if one of them does not differ.
+  /// The scenarios that differ on purpose, by reason. The test fails if one of them does not
+  /// differ.
   private static final Map<String, Set<String>> DEVIATIONS =
       Map.of(
           "clocks of version 0, which cr-sqlite never sends, are attributed to this node",

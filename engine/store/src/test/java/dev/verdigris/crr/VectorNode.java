@@ -9,7 +9,6 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.model.ActorId;
@@ -22,6 +21,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
 import java.util.ArrayList;
@@ -161,8 +161,8 @@ final class VectorNode implements AutoCloseable {
 
   /// Merges recorded changes.
   ///
-  /// @param atomic whether one failure rolls back the batch. If so, adjacent changes of the same row
-  ///     and version are merged as a group
+  /// @param atomic whether one failure rolls back the batch. If so, adjacent changes of the same
+  ///     row and version are merged as a group
   /// @return the number of groups or individual changes that changed a row
   int merge(List<Object> changes, boolean atomic) {
     impact = 0;
@@ -192,8 +192,8 @@ final class VectorNode implements AutoCloseable {
     merger = merger();
   }
 
-  /// cr-sqlite rejects a local version that was never written. Verdigris handles that in the version
-  /// vector, which this test bypasses. An invalid site ID cannot be represented at all.
+  /// cr-sqlite rejects a local version that was never written. Verdigris handles that in the
+  /// version vector, which this test bypasses. An invalid site ID cannot be represented at all.
   private boolean merge(List<Recorded> group) {
     if (group.stream().anyMatch(Recorded::rejected)) {
       return false;

@@ -316,7 +316,8 @@ class CorrosionImportTest {
     assertThat(anonymous.actor()).isEqualTo(NEW);
     assertThat(anonymous.isNewActor()).isTrue();
     try (Replica replica = open(to())) {
-      assertThat(replica.versionVector().keySet()).containsExactly(ActorId.parse(ONE), ActorId.parse(TWO));
+      assertThat(replica.versionVector().keySet())
+          .containsExactly(ActorId.parse(ONE), ActorId.parse(TWO));
     }
     Files.delete(to());
     assertThat(run(ONE).isNewActor()).isFalse();

@@ -213,7 +213,8 @@ class LaggingImportTest {
 
   private static void sync(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
-    Needs.between(new SyncState(to.versionVector()), new SyncState(from.versionVector()), to.actor())
+    Needs.between(
+            new SyncState(to.versionVector()), new SyncState(from.versionVector()), to.actor())
         .forEach(need -> from.read(need, changesets::add));
     to.apply(changesets);
   }
@@ -249,7 +250,8 @@ class LaggingImportTest {
           .as("seed %d", seed)
           .allSatisfy(
               replica ->
-                  assertThat(replica.versionVector().values()).allMatch(versions -> versions.isComplete()));
+                  assertThat(replica.versionVector().values())
+                      .allMatch(versions -> versions.isComplete()));
       assertThat(replicas)
           .as("seed %d", seed)
           .extracting(replica -> replica.digest().rows())

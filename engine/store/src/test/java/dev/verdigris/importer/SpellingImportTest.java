@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Imports Corrosion nodes whose key has a collation from their own files. Some lag behind, and some
-/// have diverged, as happens in Corrosion when changes to one spelling of a key hit the row of
+/// Imports Corrosion nodes whose key has a collation from their own files. Some lag behind, and
+/// some have diverged, as happens in Corrosion when changes to one spelling of a key hit the row of
 /// another.
 class SpellingImportTest {
   private static final String WRITER = "11111111111141118111111111111111";

@@ -2,7 +2,6 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -11,6 +10,7 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +22,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Nodes run random DDL and writes, and exchange partial changes in random order. They must converge
-/// on one schema and the same rows, and must not lose a row of a table that is never dropped.
+/// Nodes run random DDL and writes, and exchange partial changes in random order. They must
+/// converge on one schema and the same rows, and must not lose a row of a table that is never
+/// dropped.
 class ClusterSchemaConvergenceTest {
   private static final List<String> TYPES =
       List.of(

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.HiddenSchemaReader;
-import dev.verdigris.store.types.HiddenSchemaStats;
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.time.HybridClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -13,6 +12,7 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.time.HybridClock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -212,7 +212,8 @@ class ConvergenceTest {
     from.versionVector()
         .forEach(
             (actor, sourceVersions) -> {
-              ActorVersions targetVersions = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
+              ActorVersions targetVersions =
+                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
               sourceVersions
                   .completeVersions()
@@ -222,7 +223,8 @@ class ConvergenceTest {
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, PartialVersion> partial : targetVersions.partials().entrySet()) {
+              for (Map.Entry<DbVersion, PartialVersion> partial :
+                  targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
               var changesets = new ArrayList<Changeset>();

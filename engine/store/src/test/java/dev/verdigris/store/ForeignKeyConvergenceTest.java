@@ -2,7 +2,6 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -12,6 +11,7 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -109,7 +109,8 @@ class GroupCommitTest {
   }
 
   private void assertVersionVectorHead(long head) {
-    ActorVersions versions = replica.versionVector().getOrDefault(replica.actor(), ActorVersions.EMPTY);
+    ActorVersions versions =
+        replica.versionVector().getOrDefault(replica.actor(), ActorVersions.EMPTY);
     assertThat(versions.head()).isEqualTo(new DbVersion(head));
     var clock = new HybridClock(() -> 1_000_000_000L);
     try (Replica stored = Replica.open(ReplicaConfig.image(replica.image()), clock)) {

@@ -3,10 +3,10 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,7 +113,8 @@ class InteractiveTransactionTest {
     writeConcurrently("INSERT INTO t VALUES (1, 10)");
     assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
     writeConcurrently("UPDATE t SET a = 11");
-    assertThatThrownBy(() -> run("UPDATE t SET a = 20")).isInstanceOf(SerializationFailureException.class);
+    assertThatThrownBy(() -> run("UPDATE t SET a = 20"))
+        .isInstanceOf(SerializationFailureException.class);
     transaction.close();
     assertThat(read("SELECT a FROM t")).isEqualTo(11);
   }

@@ -3,13 +3,13 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.store.types.Finding;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.time.HybridClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,11 +3,11 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,7 +96,8 @@ final class OneRowStore implements AutoCloseable {
                                 .startsWith("disk writes are failing for " + operation + ": ")));
   }
 
-  /// Asserts that the node recovers automatically and continues after the last acknowledged version.
+  /// Asserts that the node recovers automatically and continues after the last acknowledged
+  /// version.
   void assertRecovers(long bytes) {
     awaitHealthy();
     assertThat(write(2, bytes)).isEqualTo(new DbVersion(2));

@@ -3,12 +3,12 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -24,7 +24,8 @@ public final class Peers {
     from.versionVector()
         .forEach(
             (actor, versions) -> {
-              var stored = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
+              var stored =
+                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
               versions
                   .completeVersions()
                   .minus(stored)

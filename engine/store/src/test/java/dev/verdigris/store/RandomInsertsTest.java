@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs random inserts against a replicated table and a local table whose keys SQLite assigns, and
-/// expects the same results apart from the generated keys. Explicit keys are negative, where neither
-/// generates any.
+/// expects the same results apart from the generated keys. Explicit keys are negative, where
+/// neither generates any.
 class RandomInsertsTest {
   private static final int STATEMENTS = 300;
   private static final String COLUMNS =

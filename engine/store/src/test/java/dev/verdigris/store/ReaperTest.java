@@ -2,11 +2,11 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,8 +68,8 @@ class ReaperTest {
     Peers.sendMissing(b, a);
   }
 
-  /// Scans twice, because a tombstone with a higher causal length than any before survives the first
-  /// scan.
+  /// Scans twice, because a tombstone with a higher causal length than any before survives the
+  /// first scan.
   private static long reap(Replica replica, Reaper.Rules rules) {
     long removed = replica.reap(rules) + replica.reap(rules);
     replica.pruneLog();

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.HiddenSchemaReader;
-import dev.verdigris.store.types.HiddenSchemaStats;
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.time.HybridClock;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

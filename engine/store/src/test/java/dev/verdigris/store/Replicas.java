@@ -2,8 +2,8 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
+import dev.verdigris.store.types.CheckProgress;
 import java.util.List;
 
 /// Cleans up the replicas of a test.

@@ -80,7 +80,8 @@ class SchemaChangeTest {
     }
   }
 
-  private static SchemaException rejection(Replica replica, Permission permission, String... schema) {
+  private static SchemaException rejection(
+      Replica replica, Permission permission, String... schema) {
     return Objects.requireNonNull(
         catchThrowableOfType(
             SchemaException.class,

@@ -2,7 +2,6 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -14,6 +13,7 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,9 +25,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Replicas switch between schemas independently while they write, exchange changes in random order,
-/// create triggers and restart. They must never block each other, and must have the same data once
-/// they have the same schema.
+/// Replicas switch between schemas independently while they write, exchange changes in random
+/// order, create triggers and restart. They must never block each other, and must have the same
+/// data once they have the same schema.
 class SchemaConvergenceTest {
   /// The schemas between which replicas switch. BINARY is replaced by the collation for the seed.
   private static final List<List<String>> SCHEMAS =
@@ -188,7 +188,8 @@ class SchemaConvergenceTest {
     return typed;
   }
 
-  /// Applies a schema. If a shorter key would be shared by several rows, deletes some of them first.
+  /// Applies a schema. If a shorter key would be shared by several rows, deletes some of them
+  /// first.
   private static void apply(Replica replica, List<String> schema) {
     List<SchemaText> texts = SchemaText.all("test", schema);
     try {
@@ -399,7 +400,8 @@ class SchemaConvergenceTest {
     from.versionVector()
         .forEach(
             (actor, sourceVersions) -> {
-              ActorVersions targetVersions = to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
+              ActorVersions targetVersions =
+                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
               var needs = new ArrayList<Need>();
               sourceVersions
                   .completeVersions()
@@ -409,7 +411,8 @@ class SchemaConvergenceTest {
                       range ->
                           needs.add(
                               new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, PartialVersion> partial : targetVersions.partials().entrySet()) {
+              for (Map.Entry<DbVersion, PartialVersion> partial :
+                  targetVersions.partials().entrySet()) {
                 needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
               }
               var changesets = new ArrayList<Changeset>();

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a store on a dedicated small disk, if the test may mount one. [FailingDiskTest] covers more
-/// cases with resource limits.
+/// Tests a store on a dedicated small disk, if the test may mount one. [FailingDiskTest] covers
+/// more cases with resource limits.
 class SmallDiskTest {
   private static final long LARGE = 3_000_000;
 

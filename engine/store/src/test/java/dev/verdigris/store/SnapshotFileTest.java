@@ -3,12 +3,12 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,6 @@ import static dev.verdigris.store.Peers.sendMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.schema.Ddl;
@@ -12,6 +11,7 @@ import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;

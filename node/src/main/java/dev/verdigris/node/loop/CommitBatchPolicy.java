@@ -27,8 +27,8 @@ final class CommitBatchPolicy {
   /// The number of commits per window that counts as a flood.
   static final int FLOOD_COMMITS = 100;
 
-  /// At this many commits per window the delay is [#LONG_DELAY]. Below it, the delay is proportionally
-  /// shorter.
+  /// At this many commits per window the delay is [#LONG_DELAY]. Below it, the delay is
+  /// proportionally shorter.
   static final int FULL_FLOOD_COMMITS = 400;
 
   /// How long a late wake-up remains relevant during a full flood. There are no wake-ups to measure

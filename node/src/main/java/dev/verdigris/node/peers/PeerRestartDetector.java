@@ -37,7 +37,8 @@ final class PeerRestartDetector {
     Generation previous = generations.get(sender.address());
     if (previous != null
         && (previous.timestamp.isAfter(sender.generation())
-            || sender.generation().equals(previous.timestamp) && connection == previous.connection)) {
+            || sender.generation().equals(previous.timestamp)
+                && connection == previous.connection)) {
       return false;
     }
     generations.put(sender.address(), new Generation(sender.generation(), connection));

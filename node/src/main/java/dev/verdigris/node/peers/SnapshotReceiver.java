@@ -221,7 +221,10 @@ public final class SnapshotReceiver implements AutoCloseable {
       staged.replaceDatabase();
       lock.databaseReplaced(settings.liveQueryDirectory());
       return true;
-    } catch (IOException | SqliteException | IllegalStateException | BackupRejectedException problem) {
+    } catch (IOException
+        | SqliteException
+        | IllegalStateException
+        | BackupRejectedException problem) {
       LOG.log(
           Level.WARNING,
           "cannot install the snapshot; continuing with the existing database reason={0}",

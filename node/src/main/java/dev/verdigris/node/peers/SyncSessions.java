@@ -1,6 +1,5 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
@@ -17,6 +16,7 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Replication;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;

@@ -4,8 +4,8 @@ package dev.verdigris.node.peers;
 /// downloads gigabytes does not take their CPU time. Without client writes, the session runs at
 /// full speed.
 ///
-/// Each session may use 1/[#CPU_SHARE_DIVISOR] of the CPUs, including the time spent reading from disk. The
-/// number of sessions is limited elsewhere. Not thread-safe.
+/// Each session may use 1/[#CPU_SHARE_DIVISOR] of the CPUs, including the time spent reading from
+/// disk. The number of sessions is limited elsewhere. Not thread-safe.
 final class SyncThrottle {
   /// The denominator of a session's share of the CPUs.
   static final int CPU_SHARE_DIVISOR = 8;

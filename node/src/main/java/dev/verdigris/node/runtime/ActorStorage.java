@@ -58,7 +58,8 @@ record ActorStorage(
     opened.set(store);
     if (lock.gcWatermark() > 0) {
       // A stale node joins again, and must not accept changes from other stale nodes.
-      store.saveGcState(TombstoneGcState.joining(lock.gcWatermark(), Instant.now().getEpochSecond()));
+      store.saveGcState(
+          TombstoneGcState.joining(lock.gcWatermark(), Instant.now().getEpochSecond()));
     }
     long initialHead =
         store.versionVector().getOrDefault(store.actor(), ActorVersions.EMPTY).head().value();

@@ -1,12 +1,12 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replication;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.types.ParkedVersion;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;

@@ -108,7 +108,8 @@ public final class SchemaReconciler {
       }
       SchemaResult result = store.applySchema(Deadline.after(TIMEOUT), files.texts(), permission);
       tableLocations = result.outcome().locations();
-      store.setDdlMode(Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : fallbackDdlMode());
+      store.setDdlMode(
+          Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : fallbackDdlMode());
       result = files.texts().isEmpty() ? null : result;
       if (result != null) {
         LOG.log(Level.INFO, "schema applied changed={0}", result.changed());

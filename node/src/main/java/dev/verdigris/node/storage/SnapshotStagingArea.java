@@ -39,7 +39,8 @@ public final class SnapshotStagingArea implements AutoCloseable {
         Files.exists(database) // resolve a symbolic link so that it is not replaced
             ? database.toRealPath()
             : database.toAbsolutePath();
-    return new SnapshotStagingArea(StagingDirectory.createFor(resolved, direction.suffix), resolved);
+    return new SnapshotStagingArea(
+        StagingDirectory.createFor(resolved, direction.suffix), resolved);
   }
 
   /// Removes staging directories left behind by a killed node.

@@ -1,6 +1,5 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.ResultCode;
@@ -11,6 +10,7 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreListener;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -58,7 +58,8 @@ public final class Certificates implements AutoCloseable {
       TlsIdentity identity,
       InetAddress advertised,
       QuicTransport listener) {
-    return new Certificates(files, identity, advertised, listener::setIdentity, InstantSource.system())
+    return new Certificates(
+            files, identity, advertised, listener::setIdentity, InstantSource.system())
         .start();
   }
 

@@ -73,7 +73,8 @@ public final class FrameCompressor implements AutoCloseable {
   /// Reverses [#compressPart]. Thread-safe.
   ///
   /// @param bytesMax the maximum decompressed size
-  public static byte[] decompressPart(byte[] compressed, int bytesMax) throws MalformedMessageException {
+  public static byte[] decompressPart(byte[] compressed, int bytesMax)
+      throws MalformedMessageException {
     return decompress(compressed, 0, Zstd.getFrameContentSize(compressed), bytesMax);
   }
 

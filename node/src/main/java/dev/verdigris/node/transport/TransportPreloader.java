@@ -1,7 +1,7 @@
 package dev.verdigris.node.transport;
 
-import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.PreparedTransport;
+import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.settings.GossipSettings;

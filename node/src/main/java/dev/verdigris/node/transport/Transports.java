@@ -1,11 +1,11 @@
 package dev.verdigris.node.transport;
 
 import dev.verdigris.net.HostAddresses;
+import dev.verdigris.net.PreparedTransport;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.TransportLimits;
-import dev.verdigris.net.PreparedTransport;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.node.lifecycle.NodeException;
@@ -20,7 +20,8 @@ import java.util.Objects;
 public final class Transports {
   private Transports() {}
 
-  static PreparedTransport begin(GossipSettings config, TlsIdentity identity, TransportHandler handler)
+  static PreparedTransport begin(
+      GossipSettings config, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
     return PreparedTransport.prepare(config(config), identity, handler);
   }
@@ -75,6 +76,7 @@ public final class Transports {
     return !bound.getAddress().isAnyLocalAddress()
         ? bound
         : new InetSocketAddress(
-            Addresses.selectAdvertised(bound.getAddress(), HostAddresses.current()), bound.getPort());
+            Addresses.selectAdvertised(bound.getAddress(), HostAddresses.current()),
+            bound.getPort());
   }
 }

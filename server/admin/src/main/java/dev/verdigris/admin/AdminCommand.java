@@ -58,7 +58,8 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Shrinks the database file to the size of its rows, and replies with [VacuumProgress] meanwhile.
+  /// Shrinks the database file to the size of its rows, and replies with [VacuumProgress]
+  /// meanwhile.
   ///
   /// @param maxWriterWait if writes would have to wait longer, nothing is changed
   record Vacuum(Duration maxWriterWait) implements AdminCommand {

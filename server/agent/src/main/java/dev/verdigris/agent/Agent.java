@@ -104,7 +104,8 @@ public final class Agent implements AutoCloseable {
       int alive = components.node().protocolStats().swim().alive();
       return switch (components.node().store().health()) {
         case Health.Healthy _ -> "serving; other nodes up: " + alive;
-        case Health.Unhealthy(var since, var reason) -> "cannot write since " + since + ": " + reason;
+        case Health.Unhealthy(var since, var reason) ->
+            "cannot write since " + since + ": " + reason;
       };
     } catch (NodeStoppingException _) {
       return "restarting or shutting down";

@@ -48,7 +48,6 @@ final class ConfigReloader implements AutoCloseable {
 
   /// The result of a reload.
   ///
-  ///
   /// @param changed the keys whose new values are now in effect
   /// @param failures the errors of the listeners that kept their previous values; they are retried
   ///     at the next reload

@@ -51,7 +51,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
   }
 
   private static Map<String, @Nullable Object> store(StoreStats stats) {
-    var json = new LinkedHashMap<String, @Nullable Object>(health(stats.health(), stats.diskSpace()));
+    var json =
+        new LinkedHashMap<String, @Nullable Object>(health(stats.health(), stats.diskSpace()));
     json.put("transactions", stats.transactions());
     json.put("commit_groups", stats.groups());
     json.put("wal_bytes", stats.wal().bytes());
@@ -104,7 +105,8 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
             : Instant.ofEpochSecond(stability.collectibleBefore()).toString());
     GcBlocker blocker = stability.blocker();
     json.put("waits_for", blocker == null ? null : blocker.member().toString());
-    json.put("waits_why", blocker == null ? null : blocker.reason().name().toLowerCase(Locale.ROOT));
+    json.put(
+        "waits_why", blocker == null ? null : blocker.reason().name().toLowerCase(Locale.ROOT));
     json.put("waits_away_seconds", blocker == null ? null : blocker.offlineFor().toSeconds());
     json.put("pushes_refused", stalePushes);
     return json;

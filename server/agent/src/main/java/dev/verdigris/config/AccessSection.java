@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 final class AccessSection implements Section<AccessConfig> {
   private static final String SECTION = "access";
 
-  private static final Key<String> NAME = Key.of(USERS + ".*.name", Types.TEXT).required().reloadable();
+  private static final Key<String> NAME =
+      Key.of(USERS + ".*.name", Types.TEXT).required().reloadable();
   private static final Key<Role> ROLE =
       Key.of(USERS + ".*.role", Types.choice(Role.class)).required().reloadable();
 

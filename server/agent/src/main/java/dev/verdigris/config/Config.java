@@ -32,7 +32,6 @@ public final class Config {
 
   /// The `[db]` section.
   ///
-  ///
   /// @param schemaStrict whether a rejected schema prevents the node from starting
   /// @param ddl how DDL statements from clients are handled
   /// @param cacheSizeKib the page cache size of all connections together. As in `PRAGMA
@@ -108,7 +107,6 @@ public final class Config {
 
   /// The `[gossip]` section.
   ///
-  ///
   /// @param externalAddr the address that is advertised to peers; null for the bound address
   /// @param tls null if and only if `plaintext` is true
   /// @param memberId the subgroup of the cluster that this node belongs to, 0 to 65,535; null for
@@ -148,7 +146,6 @@ public final class Config {
   }
 
   /// The `[reaper]` section: how long the tombstones of deleted rows are retained.
-  ///
   ///
   /// @param retention the retention for tables without their own; null to retain tombstones forever
   /// @param tables the tables that have their own retention
@@ -224,7 +221,6 @@ public final class Config {
   }
 
   /// Parses a configuration that is not stored in a file.
-  ///
   ///
   /// @param text the configuration as TOML
   /// @param fileName the name that messages use for it

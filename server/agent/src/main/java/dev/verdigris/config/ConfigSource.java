@@ -15,7 +15,6 @@ import org.tomlj.TomlTable;
 /// The inputs of a configuration, kept so that it can be read again. Environment variables override
 /// the file, and command-line options override both.
 ///
-///
 /// @param file the configuration file; null if there is none
 /// @param text the TOML to use if there is no file
 /// @param defaults default values that the command supplies
@@ -26,7 +25,6 @@ public record ConfigSource(
     Map<String, String> environment,
     List<Option> options) {
   /// A value that is set neither in the file nor in the environment.
-  ///
   ///
   /// @param key the path of the key, spelled as in the manual
   /// @param origin what sets the value, for messages, such as `--db-path`

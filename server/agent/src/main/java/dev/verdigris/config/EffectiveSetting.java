@@ -14,7 +14,8 @@ import org.tomlj.Toml;
 ///
 /// @param key the path of the key, as the manual writes it
 /// @param value empty if the key is not set and has no fixed default
-/// @param origin where the value comes from: a line of the file, a variable, an option, or `default`
+/// @param origin where the value comes from: a line of the file, a variable, an option, or
+///     `default`
 /// @param isSecret whether the value must not be shown
 /// @param isReloadable whether a change takes effect without a restart
 public record EffectiveSetting(

@@ -36,13 +36,17 @@ final class GossipSection implements Section<Gossip> {
       Key.of("gossip.idle_timeout_secs", Types.seconds(1, 86_400))
           .orElse(Gossip.IDLE_TIMEOUT)
           .reloadable();
-  private static final Key<Long> MEMBER_ID = Key.of("gossip.member_id", number(0, 65_535)).reloadable();
+  private static final Key<Long> MEMBER_ID =
+      Key.of("gossip.member_id", number(0, 65_535)).reloadable();
   private static final Key<Gossip.Broadcast> BROADCAST =
       Key.of("gossip.broadcast", Types.choice(Gossip.Broadcast.class))
           .orElse(Gossip.Broadcast.PLUMTREE)
           .reloadable();
   private static final Key<Boolean> COMPRESSION =
-      Key.of("gossip.compression", FLAG).withAliases("gossip.compression.enabled").orElse(false).reloadable();
+      Key.of("gossip.compression", FLAG)
+          .withAliases("gossip.compression.enabled")
+          .orElse(false)
+          .reloadable();
 
   private static final String TLS = "gossip.tls";
   private static final Key<Path> CERT_FILE = Key.of("gossip.tls.cert_file", PATH).reloadable();

@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
 /// Directives are separated by commas. Each is a level or `target=level`; a target without a level
 /// enables all its events. The most specific target wins; of two equal targets, the last one wins.
 ///
-///
 /// @param text the filter as it was given, without the invalid directives
 /// @param level the level of the loggers that no target covers
 /// @param levels the levels by logger name; each also applies to the logger's descendants

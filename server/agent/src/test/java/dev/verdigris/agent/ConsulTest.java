@@ -165,6 +165,11 @@ class ConsulTest {
 
   /// Returns the last version that the node has written.
   private static long head(Agent agent) {
-    return agent.store().versionVector().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
+    return agent
+        .store()
+        .versionVector()
+        .getOrDefault(agent.actor(), ActorVersions.EMPTY)
+        .head()
+        .value();
   }
 }

@@ -1,6 +1,5 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.store.types.Finding;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseFiles;
@@ -8,6 +7,7 @@ import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.SnapshotFile;
+import dev.verdigris.store.types.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,7 +155,8 @@ public final class Backup {
     }
     Snapshots.requireReplaceable(target);
     if (Files.exists(target) && Files.isSameFile(database, target)) {
-      throw new BackupRejectedException(target + " is the node's database itself; specify a different file");
+      throw new BackupRejectedException(
+          target + " is the node's database itself; specify a different file");
     }
     for (String suffix : DATABASE_SIBLING_SUFFIXES) {
       Path sibling = siblingOf(database, suffix);

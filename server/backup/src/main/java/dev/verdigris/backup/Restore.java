@@ -1,7 +1,5 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.store.types.Finding;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
@@ -13,6 +11,8 @@ import dev.verdigris.node.storage.DatabaseReplacer;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.SnapshotFile;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.store.types.CheckReport;
-import dev.verdigris.store.types.Finding;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
+import dev.verdigris.store.types.CheckReport;
+import dev.verdigris.store.types.Finding;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +66,8 @@ final class Snapshots {
   /// host.
   static void requireReplaceable(Path file) {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw new BackupRejectedException(file + " is a device, pipe or socket; specify a regular file");
+      throw new BackupRejectedException(
+          file + " is a device, pipe or socket; specify a regular file");
     }
   }
 

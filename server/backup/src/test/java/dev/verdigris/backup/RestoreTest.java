@@ -162,9 +162,11 @@ class RestoreTest {
       bytes[at] ^= 0x55;
     }
     Files.write(backup, bytes);
-    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRejectedException.class);
+    assertThatThrownBy(() -> restore(new Identity.Fresh()))
+        .isInstanceOf(BackupRejectedException.class);
     Files.writeString(backup, "something else");
-    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRejectedException.class);
+    assertThatThrownBy(() -> restore(new Identity.Fresh()))
+        .isInstanceOf(BackupRejectedException.class);
     assertThat(startAndDescribe(database)).isEqualTo("the node: 1first 2later");
   }
 

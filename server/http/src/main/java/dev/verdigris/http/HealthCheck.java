@@ -30,7 +30,8 @@ final class HealthCheck implements Route.Handler {
     if (status == null) {
       throw new HttpStatusException(Response.json(503, RowJson.error("the node is stopping")));
     }
-    boolean isHealthy = isWithinThresholds(query, status) && status.health() instanceof Health.Healthy;
+    boolean isHealthy =
+        isWithinThresholds(query, status) && status.health() instanceof Health.Healthy;
     int statusCode = isHealthy ? 200 : failureStatus(query);
     exchange.send(Response.json(statusCode, json(status)));
   }

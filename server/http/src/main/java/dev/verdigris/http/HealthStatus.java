@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param gaps the number of versions that are known to exist but have not been received
 /// @param behindFor how long versions have been missing; zero if none are
 /// @param members the number of other nodes that are alive
-/// @param lagP99 the 99th percentile, over the last two minutes, of the time from a remote commit to
-///     the local commit; null if there were no remote changes
+/// @param lagP99 the 99th percentile, over the last two minutes, of the time from a remote commit
+///     to the local commit; null if there were no remote changes
 /// @param peersBehind live members that were missing versions when they last reported their state
 /// @param queue the number of remote changes waiting to be applied
 public record HealthStatus(

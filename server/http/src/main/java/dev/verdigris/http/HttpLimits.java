@@ -71,12 +71,12 @@ public record HttpLimits(
 
   /// Query result limits.
   ///
-  /// A result is buffered in memory while the client keeps up and spills to a file when it does not,
-  /// so that a slow client does not occupy a read connection.
+  /// A result is buffered in memory while the client keeps up and spills to a file when it does
+  /// not, so that a slow client does not occupy a read connection.
   ///
   /// @param streamsMax the maximum number of results being sent at once
-  /// @param spillBytesMax the spill file limit of one result; at the limit, the reader waits for the
-  ///     client
+  /// @param spillBytesMax the spill file limit of one result; at the limit, the reader waits for
+  ///     the client
   /// @param totalSpillBytesMax the spill file limit of all results together
   /// @param readerWaitMax the total time that a reader may wait for its client before the result is
   ///     aborted

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 public interface RequestListener {
   RequestListener NONE = new RequestListener() {};
 
-  /// Called when a query has returned its last row or failed. Not called if the client disconnected.
+  /// Called when a query has returned its last row or failed. Not called if the client
+  /// disconnected.
   ///
   /// @param nanos the time since the request was received
   default void queried(long nanos, boolean hasSucceeded) {}

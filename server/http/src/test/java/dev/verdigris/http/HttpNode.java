@@ -57,7 +57,14 @@ final class HttpNode implements AutoCloseable {
   final LiveQueries live;
   volatile @Nullable HealthStatus healthStatus =
       new HealthStatus(
-          new Health.Healthy(), HealthTest.AMPLE_DISK_SPACE, 0, Duration.ZERO, 1, null, 0, List.of());
+          new Health.Healthy(),
+          HealthTest.AMPLE_DISK_SPACE,
+          0,
+          Duration.ZERO,
+          1,
+          null,
+          0,
+          List.of());
   final HttpServer server;
   final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -88,8 +95,8 @@ final class HttpNode implements AutoCloseable {
             () -> healthStatus);
   }
 
-  /// Returns a wait with a timeout long enough for a heavily loaded machine. A passing test does not
-  /// wait for it.
+  /// Returns a wait with a timeout long enough for a heavily loaded machine. A passing test does
+  /// not wait for it.
   static ConditionFactory await() {
     return Awaitility.await().atMost(Duration.ofSeconds(60));
   }

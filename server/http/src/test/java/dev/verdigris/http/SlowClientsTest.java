@@ -86,8 +86,8 @@ class SlowClientsTest {
     }
   }
 
-  /// Returns the last line of a large result that the client starts reading only after the query has
-  /// finished.
+  /// Returns the last line of a large result that the client starts reading only after the query
+  /// has finished.
   private static String lastLineReadLate(HttpNode node, RawClient client) throws IOException {
     client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
     assertThat(client.response()).startsWith("HTTP/1.1 200 OK");

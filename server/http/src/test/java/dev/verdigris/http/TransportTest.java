@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests behaviour that all routes share: protocol, authentication, routing and limits. Case numbers
-/// are explained in [TransactionsTest].
+/// Tests behaviour that all routes share: protocol, authentication, routing and limits. Case
+/// numbers are explained in [TransactionsTest].
 class TransportTest {
   private static final String OK = "[\"SELECT 1 WHERE 0\"]";
   private static final String JSON = "application/json";

@@ -53,8 +53,8 @@ class UpdatesTest {
     }
   }
 
-  /// Writes in quick succession may be coalesced into one event with the final state, which may then
-  /// be repeated.
+  /// Writes in quick succession may be coalesced into one event with the final state, which may
+  /// then be repeated.
   @Test
   void case117InsertIsNeverSentAfterItsDelete() {
     try (StreamClient subscriber = StreamClient.post(node, "/v1/updates/tests", "")) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// PostgreSQL advisory locks: locks on numeric keys whose meaning the clients define. Migration
-/// tools use them so that only one instance runs at a time. The locks are local to this node; a lock
-/// acquired here is not held on other nodes.
+/// tools use them so that only one instance runs at a time. The locks are local to this node; a
+/// lock acquired here is not held on other nodes.
 final class AdvisoryLocks {
   /// How often a waiting session checks whether its statement was interrupted.
   private static final long POLL_MILLIS = 50;

@@ -44,7 +44,6 @@ final class Authentication {
 
   /// Runs the authentication exchange.
   ///
-  ///
   /// @return null if the client disconnected
   /// @throws PgException if authentication fails
   @Nullable Login run() throws IOException {

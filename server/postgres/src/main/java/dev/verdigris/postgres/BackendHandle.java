@@ -83,7 +83,6 @@ final class BackendHandle {
   /// Marks the session as waiting for its client. Other threads may terminate it until [#markBusy]
   /// is called.
   ///
-  ///
   /// @param inTransaction whether the session has an open transaction
   /// @throws PgException if termination was requested while the session was busy
   void markIdle(boolean inTransaction) {
@@ -102,7 +101,6 @@ final class BackendHandle {
   }
 
   /// Marks the session as busy because the client has sent a message.
-  ///
   ///
   /// @throws ClientDisconnectedException if the session was terminated while it was idle
   void markBusy() {
@@ -138,9 +136,9 @@ final class BackendHandle {
     readerActivity = activity;
   }
 
-  /// Terminates the session if it holds resources that others need: a transaction that has been idle
-  /// for too long, or an old read snapshot that it had already been asked to release at the previous
-  /// check.
+  /// Terminates the session if it holds resources that others need: a transaction that has been
+  /// idle for too long, or an old read snapshot that it had already been asked to release at the
+  /// previous check.
   void enforceLimits() {
     ReaderActivity activity = readerActivity;
     boolean isSnapshotTooOld = activity != null && activity.isInterrupted();
@@ -177,7 +175,6 @@ final class BackendHandle {
   }
 
   /// Sends `reason` to an idle client and closes its connection, asynchronously.
-  ///
   ///
   /// @return false if a statement is running, in which case nothing is done
   boolean terminateIfIdle(PgException reason) {

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A result column as it is described to the client.
 ///
-///
 /// @param modifier the type's length or precision, encoded as in `pg_attribute.atttypmod`
 record Column(String name, PgType type, int modifier) {
   private static final int NO_TABLE = 0;

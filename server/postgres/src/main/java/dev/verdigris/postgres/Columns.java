@@ -72,8 +72,8 @@ final class Columns {
         : PgType.ofDeclared(null);
   }
 
-  /// Returns the select-list item that produces a column. A `*` expands to any number of columns, so
-  /// the result is null for columns from the first `*` through the last.
+  /// Returns the select-list item that produces a column. A `*` expands to any number of columns,
+  /// so the result is null for columns from the first `*` through the last.
   private static @Nullable Output output(List<Output> outputs, int column, int count) {
     int first = firstStar(outputs);
     if (column < first) {

@@ -91,7 +91,6 @@ final class Commands {
 
   /// Releases everything that is scoped to the transaction.
   ///
-  ///
   /// @param isCommitted whether the transaction committed
   void endTransaction(boolean isCommitted) {
     portals
@@ -109,7 +108,6 @@ final class Commands {
 
   /// Starts the portal's command. Unless the command returns rows, it is complete when this method
   /// returns.
-  ///
   ///
   /// @param isOnlyStatement whether the command is the only statement of its transaction
   Execution start(Portal portal, boolean isOnlyStatement) throws IOException {

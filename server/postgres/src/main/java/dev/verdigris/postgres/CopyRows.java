@@ -10,7 +10,6 @@ import java.util.List;
 
 /// A batch of `COPY FROM` rows that is inserted on the writer thread.
 ///
-///
 /// @param insert an `INSERT` statement with one parameter per column
 record CopyRows(String insert, List<Row> rows, long bytes)
     implements InteractiveTransaction.Step<Long> {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Runs statements in SQLite. Queries run on the session's own read connection until the transaction
-/// has written. All other statements run on the writer thread.
+/// Runs statements in SQLite. Queries run on the session's own read connection until the
+/// transaction has written. All other statements run on the writer thread.
 final class Executor {
   /// The command tags of read-only statements.
   private static final Set<String> READS = Set.of("SELECT", "EXPLAIN", "PRAGMA", "VALUES");
@@ -50,14 +50,12 @@ final class Executor {
 
   /// Starts a statement. A write statement is complete when this method returns.
   ///
-  ///
   /// @param isOnlyStatement whether it is the only statement of its transaction
   Execution start(Run run, Portal portal, boolean isOnlyStatement) {
     return start(run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats()));
   }
 
   /// Starts a statement whose rows need a custom encoding.
-  ///
   ///
   /// @param encoderFactory creates the encoder for the result rows
   Execution start(

@@ -6,7 +6,6 @@ import java.util.BitSet;
 
 /// The format codes of a Bind message, which specify whether each value is binary or text.
 ///
-///
 /// @param codes the number of format codes that the client sent
 /// @param binary the positions whose code is binary
 record Formats(int codes, BitSet binary) {

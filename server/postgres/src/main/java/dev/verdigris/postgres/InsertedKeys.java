@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Immutable, because a statement that is replayed must see the same values as in its first run.
 ///
-///
 /// @param last the most recently generated key; null if there is none yet
 /// @param bySequence the most recent key of each table, under both names of its sequence:
 ///     `t_id_seq`, as in PostgreSQL, and `t`, as returned by this server's `pg_get_serial_sequence`
@@ -48,7 +47,6 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
   }
 
   /// Registers `lastval` and `currval` on a connection.
-  ///
   ///
   /// @param keys supplies the keys of the calling session
   static void register(Connection connection, Supplier<InsertedKeys> keys) {

@@ -44,7 +44,6 @@ final class Interruption {
 
   /// Starts the statement timeout.
   ///
-  ///
   /// @param timeout zero for no limit
   void begin(Duration timeout) {
     hasTimeout = !timeout.isZero();

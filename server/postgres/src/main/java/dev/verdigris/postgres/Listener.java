@@ -32,8 +32,8 @@ final class Listener implements AutoCloseable {
   /// How long a client may take to authenticate.
   private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Connections allowed in addition to the configured limit, for clients that are authenticating or
-  /// sending a cancel request. Further connections wait for a free slot.
+  /// Connections allowed in addition to the configured limit, for clients that are authenticating
+  /// or sending a cancel request. Further connections wait for a free slot.
   private static final int UNAUTHENTICATED_MAX = 100;
 
   /// How long to pause after a failed accept, so that file descriptors and threads can become

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The address and settings of one PostgreSQL listener.
 ///
-///
 /// @param bindAddr the address to listen on; port 0 selects a free port
 /// @param isReadOnly whether writes are rejected regardless of the client's role
 /// @param usesTrustAuth whether clients are accepted without authentication

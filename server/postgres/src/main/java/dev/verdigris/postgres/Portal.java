@@ -16,7 +16,6 @@ final class Portal implements AutoCloseable {
 
   /// The state of a portal that has started to execute.
   ///
-  ///
   /// @param tag the CommandComplete tag, without the number of rows sent
   /// @param countsRows whether the number of rows sent is appended to the tag
   record Execution(
@@ -37,7 +36,6 @@ final class Portal implements AutoCloseable {
   }
 
   /// Creates a portal that may be a `WITH HOLD` cursor.
-  ///
   ///
   /// @param isHeld whether the portal outlives its transaction
   Portal(

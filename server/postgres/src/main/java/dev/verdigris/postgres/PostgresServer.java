@@ -23,7 +23,6 @@ public final class PostgresServer implements AutoCloseable {
   /// Listens on all configured addresses and serves clients from `store`, which must outlive the
   /// server.
   ///
-  ///
   /// @param spillDirectory where `COPY` data that does not fit in memory is buffered; created if
   ///     missing
   /// @throws IOException if an address cannot be bound

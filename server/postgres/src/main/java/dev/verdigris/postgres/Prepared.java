@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A prepared statement, which the client may execute any number of times.
 ///
-///
 /// @param command null for an empty query string
 /// @param parameters the parameter types, starting with `$1`
 /// @param columns the result columns; empty if the statement returns no rows

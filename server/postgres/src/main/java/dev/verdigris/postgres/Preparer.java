@@ -78,7 +78,6 @@ final class Preparer {
 
   /// Determines a statement's parameter and result types.
   ///
-  ///
   /// @param clientTypes the parameter types that the client specified; [PgType#UNKNOWN] where the
   ///     server must infer one
   Prepared prepare(Run run, List<PgType> clientTypes) {

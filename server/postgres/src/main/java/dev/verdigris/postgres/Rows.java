@@ -7,7 +7,6 @@ import java.io.IOException;
 interface Rows extends AutoCloseable {
   /// Sends up to `max` rows.
   ///
-  ///
   /// @return the number of rows sent; fewer than `max` means that the result is exhausted
   long send(MessageWriter out, long max) throws IOException;
 

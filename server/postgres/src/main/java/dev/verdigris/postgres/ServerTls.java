@@ -45,7 +45,6 @@ public final class ServerTls {
 
   /// Replaces the key and certificates for future connections.
   ///
-  ///
   /// @throws GeneralSecurityException if they are invalid; the previous ones then stay in use
   public void reload(
       PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clientTrustManager)
@@ -89,7 +88,6 @@ public final class ServerTls {
   }
 
   /// Performs the TLS handshake on a connection.
-  ///
   ///
   /// @param consumed the bytes of the ClientHello that were already read; empty after an SSLRequest
   SSLSocket encrypt(Socket plain, byte[] consumed) throws IOException {

@@ -8,7 +8,6 @@ import java.time.Instant;
 
 /// The services that all sessions of a node share.
 ///
-///
 /// @param spillDirectory where `COPY` data that does not fit in memory is buffered
 /// @param started when the server started
 record Services(

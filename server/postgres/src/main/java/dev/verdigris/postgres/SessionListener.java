@@ -2,8 +2,8 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.store.Commit;
 
-/// Receives session events for metrics and tracing. Called from any thread; implementations must not
-/// block.
+/// Receives session events for metrics and tracing. Called from any thread; implementations must
+/// not block.
 public interface SessionListener {
   /// A listener that ignores all events.
   SessionListener NONE = new SessionListener() {};
@@ -15,7 +15,6 @@ public interface SessionListener {
   default void onSessionEnded() {}
 
   /// Called when a query has returned its last row or failed.
-  ///
   ///
   /// @param nanos the time since the query started
   default void onQueryFinished(long nanos, boolean hasSucceeded) {}

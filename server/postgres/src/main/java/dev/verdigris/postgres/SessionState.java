@@ -20,7 +20,6 @@ interface SessionState {
 
   /// Determines a statement's parameter and result types.
   ///
-  ///
   /// @param clientTypes the parameter types that the client specified
   Prepared prepare(PostgresCommand command, List<PgType> clientTypes);
 }

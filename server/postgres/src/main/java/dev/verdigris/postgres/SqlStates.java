@@ -8,8 +8,8 @@ import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.StoreException;
 import dev.verdigris.store.SerializationFailureException;
+import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TransactionRolledBackException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -177,7 +177,8 @@ final class SqlStates {
   }
 
   static PgException of(MalformedSqlException malformed) {
-    String state = malformed.code() == MalformedSqlException.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
+    String state =
+        malformed.code() == MalformedSqlException.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
     return new PgException(state, malformed.message()).withPosition(malformed.offset() + 1);
   }
 
@@ -207,7 +208,8 @@ final class SqlStates {
       case StoreException store -> of(store);
       case SerializationFailureException changed ->
           new PgException(SERIALIZATION, String.valueOf(changed.getMessage()));
-      case TransactionRolledBackException lost -> new PgException("40000", String.valueOf(lost.getMessage()));
+      case TransactionRolledBackException lost ->
+          new PgException("40000", String.valueOf(lost.getMessage()));
       default -> null;
     };
   }

@@ -16,8 +16,8 @@ import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the start of a connection, before authentication: negotiates TLS and reads the startup or
-/// cancel request.
+/// Handles the start of a connection, before authentication: negotiates TLS and reads the startup
+/// or cancel request.
 final class StartupHandshake {
   private static final int STARTUP_BYTES_MAX = 10_000;
 
@@ -33,7 +33,6 @@ final class StartupHandshake {
   sealed interface Outcome {}
 
   /// A request to start a session.
-  ///
   ///
   /// @param parameters the parameters of the StartupMessage, including `user`
   /// @param unknownOptions the protocol extension options, which this server does not support

@@ -107,7 +107,6 @@ final class TableColumnCache implements Schema {
 
   /// Resolves a type hint to the type reported to the client.
   ///
-  ///
   /// @return null if the type is unknown
   @Nullable PgType type(TypeHint hint) {
     return switch (hint) {

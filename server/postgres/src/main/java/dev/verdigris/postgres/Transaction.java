@@ -79,7 +79,6 @@ final class Transaction {
 
   /// Runs a statement on the writer thread.
   ///
-  ///
   /// @param isOnlyStatement whether it is the only statement of its transaction
   <T extends @Nullable Object> T write(
       InteractiveTransaction.Step<T> step, boolean isOnlyStatement) {
@@ -133,7 +132,6 @@ final class Transaction {
 
   /// Starts an explicit transaction, which includes earlier statements of the same message.
   ///
-  ///
   /// @return false if one was already open
   boolean begin() {
     if (isOpen()) {
@@ -145,7 +143,6 @@ final class Transaction {
   }
 
   /// Commits the transaction.
-  ///
   ///
   /// @return false if the transaction had failed and was rolled back instead
   boolean commit() {

@@ -4,9 +4,9 @@ import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.GeneratedKey;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.GeneratedKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement that runs on the writer thread, because it writes or must see its transaction's
 /// uncommitted writes. Its result is buffered there and sent by the session's thread.
-///
 ///
 /// @param described the columns already described to the client; null if none were described
 /// @param keys the keys generated earlier in the session

@@ -78,7 +78,6 @@ class DumpTest {
 
   /// Sends the statements one by one, each `COPY` followed by its rows.
   ///
-  ///
   /// @return the errors and notices that the client received
   private List<String> load(String dump) {
     var messages = new ArrayList<String>();

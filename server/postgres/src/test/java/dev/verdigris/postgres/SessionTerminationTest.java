@@ -129,7 +129,8 @@ class SessionTerminationTest {
   void roleChangeAppliesToOpenSession() {
     try (WireClient client = WireClient.logIn(node.port(), "read")) {
       assertThat(client.query("DELETE FROM t")).containsExactly("E 42501", "Z I");
-      node.identities().replaceUsers(List.of(new User("read", Role.WRITE, List.of(), List.of(), List.of())));
+      node.identities()
+          .replaceUsers(List.of(new User("read", Role.WRITE, List.of(), List.of(), List.of())));
       assertThat(client.query("DELETE FROM t")).containsExactly("C DELETE 0", "Z I");
     }
   }

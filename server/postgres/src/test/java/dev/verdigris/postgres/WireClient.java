@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A low-level protocol client that sends individual messages, including sequences that no driver
-/// would send. Responses are returned in a compact notation: `T(id int8)`, `D(1, NULL)`, `C INSERT 0
-/// 1`, `E 42601`, `Z I`.
+/// would send. Responses are returned in a compact notation: `T(id int8)`, `D(1, NULL)`, `C INSERT
+/// 0 1`, `E 42601`, `Z I`.
 final class WireClient implements AutoCloseable {
   private static final int READ_TIMEOUT_MILLIS = 60_000;
 
@@ -178,8 +178,8 @@ final class WireClient implements AutoCloseable {
     return untilReady();
   }
 
-  /// Returns the responses up to ReadyForQuery, or up to the end of the connection, which appears as
-  /// `closed`.
+  /// Returns the responses up to ReadyForQuery, or up to the end of the connection, which appears
+  /// as `closed`.
   List<String> untilReady() {
     var messages = new ArrayList<String>();
     while (messages.isEmpty()

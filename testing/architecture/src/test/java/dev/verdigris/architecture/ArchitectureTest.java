@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Checks all modules against the rules of CONTRIBUTING.md that a program can check. The other tests
-/// in this package show that each rule can fail.
+/// Checks all modules against the rules of CONTRIBUTING.md that a program can check. The other
+/// tests in this package show that each rule can fail.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // reads all files only once
 class ArchitectureTest {
   private final Repository repository = Repository.find();

@@ -11,8 +11,8 @@ final class PackageDependencies {
 
   private PackageDependencies() {}
 
-  /// @param allowed the lines of the list: sorted `from -> to` entries, and comments that start with
-  ///     `#`
+  /// @param allowed the lines of the list: sorted `from -> to` entries, and comments that start
+  ///     with `#`
   static List<Finding> check(List<Bytecode> classes, List<String> allowed) {
     var findings = new ArrayList<Finding>();
     var listed = new TreeMap<String, Integer>();

@@ -4,8 +4,8 @@ import java.util.List;
 
 /// A Java source file, split into code and comments.
 ///
-/// `code` and `comments` have the same length and line breaks as `text`. Each has spaces in place of
-/// the other's content and in place of string and character literals.
+/// `code` and `comments` have the same length and line breaks as `text`. Each has spaces in place
+/// of the other's content and in place of string and character literals.
 ///
 /// @param file the path relative to the repository root
 record SourceText(String file, String text, String code, String comments) {

@@ -32,7 +32,6 @@ public final class Main implements Runnable {
 
   /// Like `main`, with additional products.
   ///
-  ///
   /// @param others the products that `peers` compares Verdigris with; their clients are not
   ///     dependencies of this module
   public static void run(String[] args, List<Product> others) {

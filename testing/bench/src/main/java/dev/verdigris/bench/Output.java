@@ -20,7 +20,6 @@ final class Output {
 
   /// Prints the table and writes the JSON report.
   ///
-  ///
   /// @param file the file to create or replace; missing parent directories are created
   static void deliver(CommandLine command, String table, String json, Path file)
       throws IOException {

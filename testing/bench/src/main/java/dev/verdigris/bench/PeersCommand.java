@@ -73,7 +73,6 @@ final class PeersCommand implements Callable<Integer> {
 
   /// Creates the command.
   ///
-  ///
   /// @param others the products that Verdigris can be compared with
   PeersCommand(List<Product> others) {
     this.others = List.copyOf(others);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Forwards UDP packets between the nodes of a test cluster, unless they are partitioned.
 ///
 /// Each node advertises a port of the relay, which stays the same when the node restarts. The relay
-/// recognizes the sender of a packet by its source port. The methods are thread-safe, and one thread
-/// forwards all packets.
+/// recognizes the sender of a packet by its source port. The methods are thread-safe, and one
+/// thread forwards all packets.
 final class PacketRelay implements AutoCloseable {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

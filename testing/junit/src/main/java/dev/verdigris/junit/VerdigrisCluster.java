@@ -61,8 +61,8 @@ public final class VerdigrisCluster
     return this;
   }
 
-  /// Applies `settings` to the builder of every node, for example to add schema files. The extension
-  /// sets the addresses itself.
+  /// Applies `settings` to the builder of every node, for example to add schema files. The
+  /// extension sets the addresses itself.
   public synchronized VerdigrisCluster withNodeSettings(Consumer<NodeBuilder> settings) {
     configuration = configuration.andThen(settings);
     return this;

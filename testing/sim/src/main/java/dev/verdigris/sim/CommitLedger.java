@@ -17,7 +17,6 @@ final class CommitLedger {
 
   /// Records a local commit.
   ///
-  ///
   /// @param chunks the complete transaction, read back immediately after the commit
   void committed(ActorId actor, ActorVersions own, List<Changeset.Full> chunks) {
     commits++;
@@ -47,14 +46,12 @@ final class CommitLedger {
 
   /// Checks a node's rows against its version vector.
   ///
-  ///
   /// @throws dev.verdigris.model.InvariantViolationError if they contradict each other
   void checkInvariants(SimHost host) {
     ReplicaCheck.checkAlways(replicaState(host), model);
   }
 
   /// Checks a node after convergence.
-  ///
   ///
   /// @throws dev.verdigris.model.InvariantViolationError if any data is missing or wrong
   void checkConverged(SimHost host) {

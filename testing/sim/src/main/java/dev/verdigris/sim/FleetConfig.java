@@ -14,7 +14,6 @@ import java.util.TreeSet;
 
 /// The configuration of a [Fleet] run, apart from its seed.
 ///
-///
 /// @param nodes the number of nodes, from 2 to 10,000
 /// @param map the latency model
 /// @param protocol the replication protocol
@@ -78,7 +77,6 @@ public record FleetConfig(
 
   /// The write workload. Nodes write in round-robin order at even intervals.
   ///
-  ///
   /// @param rate the total number of transactions per second
   /// @param messages the number of measured transactions
   /// @param rows the number of rows per transaction
@@ -129,7 +127,6 @@ public record FleetConfig(
   }
 
   /// The faults to inject.
-  ///
   ///
   /// @param loss the fraction of packets lost, at least 0 and less than 1
   /// @param crashed the fraction of nodes that crash together, one third into the measurement

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The results of a [Fleet] run.
 ///
-///
 /// @param config the run's configuration
 /// @param seed the run's seed
 /// @param perNode the commit-to-apply latency in milliseconds, per transaction and node

@@ -13,7 +13,6 @@ final class HostFaults implements FaultyHosts {
 
   /// Creates the adapter.
   ///
-  ///
   /// @param changed called after a host's schema has changed
   HostFaults(
       World world, Consumer<SimHost> crash, Consumer<SimHost> restart, Consumer<SimHost> changed) {

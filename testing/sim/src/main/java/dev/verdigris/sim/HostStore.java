@@ -1,6 +1,5 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -13,6 +12,7 @@ import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.List;
@@ -48,14 +48,12 @@ interface HostStore extends AutoCloseable {
   /// Returns whether the visible rows reflect all applied versions and can be compared with the
   /// model.
   ///
-  ///
   /// @param schemaChanged whether any host has [changed][#changeSchema] its schema
   default boolean isComparable(boolean schemaChanged) {
     return true;
   }
 
   /// Commits a local transaction.
-  ///
   ///
   /// @return the commit, or null if the transaction changed nothing or was rejected
   @Nullable Commit transact(List<Workload.Sql> statements);
@@ -97,7 +95,6 @@ interface HostStore extends AutoCloseable {
   }
 
   /// Garbage-collects the tombstones of deletions older than `before`.
-  ///
   ///
   /// @return the initial causal length of new rows from now on
   default long collectTombstones(long before) {

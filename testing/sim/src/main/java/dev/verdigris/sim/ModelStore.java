@@ -1,6 +1,5 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -17,6 +16,7 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.PendingVersionVector;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// A store with a version vector but no rows. It applies the production rules to decide which
 /// versions it has.
 ///
-/// All hosts share changesets and gap-free version vector entries through the [TransactionArchive]. Each
-/// statement of a transaction counts as one row.
+/// All hosts share changesets and gap-free version vector entries through the [TransactionArchive].
+/// Each statement of a transaction counts as one row.
 final class ModelStore implements HostStore {
   private final ActorId actor;
   private final TransactionArchive archive;
@@ -45,7 +45,6 @@ final class ModelStore implements HostStore {
   private @Nullable HybridClock clock;
 
   /// Creates the store.
-  ///
   ///
   /// @param savedMembers the members known before the first process starts
   ModelStore(ActorId actor, TransactionArchive archive, List<PersistedMember> savedMembers) {

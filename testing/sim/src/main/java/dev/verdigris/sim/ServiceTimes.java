@@ -4,7 +4,6 @@ import java.time.Duration;
 
 /// The virtual time that a process spends on local work, excluding network latency.
 ///
-///
 /// @param commit the fixed cost of committing a transaction or a batch
 /// @param commitPerRow the additional commit cost per row
 /// @param produce the fixed cost of reading a transaction back before broadcasting it

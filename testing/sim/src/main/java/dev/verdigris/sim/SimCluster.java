@@ -176,8 +176,8 @@ public final class SimCluster implements AutoCloseable {
   /// Advances virtual time until every running node has all changes and membership is stable, then
   /// checks the rows on all nodes.
   ///
-  ///
-  /// @throws SimulationFailure if that takes longer than [SimConfig#convergenceTimeout] or the rows are wrong
+  /// @throws SimulationFailure if that takes longer than [SimConfig#convergenceTimeout] or the rows
+  ///     are wrong
   public void awaitConvergence() {
     guarded(convergence::await);
   }
@@ -245,7 +245,6 @@ public final class SimCluster implements AutoCloseable {
   }
 
   /// Returns the state of `other` in the member table of `host`, or null if it is unknown there.
-  ///
   ///
   /// @throws IllegalStateException if the node is down
   public @Nullable Liveness memberState(int host, int other) {

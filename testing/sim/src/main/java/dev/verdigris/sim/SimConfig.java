@@ -10,15 +10,16 @@ import java.util.random.RandomGenerator;
 
 /// The configuration of a [SimCluster] run, apart from its seed.
 ///
-///
 /// @param nodes the number of nodes, from 1 to 1,000
 /// @param faults the faults to inject during the workload
-/// @param workloadDuration the duration of the workload and the faults, starting when all nodes have started
+/// @param workloadDuration the duration of the workload and the faults, starting when all nodes
+///     have started
 /// @param writes the number of transactions in the workload
 /// @param largeRows the row count of one transaction that is too large for a single message, or 0
 ///     for none
 /// @param encoded whether every message is encoded and decoded in transit
-/// @param convergenceTimeout the virtual time within which the cluster must converge after the faults end
+/// @param convergenceTimeout the virtual time within which the cluster must converge after the
+///     faults end
 /// @param clientDdl whether clients run DDL
 public record SimConfig(
     int nodes,

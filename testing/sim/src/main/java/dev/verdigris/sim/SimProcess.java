@@ -273,7 +273,11 @@ final class SimProcess {
       case Effect.SaveMembers(var members) -> host.store.saveMembers(members);
       case Effect.SaveGcState(var gcState) -> host.store.saveGcState(gcState);
       case Effect.AllowTombstoneGc(var before) ->
-          write(0, () -> handle(new Input.InitialCausalLengthRaised(host.store.collectTombstones(before))));
+          write(
+              0,
+              () ->
+                  handle(
+                      new Input.InitialCausalLengthRaised(host.store.collectTombstones(before))));
       case Effect.RaiseInitialCausalLength(var from) ->
           write(
               0,

@@ -2,7 +2,6 @@ package dev.verdigris.sim;
 
 /// Counters for a run.
 ///
-///
 /// @param events inputs handled by all nodes
 /// @param packets messages sent, including stream messages
 /// @param virtualMillis the virtual duration of the run

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class SqlAccess {
   /// The columns of a table.
   ///
-  ///
   /// @param keys the primary key columns, in key order
   /// @param columns the remaining columns
   private record TableColumns(String table, List<String> keys, List<String> columns) {
@@ -54,7 +53,6 @@ final class SqlAccess {
   }
 
   /// Returns all rows that a client can see.
-  ///
   ///
   /// @param migrated whether the database uses [Workload#MIGRATED_SCHEMA]
   static SortedMap<RowKey, SortedMap<String, SqlValue>> rows(Replica replica, boolean migrated) {

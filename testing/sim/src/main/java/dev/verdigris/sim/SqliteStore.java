@@ -1,7 +1,6 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.crr.reap.Reaper;
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -21,6 +20,7 @@ import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,9 +81,8 @@ final class SqliteStore implements HostStore {
 
   /// Creates the store.
   ///
-  ///
-  /// @param resolvesOrphansEagerly whether to resolve orphaned rows after every batch, which races with other
-  ///     nodes resolving the same rows
+  /// @param resolvesOrphansEagerly whether to resolve orphaned rows after every batch, which races
+  ///     with other nodes resolving the same rows
   SqliteStore(ActorId actor, ClientDdl clientDdl, boolean resolvesOrphansEagerly) {
     this.resolvesOrphansEagerly = resolvesOrphansEagerly;
     this.usesClientDdl = clientDdl != ClientDdl.NONE;
@@ -98,7 +97,6 @@ final class SqliteStore implements HostStore {
   }
 
   /// A database image with a placeholder actor ID.
-  ///
   ///
   /// @param identities the offsets of the placeholder
   private record Template(byte[] image, List<Integer> identities) {

@@ -16,7 +16,6 @@ public final class Swarm {
 
   /// The results of all runs.
   ///
-  ///
   /// @param stats the statistics of the runs that converged, in seed order
   /// @param failures the failures of the other runs
   /// @param elapsed the elapsed wall-clock time

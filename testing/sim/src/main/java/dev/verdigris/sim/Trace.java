@@ -8,7 +8,6 @@ final class Trace {
 
   /// Adds an event to the hash.
   ///
-  ///
   /// @param code a code that is stable across JVMs, so never an identity hash
   void add(long nanos, int host, long code) {
     events++;

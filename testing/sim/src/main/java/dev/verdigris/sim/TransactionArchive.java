@@ -35,7 +35,6 @@ final class TransactionArchive {
 
   /// Records an actor's next transaction and returns its chunks.
   ///
-  ///
   /// @param rows the number of rows, at least 1
   List<Changeset.Full> commit(ActorId actor, DbVersion version, int rows, Timestamp when) {
     var chunks = new ArrayList<Changeset.Full>();

@@ -172,7 +172,6 @@ final class World {
 
   /// Sends a message.
   ///
-  ///
   /// @param afterNanos the delay before it leaves the sender
   void send(SimHost from, NodeAddress to, Message message, long afterNanos) {
     worldConfig.observer().sent(from, SimHost.indexOf(to), message);

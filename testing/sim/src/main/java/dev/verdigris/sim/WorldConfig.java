@@ -6,7 +6,6 @@ import dev.verdigris.statemachine.ProtocolConfig;
 
 /// The configuration of a [World], apart from its seed.
 ///
-///
 /// @param encoded whether every message is encoded and decoded in transit
 /// @param fullChecks whether to track every send of every chunk, which costs memory, and to compare
 ///     rows with the model, which requires databases

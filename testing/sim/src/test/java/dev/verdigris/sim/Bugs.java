@@ -106,7 +106,8 @@ final class Bugs {
         public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.ServeChanges(var session, var needs)
               ? List.of(
-                  new Effect.ServeChanges(session, needs.stream().flatMap(Bugs::withoutLast).toList()))
+                  new Effect.ServeChanges(
+                      session, needs.stream().flatMap(Bugs::withoutLast).toList()))
               : List.of(effect);
         }
       };

@@ -7,15 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A plan partition that groups the rows of a query block by the primary keys of some of its tables.
+/// A plan partition that groups the rows of a query block by the primary keys of some of its
+/// tables.
 ///
 /// @param partition the partition's index in the plan builder
 /// @param key expressions over the block that are never NULL
 /// @param dependencies the table dependencies that map to this partition
 record Anchor(
     int partition, QueryBlock block, List<Expression> key, List<TableDependency> dependencies) {
-  /// Adds a partition for each distinct key that the dependencies map to. Their probes must be added
-  /// separately.
+  /// Adds a partition for each distinct key that the dependencies map to. Their probes must be
+  /// added separately.
   static List<Anchor> add(
       PlanBuilder builder, QueryBlock block, List<TableDependency> dependencies) {
     Map<List<Expression>, Anchor> anchors = new HashMap<>();

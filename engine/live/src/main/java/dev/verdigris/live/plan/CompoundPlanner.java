@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Plans compound queries: `UNION`, `UNION ALL`, `INTERSECT` and `EXCEPT`.
 ///
 /// If the result is a set, the presence of a row depends only on the occurrences of that row in the
-/// arms. The result is therefore partitioned by row value, and each arm is filtered for one value. A
-/// query that uses only `UNION ALL` is not a set, and its partitions are those of its arms.
+/// arms. The result is therefore partitioned by row value, and each arm is filtered for one value.
+/// A query that uses only `UNION ALL` is not a set, and its partitions are those of its arms.
 final class CompoundPlanner {
   private final Select select;
   private final Qualified query;
@@ -48,8 +48,7 @@ final class CompoundPlanner {
   /// identity starts with the index of the arm. Returns null if this approach does not apply.
   private @Nullable Plan unionAll() {
     if (select.limit() != null
-        || select.arms().stream()
-            .anyMatch(arm -> arm.operator() != Select.SetOperator.UNION_ALL)) {
+        || select.arms().stream().anyMatch(arm -> arm.operator() != Select.SetOperator.UNION_ALL)) {
       return null;
     }
     List<List<Expression>> identities =
@@ -84,7 +83,9 @@ final class CompoundPlanner {
                     .map(
                         planner ->
                             new Select.Arm(
-                                Select.SetOperator.UNION_ALL, planner.result().core(), Span.SYNTHETIC))
+                                Select.SetOperator.UNION_ALL,
+                                planner.result().core(),
+                                Span.SYNTHETIC))
                     .toList())
             .withOrderBy(CorePlanner.shifted(select.orderBy(), width));
     return new Plan.Keyed(

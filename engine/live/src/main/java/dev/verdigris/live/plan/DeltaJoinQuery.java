@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the query that finds which rows of a query block join with a written row of a table on the
-/// right side of a `LEFT JOIN` or in a subquery.
+/// Builds the query that finds which rows of a query block join with a written row of a table on
+/// the right side of a `LEFT JOIN` or in a subquery.
 ///
-/// The query uses only inner joins, so that SQLite can start at the written row. It may include only
-/// conditions that hold for every combination of rows through which the written row affects the
-/// result. It may omit any of them, in which case it returns a harmless superset.
+/// The query uses only inner joins, so that SQLite can start at the written row. It may include
+/// only conditions that hold for every combination of rows through which the written row affects
+/// the result. It may omit any of them, in which case it returns a harmless superset.
 /// `docs/internals/incremental-queries.md` gives the correctness argument.
 final class DeltaJoinQuery {
   /// A candidate condition.

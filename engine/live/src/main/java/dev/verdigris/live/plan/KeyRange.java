@@ -72,8 +72,8 @@ public record KeyRange(long first, long last) {
     return first <= keys.last && keys.first <= last;
   }
 
-  /// Returns whether the key may be in the range. This is always true if the key does not start with
-  /// an integer, because only SQLite can compare it.
+  /// Returns whether the key may be in the range. This is always true if the key does not start
+  /// with an integer, because only SQLite can compare it.
   public boolean mayContain(List<SqlValue> key) {
     return !(key.getFirst() instanceof SqlValue.Int(long number))
         || first <= number && number <= last;

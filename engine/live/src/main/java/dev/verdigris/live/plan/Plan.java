@@ -10,15 +10,16 @@ import java.util.SortedMap;
 /// slices that they may have changed. Comparing a slice before and after the write yields its
 /// changes.
 ///
-/// Queries that differ only in the literals that columns must equal share a plan. Those literals are
-/// the *routing values*. They are the first components of every key of a partition that has rows,
-/// and `?1`, `?2`, ... in its SQL, so one lookup for a written row finds the affected queries.
+/// Queries that differ only in the literals that columns must equal share a plan. Those literals
+/// are the *routing values*. They are the first components of every key of a partition that has
+/// rows, and `?1`, `?2`, ... in its SQL, so one lookup for a written row finds the affected
+/// queries.
 ///
 /// To compute the changes between two snapshots:
 /// 1. For every written row, run the [#tableProbes] of its table in both snapshots and collect the
 /// keys they return.
-/// 2. Process the [#partitions] in order. For every collected key, run the partition's onward probes
-/// in both snapshots. They map only to later partitions.
+/// 2. Process the [#partitions] in order. For every collected key, run the partition's onward
+///    probes in both snapshots. They map only to later partitions.
 /// 3. In partitions that have rows, drop the keys whose routing values have no subscribers.
 /// 4. Only the rows of the remaining keys can differ between the snapshots.
 ///

@@ -34,8 +34,8 @@ public final class Planner {
     }
   }
 
-  /// Returns the alias of a table that one of the plan's lookups would scan in full on every run, or
-  /// null if there is none.
+  /// Returns the alias of a table that one of the plan's lookups would scan in full on every run,
+  /// or null if there is none.
   private static @Nullable String findFullScan(Plan plan, FullScanDetector scanDetector) {
     Stream<Probe> probes =
         Stream.concat(
@@ -62,8 +62,8 @@ public final class Planner {
         .orElse(null);
   }
 
-  /// Returns a plan that re-evaluates the query without probing first, because the probes would cost
-  /// as much as the query.
+  /// Returns a plan that re-evaluates the query without probing first, because the probes would
+  /// cost as much as the query.
   private static Plan fullPlanWithoutProbes(
       Plan plan, Qualified query, String scanned, Catalog catalog) {
     Catalog.Table table = query.tables().get(scanned);

@@ -11,12 +11,12 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The `column = literal` conditions that every row of a query satisfies. They are extracted so that
-/// queries that differ only in these literals share a template.
+/// The `column = literal` conditions that every row of a query satisfies. They are extracted so
+/// that queries that differ only in these literals share a template.
 ///
-/// A condition is extracted only if equality implies identical values, so that a subscription can be
-/// found by hash lookup. For text, no collation or affinity conversion may apply. For numbers, the
-/// column must store integral values as INTEGER.
+/// A condition is extracted only if equality implies identical values, so that a subscription can
+/// be found by hash lookup. For text, no collation or affinity conversion may apply. For numbers,
+/// the column must store integral values as INTEGER.
 ///
 /// @param columns the columns of the block, in the order of the values
 /// @param block the query block without these conditions
@@ -80,8 +80,8 @@ record RoutingPredicates(List<Expression> columns, List<SqlValue> values, QueryB
     };
   }
 
-  /// Returns the value of a 64-bit integer literal if the column compares it as an integer, and null
-  /// otherwise.
+  /// Returns the value of a 64-bit integer literal if the column compares it as an integer, and
+  /// null otherwise.
   static @Nullable Long integerLiteral(
       Expression value, Expression column, EqualityAnalysis equality) {
     if (value instanceof Expression.Unary(var operator, var operand, _)

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the subqueries in the expressions of a query block recursively. For every table in them, it
-/// determines which rows of the outermost block the table's rows affect.
+/// Walks the subqueries in the expressions of a query block recursively. For every table in them,
+/// it determines which rows of the outermost block the table's rows affect.
 final class SubqueryAnalyzer {
   private final Qualified query;
   private final EqualityAnalysis equality;

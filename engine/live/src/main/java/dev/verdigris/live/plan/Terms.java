@@ -84,7 +84,8 @@ final class Terms {
     return new Expression.Binary(left, BinaryOperator.OR, right);
   }
 
-  /// Returns whether an index can serve the condition: an equality, or an `OR` that starts with one.
+  /// Returns whether an index can serve the condition: an equality, or an `OR` that starts with
+  /// one.
   static boolean isEquality(Expression condition) {
     return condition instanceof Expression.Binary(var left, var operator, _, _)
         && (operator == BinaryOperator.EQUAL

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that after every local or remote transaction, the result that a client reconstructs from
 /// events equals a new `SELECT`, including the types. Each seed generates a schema, ten queries and
-/// fifty transactions. `-Dverdigris.live.seed=N` replays one seed. `-Dverdigris.live.seeds=N` runs N
-/// seeds; a release uses 1000, which gives 10,000 cases.
+/// fifty transactions. `-Dverdigris.live.seed=N` replays one seed. `-Dverdigris.live.seeds=N` runs
+/// N seeds; a release uses 1000, which gives 10,000 cases.
 @Order(1)
 class LiveResultsTest {
   private static final int SEEDS = 20;

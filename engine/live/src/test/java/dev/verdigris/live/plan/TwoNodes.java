@@ -58,7 +58,8 @@ final class TwoNodes implements AutoCloseable {
   /// Applies the peer's writes to this node.
   void pull() throws InterruptedException {
     var changesets = new ArrayList<Changeset>();
-    missing(peer.versionVector(), store.versionVector()).forEach(need -> peer.read(need, changesets::add));
+    missing(peer.versionVector(), store.versionVector())
+        .forEach(need -> peer.read(need, changesets::add));
     merge(changesets, store);
   }
 

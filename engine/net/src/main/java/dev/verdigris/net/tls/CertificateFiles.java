@@ -208,7 +208,8 @@ public final class CertificateFiles {
         Code.FORMAT, "no private key in " + file + ", which contains " + pem.describe());
   }
 
-  /// A plain key starts with its version number, and an encrypted one with its encryption algorithm.
+  /// A plain key starts with its version number, and an encrypted one with its encryption
+  /// algorithm.
   private static Object derKey(byte[] content) throws IOException {
     boolean isPlain = ASN1Sequence.getInstance(content).getObjectAt(0) instanceof ASN1Integer;
     return isPlain

@@ -22,8 +22,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Validates certificates: those of peers, and this node's own before a peer rejects them.
 public final class CertificateValidator {
-  /// The authentication type of a TLS 1.3 handshake, in which the certificate does not depend on the
-  /// cipher suite.
+  /// The authentication type of a TLS 1.3 handshake, in which the certificate does not depend on
+  /// the cipher suite.
   private static final String ANY_CIPHER = "UNKNOWN";
 
   private CertificateValidator() {}
@@ -82,7 +82,8 @@ public final class CertificateValidator {
   /// peers are not verified.
   ///
   /// @param advertised the address at which peers reach this node
-  public static List<String> problemsWithOwnCertificates(TlsIdentity identity, InetAddress advertised) {
+  public static List<String> problemsWithOwnCertificates(
+      TlsIdentity identity, InetAddress advertised) {
     var problems = new ArrayList<String>();
     if (!identity.authenticatesPeers()) {
       return problems;

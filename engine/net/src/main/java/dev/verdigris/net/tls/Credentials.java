@@ -26,11 +26,11 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
     return load(new KeyFiles(certificateFile, keyFile));
   }
 
-  /// Reads a certificate chain and its key, each PEM or DER. The leaf certificate may be anywhere in
-  /// its file.
+  /// Reads a certificate chain and its key, each PEM or DER. The leaf certificate may be anywhere
+  /// in its file.
   ///
-  /// @throws TlsException if a file is unreadable, the key type is not supported, or the key matches
-  ///     none of the certificates
+  /// @throws TlsException if a file is unreadable, the key type is not supported, or the key
+  ///     matches none of the certificates
   public static Credentials load(KeyFiles files) throws TlsException {
     Path certificateFile = files.certificate();
     var chain = new ArrayList<>(CertificateFiles.readCertificates(certificateFile));

@@ -151,7 +151,8 @@ class SavedFilesTest {
     List<X509Certificate> trusted = authority.credentials().chain();
     var client = authority.issueClient(now);
     assertThat(
-            CertificateValidator.problemsWithOwnCertificates(new TlsIdentity(credentials, trusted, client), advertised))
+            CertificateValidator.problemsWithOwnCertificates(
+                new TlsIdentity(credentials, trusted, client), advertised))
         .isEmpty();
 
     assertThat(
@@ -166,14 +167,18 @@ class SavedFilesTest {
                     .contains("only 127.0.0.1"),
             use -> assertThat(use).startsWith("gossip.tls.client.cert_file"));
     var others = CertificateAuthority.create(now).credentials().chain();
-    assertThat(CertificateValidator.problemsWithOwnCertificates(new TlsIdentity(credentials, others, null), advertised))
+    assertThat(
+            CertificateValidator.problemsWithOwnCertificates(
+                new TlsIdentity(credentials, others, null), advertised))
         .singleElement()
         .asString()
         .contains("cert_file")
         .contains("not signed by a CA in gossip.tls.ca_file");
     var expired =
         authority.issueServer(List.of(advertised), List.of(), now.minus(Duration.ofDays(400)));
-    assertThat(CertificateValidator.problemsWithOwnCertificates(new TlsIdentity(expired, trusted, null), advertised))
+    assertThat(
+            CertificateValidator.problemsWithOwnCertificates(
+                new TlsIdentity(expired, trusted, null), advertised))
         .isEmpty();
   }
 }

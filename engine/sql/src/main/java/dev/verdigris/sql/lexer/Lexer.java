@@ -17,8 +17,8 @@ public class Lexer {
     this.sql = sql;
   }
 
-  /// Reads the next token, or returns [TokenKind#EOF] at and after the end. This method reports `WINDOW`,
-  /// `OVER` and `FILTER` as keywords regardless of context.
+  /// Reads the next token, or returns [TokenKind#EOF] at and after the end. This method reports
+  /// `WINDOW`, `OVER` and `FILTER` as keywords regardless of context.
   public TokenKind read() {
     skipSpace();
     start = at;
@@ -35,7 +35,8 @@ public class Lexer {
     return at;
   }
 
-  /// Returns all tokens, followed by one [TokenKind#EOF]. Invalid input becomes [TokenKind#UNKNOWN].
+  /// Returns all tokens, followed by one [TokenKind#EOF]. Invalid input becomes
+  /// [TokenKind#UNKNOWN].
   public List<Token> tokens() {
     var tokens = new ArrayList<Token>();
     skipSpace();

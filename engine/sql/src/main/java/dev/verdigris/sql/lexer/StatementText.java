@@ -3,11 +3,10 @@ package dev.verdigris.sql.lexer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The verbatim text of one statement in a script. It need not be valid: like the SQLite shell, this
-/// class only looks for statement boundaries.
+/// The verbatim text of one statement in a script. It need not be valid: like the SQLite shell,
+/// this class only looks for statement boundaries.
 ///
 /// Sources: `sqlite3_complete` in SQLite's `complete.c`.
-///
 ///
 /// @param text the statement without its terminating semicolon and surrounding whitespace or
 ///     comments

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 
 /// The kind of a [Token]. Each SQLite keyword has its own kind.
 ///
-/// Sources: `sqlite.org/lang_keywords.html` for the keywords, and `%fallback` in `parse.y` for those
-/// that act as identifiers where the grammar does not expect the keyword.
+/// Sources: `sqlite.org/lang_keywords.html` for the keywords, and `%fallback` in `parse.y` for
+/// those that act as identifiers where the grammar does not expect the keyword.
 public enum TokenKind {
   /// The end of the input.
   EOF,

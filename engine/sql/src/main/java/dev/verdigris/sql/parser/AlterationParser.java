@@ -5,11 +5,11 @@ import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.ArrayList;
 import java.util.List;
 
-/// Parses the changes in `ALTER TABLE`. SQLite allows one; PostgreSQL allows several, of more kinds.
+/// Parses the changes in `ALTER TABLE`. SQLite allows one; PostgreSQL allows several, of more
+/// kinds.
 final class AlterationParser {
   private final Tokens tokens;
   private final SelectParser selects;

@@ -1,13 +1,12 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Command.Drop;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.Command.Drop;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

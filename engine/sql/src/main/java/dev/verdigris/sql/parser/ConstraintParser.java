@@ -7,7 +7,6 @@ import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,6 @@ final class ConstraintParser {
   }
 
   /// Parses the constraint that `ALTER TABLE` adds, including its name.
-  ///
   ///
   /// @param anyKind whether constraints other than `CHECK` are allowed
   List<Constraint> addedConstraint(boolean anyKind) {
@@ -134,8 +132,8 @@ final class ConstraintParser {
         || tokens.is(TokenKind.NOT) && tokens.kind(1) == TokenKind.DEFERRABLE;
   }
 
-  /// @param tableConstraints whether this is a table constraint; only there does SQLite accept (and ignore)
-  ///     `ON CONFLICT`
+  /// @param tableConstraints whether this is a table constraint; only there does SQLite accept (and
+  ///     ignore) `ON CONFLICT`
   Constraint.Check check(boolean ofTable) {
     int start = tokens.start();
     tokens.expect(TokenKind.CHECK);

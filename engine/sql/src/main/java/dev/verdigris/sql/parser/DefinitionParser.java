@@ -6,14 +6,13 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.CreateTrigger;
+import dev.verdigris.sql.CreateTrigger.Event;
+import dev.verdigris.sql.CreateTrigger.Time;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.CreateTrigger.Event;
-import dev.verdigris.sql.CreateTrigger.Time;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

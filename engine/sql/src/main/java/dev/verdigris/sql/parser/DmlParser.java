@@ -12,10 +12,9 @@ import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Update;
+import dev.verdigris.sql.Update.Assignment;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.Update.Assignment;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

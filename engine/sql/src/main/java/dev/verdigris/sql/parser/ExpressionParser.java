@@ -2,6 +2,11 @@ package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.Conflict;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.BinaryOperator;
+import dev.verdigris.sql.Expression.CurrentTime;
+import dev.verdigris.sql.Expression.Like.Matcher;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.Expression.UnaryOperator;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Over;
@@ -9,12 +14,6 @@ import dev.verdigris.sql.Precedence;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.Expression.BinaryOperator;
-import dev.verdigris.sql.Expression.CurrentTime;
-import dev.verdigris.sql.Expression.Like.Matcher;
-import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Expression.UnaryOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -369,7 +368,6 @@ final class ExpressionParser {
   }
 
   /// Parses an optional type name: words, optionally followed by one or two numbers in parentheses.
-  ///
   ///
   /// @return the type as written, which is how SQLite reports it
   String typeName() {

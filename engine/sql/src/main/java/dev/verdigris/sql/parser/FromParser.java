@@ -7,7 +7,6 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

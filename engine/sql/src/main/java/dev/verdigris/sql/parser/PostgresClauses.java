@@ -1,6 +1,8 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
@@ -10,9 +12,6 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.Expression.Column;
-import dev.verdigris.sql.Expression.Literal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -251,7 +250,8 @@ final class PostgresClauses {
       List<Name> columns = selects.names();
       var all =
           new Select(
-              new Select.Plain(List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(table), null));
+              new Select.Plain(
+                  List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(table), null));
       return withColumnAliases(all, alias, columns, start);
     }
     return new Source.Table(

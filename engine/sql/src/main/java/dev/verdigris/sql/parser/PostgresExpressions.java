@@ -1,13 +1,12 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.Expression.UnaryOperator;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Precedence;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Expression.UnaryOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,18 +14,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses the PostgreSQL expressions that SQLite lacks.
 ///
-/// Like PostgreSQL's own grammar, it represents them as function calls: `x ~ y` calls `~`, `ARRAY[1,
-/// 2]` calls `array[]`, `x = ANY (y)` calls `= any`, `a[1]` calls `[]`, and `x::int` calls `::` with
-/// the type as a string. These are not ordinary function names, so later passes can recognize the
-/// original syntax.
+/// Like PostgreSQL's own grammar, it represents them as function calls: `x ~ y` calls `~`,
+/// `ARRAY[1, 2]` calls `array[]`, `x = ANY (y)` calls `= any`, `a[1]` calls `[]`, and `x::int`
+/// calls `::` with the type as a string. These are not ordinary function names, so later passes can
+/// recognize the original syntax.
 ///
 /// Sources: PostgreSQL's `gram.y`.
 final class PostgresExpressions {
   /// The precedence of operators that SQLite lacks: lower than `+`, higher than `<`.
   private static final int OTHER_OPERATOR_PRECEDENCE = Precedence.BITS;
 
-  /// The number of tree levels charged for an operator that is represented as a call. Walking a call
-  /// uses that many times more stack, and real queries do not chain hundreds of `::`.
+  /// The number of tree levels charged for an operator that is represented as a call. Walking a
+  /// call uses that many times more stack, and real queries do not chain hundreds of `::`.
   private static final int LEVELS_OF_CALL = 4;
 
   private final Tokens tokens;

@@ -3,7 +3,6 @@ package dev.verdigris.sql.parser;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.lexer.Lexer;
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -4,7 +4,6 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.Locale;
 
 /// Parses a sequence of statements from a PostgreSQL client. Statements that have a SQLite
@@ -41,7 +40,6 @@ public final class PostgresScript {
 
   /// Parses the next statement into a tree.
   ///
-  ///
   /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
   public Command command() {
     tokens.beginStatement();
@@ -52,7 +50,6 @@ public final class PostgresScript {
 
   /// Parses a statement that is embedded in another, so more tokens may follow.
   ///
-  ///
   /// @throws MalformedSql if it is invalid
   public Command embeddedCommand() {
     tokens.beginStatement();
@@ -60,7 +57,6 @@ public final class PostgresScript {
   }
 
   /// Parses `(1, 'a')` as a query that returns this row.
-  ///
   ///
   /// @throws MalformedSql if it is invalid
   public Select row() {
@@ -74,8 +70,8 @@ public final class PostgresScript {
     return tokens.isPostgresOnly();
   }
 
-  /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`. Call
-  /// [#end] next.
+  /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`.
+  /// Call [#end] next.
   public String rest() {
     tokens.beginStatement();
     var text = new StringBuilder();
@@ -98,7 +94,6 @@ public final class PostgresScript {
   /// Returns an upcoming word in uppercase, or an empty string if the token is a symbol or a
   /// literal.
   ///
-  ///
   /// @param ahead the number of tokens to look past
   public String word(int ahead) {
     TokenKind kind = tokens.kind(ahead);
@@ -113,7 +108,6 @@ public final class PostgresScript {
   }
 
   /// Returns whether these words or symbols appear further ahead.
-  ///
   ///
   /// @param ahead the number of tokens to look past
   public boolean is(int ahead, String... words) {
@@ -144,7 +138,6 @@ public final class PostgresScript {
 
   /// Consumes an identifier and returns it, in lowercase unless it is quoted.
   ///
-  ///
   /// @throws MalformedSql if the next token is not an identifier
   public String name() {
     boolean quoted = tokens.is(TokenKind.QUOTED) || tokens.is(TokenKind.TEXT);
@@ -153,7 +146,6 @@ public final class PostgresScript {
   }
 
   /// Consumes a word, an optionally signed number or a string, which is returned without quotes.
-  ///
   ///
   /// @throws MalformedSql if the next token is none of these
   public String value() {
@@ -165,7 +157,6 @@ public final class PostgresScript {
   }
 
   /// Consumes a type name. Array types end with `[]`.
-  ///
   ///
   /// @throws MalformedSql if no type follows
   public String type() {
@@ -185,7 +176,6 @@ public final class PostgresScript {
   }
 
   /// Advances to the next statement.
-  ///
   ///
   /// @throws MalformedSql if the current statement has unconsumed tokens
   public void end() {

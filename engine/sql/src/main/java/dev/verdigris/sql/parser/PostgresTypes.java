@@ -1,7 +1,6 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.lexer.TokenKind;
-
 import java.util.Locale;
 import java.util.Set;
 
@@ -42,8 +41,8 @@ final class PostgresTypes {
 
   private PostgresTypes() {}
 
-  /// Returns the number of tokens in a type name that is followed by a string literal, or 0 if there
-  /// is none.
+  /// Returns the number of tokens in a type name that is followed by a string literal, or 0 if
+  /// there is none.
   static int typedLiteralPrefixLength(Tokens tokens) {
     if (tokens.is(TokenKind.QUOTED)
         || !TYPED_LITERAL_TYPES.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
@@ -73,7 +72,6 @@ final class PostgresTypes {
 
   /// Parses a type and returns it with single spaces, without its schema, and with `[]` appended if
   /// it is an array.
-  ///
   ///
   /// @param greedy whether all following words belong to the type, as in `CAST(x AS any words)`
   static String read(Tokens tokens, boolean greedy) {

@@ -36,7 +36,6 @@ public final class Script {
 
   /// Parses the next statement.
   ///
-  ///
   /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
   public Command next() {
     Command command = parser.command();

@@ -4,14 +4,13 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.OrderTerm.Nulls;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Select.SetOperator;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.OrderTerm.Nulls;
-import dev.verdigris.sql.Select.SetOperator;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

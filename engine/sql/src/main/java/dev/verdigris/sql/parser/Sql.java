@@ -28,7 +28,6 @@ public final class Sql {
 
   /// Parses one statement.
   ///
-  ///
   /// @throws MalformedSql if the input is not exactly one valid statement
   public static Command parse(String sql) {
     var script = new Script(sql);
@@ -38,7 +37,6 @@ public final class Sql {
   }
 
   /// Parses one query.
-  ///
   ///
   /// @throws MalformedSql if the input is not exactly one valid query
   public static Select parseSelect(String sql) {
@@ -52,7 +50,6 @@ public final class Sql {
   }
 
   /// Parses one expression.
-  ///
   ///
   /// @throws MalformedSql if the input is not exactly one valid expression
   public static Expression parseExpression(String sql) {

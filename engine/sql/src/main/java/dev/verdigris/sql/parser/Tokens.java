@@ -1,24 +1,24 @@
 package dev.verdigris.sql.parser;
 
 import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.MalformedSqlException.Code;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.lexer.Keywords;
 import dev.verdigris.sql.lexer.Lexer;
 import dev.verdigris.sql.lexer.Token;
 import dev.verdigris.sql.lexer.TokenKind;
-
-import dev.verdigris.sql.MalformedSqlException.Code;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The parser's cursor over the tokens, together with per-statement state such as parameter numbers.
+/// The parser's cursor over the tokens, together with per-statement state such as parameter
+/// numbers.
 ///
 /// An arbitrarily deep tree would overflow the stack of any code that walks it, so depth is limited
-/// during parsing. Parsers call [#enter] when one grammar rule nests in another, and [#addLevel] when
-/// they add a parent above the nodes parsed since.
+/// during parsing. Parsers call [#enter] when one grammar rule nests in another, and [#addLevel]
+/// when they add a parent above the nodes parsed since.
 final class Tokens {
   private final String sql;
   private final List<Token> tokens;
@@ -119,7 +119,6 @@ final class Tokens {
   }
 
   /// Consumes the next token, of any valid kind.
-  ///
   ///
   /// @return its text
   String consume() {
@@ -245,7 +244,6 @@ final class Tokens {
 
   /// Returns the number that SQLite assigns to a parameter.
   ///
-  ///
   /// @param text the parameter token, such as `?`, `?7` or `:name`
   int parameterNumber(String text, int start) {
     int number = parameterCount + 1;
@@ -266,7 +264,6 @@ final class Tokens {
   }
 
   /// Enters a nested grammar rule.
-  ///
   ///
   /// @return the value to pass to [#leave]
   int enter() {
@@ -291,7 +288,8 @@ final class Tokens {
   }
 
   private MalformedSqlException tooDeep(String what, int max) {
-    return new MalformedSqlException(Code.TOO_LARGE, what + " too deep (maximum " + max + ")", start());
+    return new MalformedSqlException(
+        Code.TOO_LARGE, what + " too deep (maximum " + max + ")", start());
   }
 
   /// Creates the syntax error for an unexpected next token.

@@ -4,11 +4,10 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Over;
-import dev.verdigris.sql.Select;
-import dev.verdigris.sql.lexer.TokenKind;
-
 import dev.verdigris.sql.Over.Bound;
 import dev.verdigris.sql.Over.Frame;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Translates casts to preserve PostgreSQL's semantics. In SQLite, `CAST('a' AS JSON)` is the number
-/// 0.
+/// Translates casts to preserve PostgreSQL's semantics. In SQLite, `CAST('a' AS JSON)` is the
+/// number 0.
 final class Casts {
   private static final Set<String> TEXT_TYPES =
       Set.of("text", "varchar", "bpchar", "name", "\"char\"", "citext", "xml");

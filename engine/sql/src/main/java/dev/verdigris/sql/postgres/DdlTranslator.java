@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Translates DDL into plain SQLite, because the resulting schema objects are shared by all clients.
+/// Translates DDL into plain SQLite, because the resulting schema objects are shared by all
+/// clients.
 final class DdlTranslator {
   private static final Pattern SERIAL = Pattern.compile("(?:big|small)?serial[248]?");
   private static final Set<String> NOW =
@@ -204,7 +205,6 @@ final class DdlTranslator {
   /// Translates a column. A generated single-column primary key becomes an `INTEGER` key, for which
   /// nodes generate omitted values. Any other generated column gets a default.
   ///
-  ///
   /// @param keys the primary key columns, if they are declared in a table constraint
   private ColumnDefinition column(ColumnDefinition column, Name table, List<Name> keys) {
     var constraints =
@@ -271,8 +271,8 @@ final class DdlTranslator {
     }
   }
 
-  /// @throws UnsupportedSqlException if the tree calls a function that is available only to PostgreSQL
-  ///     clients
+  /// @throws UnsupportedSqlException if the tree calls a function that is available only to
+  ///     PostgreSQL clients
   private static <T extends Node> T requirePlainSqlite(T translated) {
     translated.walk(
         node -> {

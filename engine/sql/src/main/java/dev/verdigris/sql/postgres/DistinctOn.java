@@ -114,7 +114,6 @@ final class DistinctOn {
 
   /// Adds an expression to the innermost query.
   ///
-  ///
   /// @return the column by which the outer queries reference it
   private Column column(Expression expression) {
     Column column = SetReturningFunctions.column(null, computed.size());

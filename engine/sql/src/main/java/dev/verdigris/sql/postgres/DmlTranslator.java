@@ -204,8 +204,8 @@ final class DmlTranslator {
     return new TypeHint.OfColumn(table.name().text(), column);
   }
 
-  /// Adds a `WHERE` clause if needed. Without one, SQLite parses the `ON` of `ON CONFLICT` as a join
-  /// condition.
+  /// Adds a `WHERE` clause if needed. Without one, SQLite parses the `ON` of `ON CONFLICT` as a
+  /// join condition.
   private Select disambiguateUpsert(Select rows) {
     if (!rows.arms().isEmpty()
         || !(rows.core() instanceof Select.Plain plain)

@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 /// Maps the position of a SQLite error in translated SQL back to the client's text. It searches for
 /// the first occurrence of the offending word, because that is the one SQLite reports.
 ///
-///
 /// @param sql the translated SQL
 /// @param written the client's statement
 record ErrorPositionMapper(String sql, Span written) implements PostgresCommand.Offsets {

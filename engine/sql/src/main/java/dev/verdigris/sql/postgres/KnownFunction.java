@@ -7,16 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The signature of a function that clients call.
 ///
-///
 /// @param sql its name in SQLite; null if the name is the same
 /// @param result the result type, or one of the symbols of [#TABLE]
 /// @param arguments the argument types or symbols; the last one applies to all further arguments
 /// @param usesCatalogs whether it returns information about the database or the session
 record KnownFunction(
     @Nullable String sql, String result, List<String> arguments, boolean usesCatalogs) {
-  /// Each line has the PostgreSQL name, the SQLite name (`.` if it is the same), the result type and
-  /// the argument types. `=` is the common type of the arguments, `1` and `2` are the type of that
-  /// argument, and `-` is unknown.
+  /// Each line has the PostgreSQL name, the SQLite name (`.` if it is the same), the result type
+  /// and the argument types. `=` is the common type of the arguments, `1` and `2` are the type of
+  /// that argument, and `-` is unknown.
   private static final String TABLE =
       """
       lower                   .                   text       text

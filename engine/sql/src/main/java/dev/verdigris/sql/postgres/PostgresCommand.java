@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface PostgresCommand {
   /// A statement that SQLite executes.
   ///
-  ///
   /// @param tag PostgreSQL's command tag without the row count, such as `SELECT` or `CREATE TABLE`
   /// @param sql the SQL for SQLite, with `?7` in place of `$7`
   /// @param parameters the inferred type of each parameter, starting with parameter 1
@@ -30,7 +29,6 @@ public sealed interface PostgresCommand {
   }
 
   /// `BEGIN` and `START TRANSACTION`.
-  ///
   ///
   /// @param readOnly null if unspecified
   /// @param isolation the isolation level in lowercase; null if unspecified
@@ -54,7 +52,6 @@ public sealed interface PostgresCommand {
   record Set(String name, @Nullable String value, boolean local) implements PostgresCommand {}
 
   /// `SET TRANSACTION` and `SET SESSION CHARACTERISTICS`.
-  ///
   ///
   /// @param readOnly null if unspecified
   /// @param isolation the isolation level in lowercase; null if unspecified
@@ -80,7 +77,6 @@ public sealed interface PostgresCommand {
 
   /// `EXECUTE name (1, 'a')`
   ///
-  ///
   /// @param arguments a query that returns the arguments as one row; null if there are none
   record Execute(String name, @Nullable Run arguments) implements PostgresCommand {}
 
@@ -89,12 +85,10 @@ public sealed interface PostgresCommand {
 
   /// `DECLARE name CURSOR FOR query`
   ///
-  ///
   /// @param hold whether the cursor outlives its transaction
   record Declare(String name, boolean hold, Run query) implements PostgresCommand {}
 
   /// A forward `FETCH` or `MOVE`.
-  ///
   ///
   /// @param count [Long#MAX_VALUE] for `ALL`
   /// @param move whether the rows are skipped instead of returned
@@ -104,7 +98,6 @@ public sealed interface PostgresCommand {
   record CloseCursor(@Nullable String name) implements PostgresCommand {}
 
   /// `COPY table (a, b) FROM STDIN`
-  ///
   ///
   /// @param insert the table and column list, formatted for `INSERT INTO`
   /// @param columns the listed columns; empty for all columns
@@ -119,7 +112,6 @@ public sealed interface PostgresCommand {
 
   /// `COPY table TO STDOUT` and `COPY (query) TO STDOUT`
   ///
-  ///
   /// @param options the option values by lowercase name
   record CopyOut(Run query, Map<String, String> options) implements PostgresCommand {
     public CopyOut {
@@ -128,7 +120,6 @@ public sealed interface PostgresCommand {
   }
 
   /// A statement that can safely be ignored, such as `LOCK TABLE`, `UNLISTEN` or `COMMENT ON`.
-  ///
   ///
   /// @param tag PostgreSQL's command tag
   /// @param remark explains why it has no effect; null if clients would not expect one
@@ -142,7 +133,6 @@ public sealed interface PostgresCommand {
   record Unsupported(String message) implements PostgresCommand {}
 
   /// A result column.
-  ///
   ///
   /// @param name the name that PostgreSQL would give it; null for an unexpanded `*`, which
   ///     represents any number of columns
@@ -164,7 +154,6 @@ public sealed interface PostgresCommand {
     record ArrayOf(TypeHint element) implements TypeHint {}
 
     /// The type that the client declares for a parameter.
-    ///
     ///
     /// @param number the 1-based parameter number
     record OfParameter(int number) implements TypeHint {}

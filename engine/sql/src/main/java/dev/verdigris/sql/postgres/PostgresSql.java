@@ -7,9 +7,9 @@ import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
-import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Update;
+import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.Unsupported;
@@ -26,7 +26,6 @@ public final class PostgresSql {
   private PostgresSql() {}
 
   /// Parses any number of statements. Returns none if the input has only whitespace and comments.
-  ///
   ///
   /// @param schema the database schema, or null, in which case fewer types are inferred
   /// @throws MalformedSqlException if a statement cannot be parsed

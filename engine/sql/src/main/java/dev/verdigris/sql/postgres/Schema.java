@@ -7,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 public interface Schema {
   /// Returns the columns of a table or view in order, or null if it does not exist.
   ///
-  ///
   /// @param table the case-insensitive name
   @Nullable List<Column> columns(String table);
 
   /// Returns the columns of a unique constraint or unique index, or an empty list if it does not
   /// exist.
-  ///
   ///
   /// @param table the case-insensitive name
   List<String> uniqueColumns(String table, String constraint);

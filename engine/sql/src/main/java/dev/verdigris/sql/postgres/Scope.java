@@ -29,7 +29,6 @@ final class Scope {
 
   /// Returns the columns of a query, or null if they are unknown.
   ///
-  ///
   /// @param names the column aliases; empty to keep the original names
   static @Nullable List<KnownColumn> columns(List<Output> outputs, List<Name> names) {
     var columns = new ArrayList<KnownColumn>();
@@ -45,7 +44,6 @@ final class Scope {
   }
 
   /// A row source under its name in this scope.
-  ///
   ///
   /// @param addCte null if it has no name
   /// @param table the database table; null for a query or function
@@ -65,7 +63,6 @@ final class Scope {
   }
 
   /// A column.
-  ///
   ///
   /// @param replacement the expression to use for it in SQLite; null to use its name
   record KnownColumn(String addCte, TypeHint type, @Nullable Expression replacement) {
@@ -88,7 +85,6 @@ final class Scope {
   }
 
   /// Makes a CTE visible.
-  ///
   ///
   /// @param columns null if they are unknown
   void addCte(Name query, @Nullable List<KnownColumn> columns) {
@@ -218,6 +214,8 @@ final class Scope {
     }
     return new KnownColumn(
         name.text(),
-        relation.table == null ? TypeHint.UNKNOWN : new TypeHint.OfColumn(relation.table, name.text()));
+        relation.table == null
+            ? TypeHint.UNKNOWN
+            : new TypeHint.OfColumn(relation.table, name.text()));
   }
 }

@@ -36,7 +36,6 @@ final class SetReturningFunctions {
 
   /// Returns an array of the rows that a function returns, or null if it is not set-returning.
   ///
-  ///
   /// @param arguments the translated arguments
   static @Nullable Expression array(String function, List<Expression> arguments, Types types) {
     if (arguments.isEmpty()) {
@@ -79,7 +78,6 @@ final class SetReturningFunctions {
   }
 
   /// Adds an array to expand.
-  ///
   ///
   /// @return the column that replaces the function call in the select list
   Expression add(Expression array) {

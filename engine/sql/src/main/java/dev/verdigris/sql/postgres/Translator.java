@@ -81,7 +81,6 @@ final class Translator extends Rewriter {
 
   /// Switches to another scope.
   ///
-  ///
   /// @return the previous scope
   Scope enter(Scope other) {
     Scope before = scope;
@@ -106,7 +105,9 @@ final class Translator extends Rewriter {
     return columns == null
         ? null
         : columns.stream()
-            .map(column -> new KnownColumn(column.name(), new TypeHint.OfColumn(table, column.name())))
+            .map(
+                column ->
+                    new KnownColumn(column.name(), new TypeHint.OfColumn(table, column.name())))
             .toList();
   }
 

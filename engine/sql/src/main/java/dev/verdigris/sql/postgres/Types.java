@@ -78,7 +78,6 @@ final class Types {
 
   /// Records the type of an expression.
   ///
-  ///
   /// @return the expression
   <E extends Expression> E record(E expression, TypeHint type) {
     if (type != TypeHint.UNKNOWN) {
@@ -116,7 +115,6 @@ final class Types {
   }
 
   /// Unifies values that must all have the same type.
-  ///
   ///
   /// @return the common type
   TypeHint unify(List<? extends @Nullable Expression> values) {

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 public interface Catalog {
   /// Finds a table, view or table-valued function.
   ///
-  ///
   /// @param schema `main`, `temp` or the name of an attached database; null for SQLite's search
   ///     order
   /// @return null if there is none
@@ -18,11 +17,10 @@ public interface Catalog {
 
   /// A stored table, virtual table or table-valued function.
   ///
-  ///
   /// @param columns the columns that `*` expands to
   /// @param hidden the columns that must be named explicitly, such as a function's arguments
-  /// @param rowid the column that aliases the rowid; `rowid` if there is no alias; null if the table
-  ///     has no rowid
+  /// @param rowid the column that aliases the rowid; `rowid` if there is no alias; null if the
+  ///     table has no rowid
   record Table(
       String schema,
       String name,
@@ -46,7 +44,6 @@ public interface Catalog {
   }
 
   /// A view.
-  ///
   ///
   /// @param columns the column names as SQLite reports them
   /// @param sql the complete `CREATE VIEW` statement

@@ -5,7 +5,6 @@ import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
-
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -16,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class Resolution {
   /// One occurrence of a table in a query.
   ///
-  ///
-  /// @param reference the [Source.Table], [Source.Function] or [Expression.InTable] that references it
+  /// @param reference the [Source.Table], [Source.Function] or [Expression.InTable] that references
+  ///     it
   /// @param query the query whose `FROM` clause contains `reference`; null for an `IN`
-  /// @param view the outermost view through which the table is read; null if the query references it
-  ///     directly
+  /// @param view the outermost view through which the table is read; null if the query references
+  ///     it directly
   /// @param columns the columns read, by their declared names; `rowid` if the rowid has no alias
   public record TableUse(
       Catalog.Table table,
@@ -34,7 +33,6 @@ public final class Resolution {
   }
 
   /// The origin of a column reference.
-  ///
   ///
   /// @param sources usually one; several if `USING` or `NATURAL` merged their columns. The value
   ///     then comes from the first source, after a `RIGHT JOIN` from the last, and after a `FULL
@@ -68,14 +66,15 @@ public final class Resolution {
     this.stars = stars;
   }
 
-  /// Returns every occurrence of a table. For each query, the tables in `FROM` come first, in order.
-  /// A view's tables appear where the view is used, and a CTE's tables where it is first used.
+  /// Returns every occurrence of a table. For each query, the tables in `FROM` come first, in
+  /// order. A view's tables appear where the view is used, and a CTE's tables where it is first
+  /// used.
   public List<TableUse> tables() {
     return tables;
   }
 
-  /// Returns the lowercase names of the functions called, including operators that SQLite implements
-  /// as functions, such as `like` and `->`.
+  /// Returns the lowercase names of the functions called, including operators that SQLite
+  /// implements as functions, such as `like` and `->`.
   public Set<String> functions() {
     return functions;
   }

@@ -13,7 +13,6 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
-
 import dev.verdigris.sql.resolver.Catalog.Relation;
 import dev.verdigris.sql.resolver.Resolution.ColumnUse;
 import dev.verdigris.sql.resolver.Resolution.TableUse;
@@ -38,8 +37,8 @@ public final class Resolver {
   /// grow exponentially, because each view may use another view twice.
   public static final int TABLES_MAX = 10_000;
 
-  /// The maximum number of result columns, as in SQLite. With `*`, each query can double the columns
-  /// of another.
+  /// The maximum number of result columns, as in SQLite. With `*`, each query can double the
+  /// columns of another.
   public static final int COLUMNS_MAX = 32_767;
 
   private final Catalog catalog;
@@ -56,8 +55,8 @@ public final class Resolver {
   }
 
   /// @throws UnresolvedNameException if a table or column is missing or ambiguous
-  /// @throws MalformedSqlException if a view cannot be parsed, or the query is too large once its views are
-  ///     expanded
+  /// @throws MalformedSqlException if a view cannot be parsed, or the query is too large once its
+  ///     views are expanded
   public static Resolution resolve(Select select, Catalog catalog) {
     var resolver = new Resolver(catalog);
     resolver.select(select, new Context(null, null, null, null), null);
@@ -69,7 +68,6 @@ public final class Resolver {
   }
 
   /// The context in which a node is resolved.
-  ///
   ///
   /// @param scope the visible columns
   /// @param commonTables the visible CTEs
@@ -350,7 +348,6 @@ public final class Resolver {
 
   /// Resolves a CTE at its first use, because SQLite ignores unused ones.
   ///
-  ///
   /// @return the names of its columns
   private List<String> commonTable(Name name, CommonTables tables, Context outerContext) {
     CommonTable common = Objects.requireNonNull(tables.tables.get(name.folded()));
@@ -430,7 +427,8 @@ public final class Resolver {
   }
 
   private static MalformedSqlException tooLarge(String message, Name name) {
-    return new MalformedSqlException(MalformedSqlException.Code.TOO_LARGE, message, name.span().start());
+    return new MalformedSqlException(
+        MalformedSqlException.Code.TOO_LARGE, message, name.span().start());
   }
 
   private void view(Catalog.View view, Context outerContext) {
@@ -493,7 +491,9 @@ public final class Resolver {
     }
     if (names.size() > COLUMNS_MAX) {
       throw new MalformedSqlException(
-          MalformedSqlException.Code.TOO_LARGE, "too many columns in result set", star.span().start());
+          MalformedSqlException.Code.TOO_LARGE,
+          "too many columns in result set",
+          star.span().start());
     }
     if (expanded.isEmpty()) {
       throw new UnresolvedNameException(

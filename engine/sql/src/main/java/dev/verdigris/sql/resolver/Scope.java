@@ -3,7 +3,6 @@ package dev.verdigris.sql.resolver;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Source;
-
 import dev.verdigris.sql.resolver.Resolution.ColumnUse;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +31,6 @@ final class Scope {
 
   /// A source, prepared for column lookup.
   ///
-  ///
   /// @param name its folded name or alias in this query; null if it has none
   /// @param groups the folded aliases of the parenthesized joins that contain it
   /// @param schema null for a subquery
@@ -58,7 +56,6 @@ final class Scope {
 
     /// Records that a column is read.
     ///
-    ///
     /// @return its declared name
     String use(String folded) {
       String column = Objects.requireNonNull(column(folded), folded);
@@ -79,7 +76,6 @@ final class Scope {
 
   /// Returns the sources that a column qualifier refers to. The alias of a parenthesized join
   /// applies only if no source has that name itself.
-  ///
   ///
   /// @param table the qualifier, or null for all sources
   /// @param filter selects the candidate sources
@@ -122,7 +118,8 @@ final class Scope {
   }
 
   /// @return null if the name is a result alias or a constant
-  /// @throws UnresolvedNameException if the name is ambiguous, or is unknown and cannot be a constant
+  /// @throws UnresolvedNameException if the name is ambiguous, or is unknown and cannot be a
+  ///     constant
   @Nullable ColumnUse find(Expression.Column column) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       ColumnUse found = scope.findHere(column, scope != this);
@@ -176,7 +173,8 @@ final class Scope {
   }
 
   private static UnresolvedNameException ambiguous(Expression.Column column) {
-    return new UnresolvedNameException("ambiguous column name: " + qualifiedName(column), column.span());
+    return new UnresolvedNameException(
+        "ambiguous column name: " + qualifiedName(column), column.span());
   }
 
   private static String qualifiedName(Expression.Column column) {

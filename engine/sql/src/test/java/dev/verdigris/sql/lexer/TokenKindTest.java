@@ -1,10 +1,9 @@
 package dev.verdigris.sql.lexer;
 
-import dev.verdigris.sql.MalformedSqlException;
-import dev.verdigris.sql.parser.Sql;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.List;

@@ -1,10 +1,9 @@
 package dev.verdigris.sql.parser;
 
-import dev.verdigris.sql.Bytecode;
-import dev.verdigris.sql.MalformedSqlException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.sql.Bytecode;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

@@ -1,14 +1,13 @@
 package dev.verdigris.sql.parser;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.resolver.Resolver;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -55,7 +54,8 @@ class DepthTest {
   @MethodSource("nests")
   void rejectsExcessiveNesting(Nest nest) {
     for (int times : List.of(Sql.DEPTH_MAX + 1, 20 * Sql.DEPTH_MAX)) {
-      var failure = catchThrowableOfType(MalformedSqlException.class, () -> Sql.parse(nest.deep(times)));
+      var failure =
+          catchThrowableOfType(MalformedSqlException.class, () -> Sql.parse(nest.deep(times)));
       assertThat(failure.code()).isEqualTo(MalformedSqlException.Code.TOO_LARGE);
     }
   }

@@ -1,9 +1,8 @@
 package dev.verdigris.sql.parser;
 
-import dev.verdigris.sql.Bytecode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.sql.Bytecode;
 import dev.verdigris.sqlite.Connection;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -101,7 +101,8 @@ class PostgresSqlTest {
   void errorOffsetsReferToClientText() {
     var failure =
         catchThrowableOfType(
-            MalformedSqlException.class, () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
+            MalformedSqlException.class,
+            () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
     assertThat(failure.message()).isEqualTo("near \"t\": syntax error");
     assertThat(failure.offset()).isEqualTo(28);
 

@@ -1,6 +1,8 @@
 package dev.verdigris.sql.resolver;
 
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.BinaryOperator;
+import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
@@ -10,9 +12,6 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
-
-import dev.verdigris.sql.Expression.BinaryOperator;
-import dev.verdigris.sql.Expression.Literal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -39,7 +38,8 @@ final class RandomQueries {
     Select.Plain plain = plain(depth, width);
     List<Select.Arm> arms =
         compound
-            ? List.of(new Select.Arm(Select.SetOperator.UNION_ALL, plain(depth, width), Span.SYNTHETIC))
+            ? List.of(
+                new Select.Arm(Select.SetOperator.UNION_ALL, plain(depth, width), Span.SYNTHETIC))
             : List.of();
     With with = depth > 0 && oneIn(4) ? with(depth - 1) : null;
     List<OrderTerm> orderBy =

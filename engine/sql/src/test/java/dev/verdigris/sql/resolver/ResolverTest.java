@@ -1,5 +1,9 @@
 package dev.verdigris.sql.resolver;
 
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.verdigris.sql.Bytecode;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.From;
@@ -10,11 +14,6 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
-
-import static java.util.stream.Collectors.joining;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.verdigris.sql.resolver.Resolution.ColumnUse;
 import dev.verdigris.sql.resolver.Resolution.TableUse;
 import dev.verdigris.sqlite.Authorizer.Verdict;
@@ -42,7 +41,6 @@ class ResolverTest {
   }
 
   /// The accesses that SQLite reports to its authorizer during compilation.
-  ///
   ///
   /// @param reads entries of the form `table.column` or `table.`
   private record AuthorizerCalls(Set<String> reads, Set<String> functions) {
@@ -80,8 +78,8 @@ class ResolverTest {
     return Bytecode.statements("selects.txt");
   }
 
-  /// SQLite reports a view's columns like a table's, and does not report columns compared by `USING`
-  /// or `NATURAL`.
+  /// SQLite reports a view's columns like a table's, and does not report columns compared by
+  /// `USING` or `NATURAL`.
   @ParameterizedTest
   @MethodSource("selects")
   void findsTheTablesColumnsAndFunctionsThatSqliteReads(String sql) {

@@ -186,8 +186,8 @@ public final class Capture {
     mustRollBack = false;
   }
 
-  /// Returns whether SQLite may have undone more than is known here, so that the transaction must be
-  /// rolled back.
+  /// Returns whether SQLite may have undone more than is known here, so that the transaction must
+  /// be rolled back.
   public boolean mustRollBack() {
     return mustRollBack;
   }
@@ -393,9 +393,9 @@ public final class Capture {
     result.setLong(1);
   }
 
-  /// Takes (table, key...) and returns whether to block the deletion because a user trigger attempts
-  /// it during a merge. The trigger's effects on the peer arrive as ordinary changes, and its local
-  /// effects would be recorded in no clock.
+  /// Takes (table, key...) and returns whether to block the deletion because a user trigger
+  /// attempts it during a merge. The trigger's effects on the peer arrive as ordinary changes, and
+  /// its local effects would be recorded in no clock.
   private void guardDelete(Arguments arguments, FunctionResult result) {
     if (capturing) {
       return;
@@ -409,7 +409,8 @@ public final class Capture {
     result.setLong(isAllowed ? 0 : 1);
   }
 
-  /// Takes the (site, version, cells) of an old key, saves them for [#movedCells], and returns NULL.
+  /// Takes the (site, version, cells) of an old key, saves them for [#movedCells], and returns
+  /// NULL.
   private void saveOldKeyCells(Arguments arguments, FunctionResult result) {
     oldKeySite = arguments.longAt(0);
     oldKeyVersion = arguments.longAt(1);

@@ -166,7 +166,8 @@ final class ClockWriter {
     }
   }
 
-  /// Removes the shadow values of the updated columns, since the table now has their current values.
+  /// Removes the shadow values of the updated columns, since the table now has their current
+  /// values.
   private void dropOriginals(TableStatements statements, Run run, ChangedColumns changed) {
     if (statements.table.hasAltered()
         && statements.table.altered().stream().anyMatch(changed::contains)) {

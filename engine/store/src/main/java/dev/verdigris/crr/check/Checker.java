@@ -1,9 +1,5 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.CheckReport;
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
@@ -14,6 +10,9 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.CheckReport;
+import dev.verdigris.store.types.Finding;
 import java.util.Objects;
 
 /// Verifies that a database's rows, clocks, version logs and version vector are consistent. It only
@@ -26,8 +25,8 @@ import java.util.Objects;
 /// 3. Heads, gaps, buffered chunks and parked versions are consistent.
 /// 4. Every version with a log has been applied, and its log chunks are intact and refer to known
 /// tables and valid keys. Rows listed by remote versions have clocks.
-/// 5. Each clock is well-formed. Every writer that it records is an applied version of a known actor
-/// whose log lists the row, since that is how sync finds the write.
+/// 5. Each clock is well-formed. Every writer that it records is an applied version of a known
+///    actor whose log lists the row, since that is how sync finds the write.
 /// 6. A row exists if and only if its clock marks it as live.
 /// 7. Shadow storage has values only for cells that were written.
 public final class Checker {

@@ -1,18 +1,17 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -189,7 +188,8 @@ final class ClockCheck {
     private boolean unpack(long site, long version, byte @Nullable [] packed) {
       try {
         cells.unpack(table, site, version, packed);
-      } catch (InvariantViolationError | RuntimeException e) { // corrupt bytes can cause any of these
+      } catch (InvariantViolationError
+          | RuntimeException e) { // corrupt bytes can cause any of these
         reportOnce("the cell clocks cannot be decoded: " + e.getMessage());
         return false;
       }

@@ -1,8 +1,7 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.store.types.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

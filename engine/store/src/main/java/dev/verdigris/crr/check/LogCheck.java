@@ -1,12 +1,8 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionLog;
@@ -15,6 +11,9 @@ import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.SqlValues;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

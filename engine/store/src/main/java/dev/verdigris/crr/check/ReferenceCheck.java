@@ -1,7 +1,5 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
@@ -10,6 +8,7 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.Finding;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;

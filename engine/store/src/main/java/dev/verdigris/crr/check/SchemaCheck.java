@@ -1,7 +1,5 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
@@ -10,6 +8,7 @@ import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
@@ -13,6 +11,7 @@ import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.Finding;
 import java.util.List;
 import java.util.Objects;
 

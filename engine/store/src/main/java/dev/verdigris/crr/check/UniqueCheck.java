@@ -1,18 +1,17 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.types.SqlValues;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;

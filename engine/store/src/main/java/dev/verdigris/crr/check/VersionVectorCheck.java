@@ -1,13 +1,12 @@
 package dev.verdigris.crr.check;
 
-import dev.verdigris.store.types.Finding;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.Finding;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,10 @@
 package dev.verdigris.crr.conflicts;
 
-import dev.verdigris.store.types.ListedConflict;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.ListedConflict;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

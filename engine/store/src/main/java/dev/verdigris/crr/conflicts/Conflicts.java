@@ -6,13 +6,13 @@ import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.RowKey;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,8 +36,8 @@ public final class Conflicts {
     this.tables = tables;
   }
 
-  /// Creates the table if it is missing, which changes the schema. Must be called when a table gains
-  /// a constraint that concurrent writes can violate.
+  /// Creates the table if it is missing, which changes the schema. Must be called when a table
+  /// gains a constraint that concurrent writes can violate.
   public void create() {
     if (tables.haveConflicts()) {
       return;

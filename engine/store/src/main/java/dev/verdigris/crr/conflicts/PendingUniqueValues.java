@@ -4,8 +4,8 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicationObjects;
 
-/// Preserves the original values of rows that lost a `UNIQUE` conflict while they move to a database
-/// whose CRDT metadata is reset. Otherwise only their placeholder values would survive.
+/// Preserves the original values of rows that lost a `UNIQUE` conflict while they move to a
+/// database whose CRDT metadata is reset. Otherwise only their placeholder values would survive.
 public final class PendingUniqueValues {
   private static final String NAME = Names.TABLE_PREFIX + "luggage";
 

@@ -145,8 +145,8 @@ public final class Uniqueness implements CrossRowConstraint {
     resolve(table);
   }
 
-  /// Returns the conflicts that involve a modified row. It scans whichever is smaller, the conflicts
-  /// or the rows.
+  /// Returns the conflicts that involve a modified row. It scans whichever is smaller, the
+  /// conflicts or the rows.
   private Collection<Conflict> affectedConflicts(
       int touched, Predicate<RowKey> isTouched, Supplier<List<RowKey>> rows) {
     if (conflicts.count(Kind.UNIQUE, touched + 1L) <= touched) {

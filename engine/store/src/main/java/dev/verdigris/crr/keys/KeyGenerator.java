@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Generates cluster-wide unique keys for rows that are inserted without one.
 ///
-/// For a rowid key, SQLite would use the largest key plus one, which collides on disconnected nodes.
-/// All other keys must be given explicitly. A generated key consists of the seconds since 2026 and,
-/// in the low [KeySlots#BITS] bits, a number from this node's slot. A node that exhausts its slot
-/// within a second continues with the next second. Some tables use [Int32KeyGenerator] instead.
+/// For a rowid key, SQLite would use the largest key plus one, which collides on disconnected
+/// nodes. All other keys must be given explicitly. A generated key consists of the seconds since
+/// 2026 and, in the low [KeySlots#BITS] bits, a number from this node's slot. A node that exhausts
+/// its slot within a second continues with the next second. Some tables use [Int32KeyGenerator]
+/// instead.
 public final class KeyGenerator {
   /// The SQL function that generates a key: `vg_key('table')`.
   static final String FUNCTION = GeneratedDefault.FUNCTION;
@@ -42,8 +43,8 @@ public final class KeyGenerator {
   static final long EPOCH_SECONDS = 1_767_225_600L;
 
   /// How far the last key may be ahead of the clock. A key further ahead was generated before the
-  /// clock was [set back][HybridClock#resetIfFarAhead], and continuing from it would make all later keys
-  /// too large.
+  /// clock was [set back][HybridClock#resetIfFarAhead], and continuing from it would make all later
+  /// keys too large.
   private static final long LEAD_SECONDS_MAX = 365 * 86_400;
 
   private static final int NO_SLOT = -1;
@@ -81,8 +82,8 @@ public final class KeyGenerator {
     sql.connection().createFunction(FUNCTION, 1, Set.of(FunctionFlag.INNOCUOUS), this::generate);
   }
 
-  /// Returns whether this is the name of the key generation function. Client statements may call it,
-  /// as they do once [#complete] has rewritten them.
+  /// Returns whether this is the name of the key generation function. Client statements may call
+  /// it, as they do once [#complete] has rewritten them.
   public static boolean isKeyFunction(@Nullable String function) {
     return FUNCTION.equals(function);
   }
@@ -130,8 +131,8 @@ public final class KeyGenerator {
     return complete;
   }
 
-  /// Rewrites user triggers so that their inserts use generated keys too. Later triggers on the same
-  /// table are also recreated, to preserve SQLite's newest-first firing order.
+  /// Rewrites user triggers so that their inserts use generated keys too. Later triggers on the
+  /// same table are also recreated, to preserve SQLite's newest-first firing order.
   public void completeTriggers() {
     if (!tables.haveUserTriggers()) {
       return;
@@ -185,7 +186,8 @@ public final class KeyGenerator {
   /// Records generated keys until [#stopRecording], so that a replayed transaction can get the same
   /// ones.
   ///
-  /// @param previous the keys recorded by the first execution, or an empty list if this is the first
+  /// @param previous the keys recorded by the first execution, or an empty list if this is the
+  ///     first
   public void startRecording(List<Long> previous) {
     replayKeys.clear();
     replayKeys.addAll(previous);

@@ -1,8 +1,8 @@
 /// Generates primary keys for rows that clients insert without one.
 /// `dev.verdigris.sql.KeylessInserts` finds the inserts that need a key.
 ///
-/// Start with `KeyGenerator`, then read `KeySlots`. Every object is confined to the thread that owns
-/// its connection. See `docs/adr/0034-generate-keys-from-per-node-slots.md` and
+/// Start with `KeyGenerator`, then read `KeySlots`. Every object is confined to the thread that
+/// owns its connection. See `docs/adr/0034-generate-keys-from-per-node-slots.md` and
 /// `docs/adr/0054-late-primary-keys-and-32-bit-keys.md`.
 @NullMarked
 package dev.verdigris.crr.keys;

@@ -93,8 +93,8 @@ public final class MergedRows {
     return count;
   }
 
-  /// Returns the names of the rows' tables. It may include tables written only by a version that was
-  /// rolled back.
+  /// Returns the names of the rows' tables. It may include tables written only by a version that
+  /// was rolled back.
   public Set<String> tables() {
     return tableNames;
   }

@@ -14,8 +14,8 @@ import java.util.Map;
 
 /// Merges the changes of one remote transaction, or a slice of them, row by row.
 ///
-/// All names and keys are resolved first, so that a version that does not fit the schema is rejected
-/// before anything is written.
+/// All names and keys are resolved first, so that a version that does not fit the schema is
+/// rejected before anything is written.
 public final class Merger {
   /// The number of changes for which arrays are retained between versions. Larger arrays are
   /// released.

@@ -1,7 +1,5 @@
 package dev.verdigris.crr.merge;
 
-import dev.verdigris.store.types.ParkedVersion;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
@@ -16,6 +14,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.ArrayList;
@@ -112,7 +111,8 @@ public final class RemoteWrites {
   /// Merges or parks a version whose last missing chunk has arrived.
   ///
   /// @return false if the version was rejected, in which case its other chunks stay buffered
-  private boolean applyLastChunk(Changeset.Full lastChunk, Effects effects) throws MergeAttemptException {
+  private boolean applyLastChunk(Changeset.Full lastChunk, Effects effects)
+      throws MergeAttemptException {
     ActorId actor = lastChunk.actor();
     long site = sites.ordinal(actor);
     Outcome outcome =
@@ -283,8 +283,9 @@ public final class RemoteWrites {
 
   /// Rolls back the writes of a version that failed to merge.
   ///
-  /// Database failures and transient errors affect the whole batch and are rethrown. Any other error
-  /// is attributed to the version, since it would otherwise fail every batch that contains it.
+  /// Database failures and transient errors affect the whole batch and are rethrown. Any other
+  /// error is attributed to the version, since it would otherwise fail every batch that contains
+  /// it.
   private void undo(CompleteVersion version, RuntimeException thrown, boolean savepoint)
       throws MergeAttemptException {
     if (thrown instanceof SqliteException failure

@@ -16,7 +16,6 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.Change;
@@ -25,6 +24,7 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,7 +53,8 @@ public final class TableRows implements RowMerge.TieBreak {
   /// The maximum number of column sets whose SQL is cached.
   private static final int COLUMN_SETS_MAX = 256;
 
-  /// The maximum number of stamps (site and version) tried when looking for a row's most common one.
+  /// The maximum number of stamps (site and version) tried when looking for a row's most common
+  /// one.
   private static final int SHARED_CANDIDATES_MAX = 8;
 
   private final @Nullable Deletions deletions;
@@ -112,7 +113,8 @@ public final class TableRows implements RowMerge.TieBreak {
     this.implicitDefaults = ImplicitDefault.of(sql, table.name());
     this.placeholders = new UniquePlaceholders(sql, table);
     Set<String> triggers = triggers();
-    this.orFail = triggers.stream().allMatch(Names::maintainsClocks) || placeholders.haveResolution();
+    this.orFail =
+        triggers.stream().allMatch(Names::maintainsClocks) || placeholders.haveResolution();
     this.keyCheck = new KeyCheck(table);
     this.canBatchClocks =
         table.isPresent()
@@ -638,8 +640,8 @@ public final class TableRows implements RowMerge.TieBreak {
 
   /// Copies a row and its clock from another table.
   ///
-  /// @param columns the source column of each column of this table, or a negative number if there is
-  ///     none
+  /// @param columns the source column of each column of this table, or a negative number if there
+  ///     is none
   /// @param values the values, by source column
   public void copyRow(
       PackedKey rowKey, ClockRow from, int[] columns, IntFunction<SqlValue> values) {

@@ -16,8 +16,8 @@ public final class UnmergeableException extends Exception {
     this.isUnknownName = isUnknownName;
   }
 
-  /// Creates an exception for an unknown table or column, which [UnknownSchemaRegistry#register] can
-  /// fix.
+  /// Creates an exception for an unknown table or column, which [UnknownSchemaRegistry#register]
+  /// can fix.
   static UnmergeableException unknownName(String reason) {
     return new UnmergeableException(reason, true);
   }

@@ -64,8 +64,8 @@ public final class Reaper {
   /// The result of one scan step.
   ///
   /// @param seen the number of tombstones scanned, including those that are kept
-  /// @param maxCausalLength the greatest causal length among the removable tombstones, or 0 if there
-  ///     are none
+  /// @param maxCausalLength the greatest causal length among the removable tombstones, or 0 if
+  ///     there are none
   /// @param next where the next step starts, or null if the scan is complete
   public record ScanResult(
       List<Tombstone> tombstones, long seen, long maxCausalLength, @Nullable Position next) {
@@ -122,8 +122,8 @@ public final class Reaper {
     }
   }
 
-  /// Returns whether a version was written before a time. A version without a log has an unknown age
-  /// and never qualifies.
+  /// Returns whether a version was written before a time. A version without a log has an unknown
+  /// age and never qualifies.
   private boolean isBefore(long site, long version, long seconds) {
     if (site != cachedSite || version != cachedVersion) {
       Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");

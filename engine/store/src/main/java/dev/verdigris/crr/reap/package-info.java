@@ -1,5 +1,5 @@
-/// Garbage-collects old tombstones, and raises the causal length of local rows above that of removed
-/// tombstones. `dev.verdigris.stability` decides when a tombstone may be removed, and
+/// Garbage-collects old tombstones, and raises the causal length of local rows above that of
+/// removed tombstones. `dev.verdigris.stability` decides when a tombstone may be removed, and
 /// `dev.verdigris.store` schedules the work.
 ///
 /// Start with `Reaper`. Scans can run on any connection, and changes run on the write connection.

@@ -11,13 +11,13 @@ import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. A node deletes the parent before it knows of the child.
 /// 2. The child arrives before its parent.
 ///
-/// A row is listed as a conflict exactly while it is an orphan, so the list depends only on the data
-/// and is the same on converged nodes. In the first case the schema may specify a
+/// A row is listed as a conflict exactly while it is an orphan, so the list depends only on the
+/// data and is the same on converged nodes. In the first case the schema may specify a
 /// [Reference.Action]. It runs as an ordinary replicated transaction: immediately on the node that
 /// wrote the foreign key or, if that node is offline, later on [any other][#overdueActions]. The
 /// action is idempotent, so it does not matter which node runs it or how often.
@@ -92,9 +92,9 @@ public final class Orphans implements CrossRowConstraint {
     return List.of();
   }
 
-  /// If foreign keys are enforced and there are no orphans, SQLite has caught every violation by the
-  /// client. Otherwise the rows must be checked: SQLite only counts violations, so fixing an old one
-  /// can hide a new one.
+  /// If foreign keys are enforced and there are no orphans, SQLite has caught every violation by
+  /// the client. Otherwise the rows must be checked: SQLite only counts violations, so fixing an
+  /// old one can hide a new one.
   @Override
   public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
     if (!references.isEmpty() && (!sql.enforcesForeignKeys() || isAnyListed())) {
@@ -193,8 +193,8 @@ public final class Orphans implements CrossRowConstraint {
     }
   }
 
-  /// Adds or removes a row's conflict. A row with a placeholder in the foreign key is already listed
-  /// as a unique conflict.
+  /// Adds or removes a row's conflict. A row with a placeholder in the foreign key is already
+  /// listed as a unique conflict.
   ///
   /// @param missing the key of the missing parent, or an empty list if the foreign key is NULL or
   ///     satisfied

@@ -1,8 +1,8 @@
 /// Finds rows whose foreign key parent is missing after a merge, and determines their `ON DELETE`
 /// actions. SQLite itself checks the writes of clients.
 ///
-/// Start with `Reference`, then read `Orphans`. Every object is confined to the thread that owns its
-/// connection. See `docs/adr/0049-resolve-orphans-after-merging.md` and
+/// Start with `Reference`, then read `Orphans`. Every object is confined to the thread that owns
+/// its connection. See `docs/adr/0049-resolve-orphans-after-merging.md` and
 /// sqlite.org/foreignkeys.html.
 @NullMarked
 package dev.verdigris.crr.references;

@@ -1,9 +1,8 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.store.types.SqlValues;
-
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.Locale;
 
 /// A column's type affinity: the conversion that SQLite applies to a value stored in the column.

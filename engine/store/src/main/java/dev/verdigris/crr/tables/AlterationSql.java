@@ -96,7 +96,8 @@ public final class AlterationSql {
         + " IS NOT NULL";
   }
 
-  /// Marks all rows as deleted in their clocks, so that peers delete them, and keeps the local rows.
+  /// Marks all rows as deleted in their clocks, so that peers delete them, and keeps the local
+  /// rows.
   public String markAllDeleted() {
     return "UPDATE "
         + quoted(table.clock())

@@ -13,8 +13,9 @@ import java.util.stream.IntStream;
 /// know cr-sqlite.
 ///
 /// `crsql_changes` has one row per cell clock and per row record, for the tables and columns in the
-/// local schema. `seq` is the row's position in its version, and is NULL once that version's log has
-/// been pruned. Querying a table scans all of its clocks, so the view suits inspection but not sync.
+/// local schema. `seq` is the row's position in its version, and is NULL once that version's log
+/// has been pruned. Querying a table scans all of its clocks, so the view suits inspection but not
+/// sync.
 public final class ChangesView {
   private static final String COLUMNS =
       "\"table\", pk, cid, val, col_version, db_version, " + "site_id, cl, seq, ts";

@@ -12,7 +12,8 @@ public final class ClockBatchSize {
 
   private ClockBatchSize() {}
 
-  /// Returns the size of the next batch for this many remaining rows, or 0 to write them one by one.
+  /// Returns the size of the next batch for this many remaining rows, or 0 to write them one by
+  /// one.
   public static int of(int rows) {
     return rows >= MANY ? MANY : rows >= FEW ? FEW : 0;
   }

@@ -34,8 +34,8 @@ public final class ClockRow {
     return storedCausalLength % 2 != 0;
   }
 
-  /// Returns whether the row record (the explicit change of the causal length) has been received. If
-  /// so, [#site] and [#version] identify its writer.
+  /// Returns whether the row record (the explicit change of the causal length) has been received.
+  /// If so, [#site] and [#version] identify its writer.
   public boolean hasRecord() {
     return storedCausalLength > 0;
   }

@@ -13,9 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/// The read-only SQL functions of cr-sqlite: the node's actor ID and version, and the packing of the
-/// keys shown by [ChangesView]. Functions that modify the database are not provided, because schema
-/// files and the engine do that work.
+/// The read-only SQL functions of cr-sqlite: the node's actor ID and version, and the packing of
+/// the keys shown by [ChangesView]. Functions that modify the database are not provided, because
+/// schema files and the engine do that work.
 public final class CrsqliteFunctions {
   private static final String SITE = "SELECT site_id FROM __vg_site WHERE ordinal = 0";
 

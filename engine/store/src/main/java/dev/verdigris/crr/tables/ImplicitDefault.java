@@ -1,7 +1,5 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.store.types.SqlValues;
-
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
@@ -12,6 +10,7 @@ import dev.verdigris.sql.NonDeterministicTerm;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,8 @@ import java.util.stream.Stream;
 /// or, in a `NOT NULL` column, the empty value of the column's type: `''`, 0 or `x''`.
 ///
 /// @param value the value as an SQL expression
-/// @param isDefault whether it is the column's declared default, which SQLite fills in automatically
+/// @param isDefault whether it is the column's declared default, which SQLite fills in
+///     automatically
 public record ImplicitDefault(String value, boolean isDefault) {
   private static final String MARKER_PREFIX = Names.TABLE_PREFIX + "unwritten ";
   private static final ColumnDefinition UNCONSTRAINED_COLUMN =
@@ -75,7 +75,8 @@ public record ImplicitDefault(String value, boolean isDefault) {
             Stream.concat(
                     constraints.stream(),
                     Stream.of(
-                        new Constraint.ConstraintName(Name.of(MARKER_PREFIX + previousValue), Span.SYNTHETIC)))
+                        new Constraint.ConstraintName(
+                            Name.of(MARKER_PREFIX + previousValue), Span.SYNTHETIC)))
                 .toList(),
             after.span());
   }

@@ -44,8 +44,8 @@ public enum KeyNormalization {
     }
   };
 
-  /// Normalizes UTF-8 text. Two strings have the same result if and only if they are equal under the
-  /// collation. Values other than text need no normalization.
+  /// Normalizes UTF-8 text. Two strings have the same result if and only if they are equal under
+  /// the collation. Values other than text need no normalization.
   public abstract byte[] normalize(byte[] text);
 
   /// Returns the normalization for one of SQLite's built-in collations.

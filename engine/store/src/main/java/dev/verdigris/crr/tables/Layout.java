@@ -1,10 +1,9 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.store.types.IncompatibleDatabaseException;
-
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.IncompatibleDatabaseException;
 import java.util.List;
 
 /// The engine's internal tables that do not depend on the schema, and the file format number.
@@ -21,8 +20,8 @@ public final class Layout {
   /// such keys with a causal length that other nodes have already passed.
   private static final long WITH_TOMBSTONE_GC = 2;
 
-  /// Flags a file with `UNIQUE` or foreign key constraints. An older program would park the versions
-  /// that violate them.
+  /// Flags a file with `UNIQUE` or foreign key constraints. An older program would park the
+  /// versions that violate them.
   private static final long WITH_CROSS_ROW_CONSTRAINTS = 4;
 
   /// Flags a file that has NULLs for `NOT NULL` columns in shadow storage. An older program would
@@ -32,8 +31,8 @@ public final class Layout {
   /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
   static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
 
-  /// The lower of the two legacy formats (without and with altered columns), whose triggers call the
-  /// capture functions by other names.
+  /// The lower of the two legacy formats (without and with altered columns), whose triggers call
+  /// the capture functions by other names.
   private static final long LEGACY_TRIGGER_FORMAT = 3;
 
   /// The key in `__vg_state` that marks a database that no actor owns.

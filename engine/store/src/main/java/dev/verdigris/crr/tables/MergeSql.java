@@ -36,8 +36,8 @@ public final class MergeSql {
         + ") ON CONFLICT DO NOTHING";
   }
 
-  /// Inserts the clocks of new rows in which every column was written, and fails if any has a clock.
-  /// `?1` is the site, `?2` the version and `?3` the stored causal length. The keys follow.
+  /// Inserts the clocks of new rows in which every column was written, and fails if any has a
+  /// clock. `?1` is the site, `?2` the version and `?3` the stored causal length. The keys follow.
   public String insertClocks(int rows) {
     return tableSql.insertOfClocks(rows, 4, key -> key + ", ?3, ?1, ?2, NULL");
   }

@@ -15,9 +15,8 @@ public final class Names {
   public static final String CONFLICTS = "verdigris_conflicts";
 
   // The suffix of the functions that triggers call first. A program that writes to the file
-  // directly
-  // lacks these functions, and SQLite's error quotes the missing name, so the name itself explains
-  // what to do. It is stored in trigger definitions and must not change.
+  // directly lacks these functions, and SQLite's error quotes the missing name, so the name itself
+  // explains what to do. It is stored in trigger definitions and must not change.
   private static final String USAGE_HINT =
       " through the node (verdigris exec, or HTTP), not into its file";
   private static final String USAGE_HINT_LOWERCASE = lowerAscii(USAGE_HINT);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// - [#RUN]: a column count, then the fields of [#OWN] for that many adjacent columns. This keeps
 ///   whole-row updates small.
 ///
-/// Numbers are little-endian base 128. Equal clocks have identical encodings. The object is mutable;
-/// each connection reuses one for all rows.
+/// Numbers are little-endian base 128. Equal clocks have identical encodings. The object is
+/// mutable; each connection reuses one for all rows.
 public final class PackedCells {
   static final int ABSENT = 0;
   static final int SHARED = 1;
@@ -90,7 +90,8 @@ public final class PackedCells {
     while (in.hasMore()) {
       long head = in.next();
       int column = (int) (head >>> 2);
-      InvariantViolationError.check(column < columns, "a packed cell must refer to an existing column");
+      InvariantViolationError.check(
+          column < columns, "a packed cell must refer to an existing column");
       switch ((int) (head & 3)) {
         case ABSENT -> columnVersions[column] = 0;
         case SHARED -> set(column, in.next(), site, version);
@@ -139,7 +140,8 @@ public final class PackedCells {
     return columns;
   }
 
-  /// Encodes the cells for a row with this site and version. Returns null if all have their default.
+  /// Encodes the cells for a row with this site and version. Returns null if all have their
+  /// default.
   public byte @Nullable [] pack(long site, long version) {
     size = 0;
     int column = 0;

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 /// (`__vg_attic`), so that they can be forwarded to peers and restored if the schema gains them.
 ///
 /// A column may also have a different type on the node that wrote a value. The table then shows the
-/// converted value, while shadow storage keeps the original, which is what replicas agree on. Such a
-/// column is called *altered*. So is a column that is `NOT NULL` locally and receives a NULL.
+/// converted value, while shadow storage keeps the original, which is what replicas agree on. Such
+/// a column is called *altered*. So is a column that is `NOT NULL` locally and receives a NULL.
 ///
 /// @param id identifies the table within this database
 /// @param name the unquoted name. With the number of key columns, it identifies the table on every
@@ -91,8 +91,8 @@ public record ReplicatedTable(
     return !absent.isEmpty() || !altered.isEmpty();
   }
 
-  /// Returns whether a value must go to shadow storage because its column is absent or would convert
-  /// it.
+  /// Returns whether a value must go to shadow storage because its column is absent or would
+  /// convert it.
   public boolean needsShadowStorage(int column, SqlValue value) {
     return !hasColumn(column) || storages.get(column).alters(value);
   }

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 ///   identical keys are equal.
 /// - `cl`, the causal length. It is positive if the row record (the explicit change of the causal
 ///   length) has been received and negative if not. NULL stands for -1.
-/// - `site` and `ver`, the writer of the row record. Cells share them unless `cells` overrides them.
+/// - `site` and `ver`, the writer of the row record. Cells share them unless `cells` overrides
+///   them.
 /// - `cells`; see [PackedCells].
 public final class TableSql {
   // The names of the clock table's columns other than the key.
@@ -311,8 +312,8 @@ public final class TableSql {
         : "(SELECT value FROM __vg_attic WHERE " + shadowCondition + ")";
   }
 
-  /// Returns an expression for the shadow value, which may be NULL, or the visible value if there is
-  /// none.
+  /// Returns an expression for the shadow value, which may be NULL, or the visible value if there
+  /// is none.
   static String shadowValueOr(String visible, String shadowCondition) {
     return "(SELECT value FROM __vg_attic WHERE "
         + shadowCondition

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /// Persists the tombstone GC state as one string in `__vg_state`.
 ///
 /// The first line has four numbers, in seconds: the time up to which all changes have been applied,
-/// the GC watermark, the join watermark, and how long member downtime has been tracked. Each further
-/// line describes a member: actor ID, IP address, port and seconds offline.
+/// the GC watermark, the join watermark, and how long member downtime has been tracked. Each
+/// further line describes a member: actor ID, IP address, port and seconds offline.
 public final class TombstoneGcStateTable {
   private static final String KEY = "standing";
 

@@ -8,8 +8,8 @@ import java.util.List;
 /// The set of rows that a transaction has modified, in order of first modification.
 ///
 /// A bulk load modifies millions of rows, mostly in key order, so they are stored in a few arrays
-/// instead of an object per row. The initial ascending run of keys is searched by binary search, and
-/// only later keys are hashed. A row costs about 8 bytes plus its key, or 30 if it is hashed.
+/// instead of an object per row. The initial ascending run of keys is searched by binary search,
+/// and only later keys are hashed. A row costs about 8 bytes plus its key, or 30 if it is hashed.
 public final class TouchedRows {
   private byte[] keys = new byte[1024];
   private int[] ends = new int[64];

@@ -110,8 +110,8 @@ public final class TriggerSql {
     return key + ", " + initialStoredLength() + ", 0, " + version + ", " + insertedCells();
   }
 
-  /// Returns the stored causal length of a row with no previous clock. A row that has cells needs no
-  /// row record, since the cells imply its causal length.
+  /// Returns the stored causal length of a row with no previous clock. A row that has cells needs
+  /// no row record, since the cells imply its causal length.
   String initialStoredLength() {
     long causalLength = table.initialCausalLength();
     return table.presentColumns().isEmpty()
@@ -149,8 +149,8 @@ public final class TriggerSql {
         + keyIs;
   }
 
-  /// Deletes the old key, inserts the new one, and moves the cells, counting one more write to each.
-  /// The trigger fires only if a statement assigns to the key, under any alias, so that other
+  /// Deletes the old key, inserts the new one, and moves the cells, counting one more write to
+  /// each. The trigger fires only if a statement assigns to the key, under any alias, so that other
   /// updates do not pay for the check.
   private String rekeyTrigger() {
     return trigger(
@@ -171,7 +171,8 @@ public final class TriggerSql {
             + dropOriginals());
   }
 
-  /// Removes the shadow values of the updated columns, since the table now has their current values.
+  /// Removes the shadow values of the updated columns, since the table now has their current
+  /// values.
   private String dropOriginals() {
     return table.hasAltered() ? " " + deleteOverwrittenShadowValues(row("+NEW")) + ";" : "";
   }
@@ -284,8 +285,8 @@ public final class TriggerSql {
     return table.keys().stream().map(this::keyDiffers).collect(Collectors.joining(" OR "));
   }
 
-  /// Returns the change mask arguments. They stop at the last present column, so that absent columns
-  /// do not lengthen the call.
+  /// Returns the change mask arguments. They stop at the last present column, so that absent
+  /// columns do not lengthen the call.
   private String masks() {
     var masks = new StringBuilder();
     int end = IntStream.range(0, table.columns().size()).filter(table::hasColumn).max().orElse(0);
@@ -341,8 +342,7 @@ public final class TriggerSql {
   }
 
   // This and the following statements write the clocks that triggers have deferred. Their
-  // parameters
-  // are the key values, followed by the version.
+  // parameters are the key values, followed by the version.
 
   public String clockOfInserted() {
     return clockOfInserted(tableSql.keyParameters(), tableSql.afterKey());

@@ -28,8 +28,8 @@ public record UniqueKey(
     Resolution resolution) {
   /// Determines which of several rows with the same values wins, and what happens to the others.
   public enum Resolution {
-    /// The first row wins, and the others are listed as conflicts until a client resolves them. This
-    /// is the default.
+    /// The first row wins, and the others are listed as conflicts until a client resolves them.
+    /// This is the default.
     LIST,
     /// The first row wins and the others are deleted, matching `ON CONFLICT IGNORE`.
     FIRST,
@@ -49,8 +49,8 @@ public record UniqueKey(
     collations = List.copyOf(collations);
   }
 
-  /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value that
-  /// lets users recognize the original.
+  /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value
+  /// that lets users recognize the original.
   ///
   /// @param row the row's key
   /// @param written the original value

@@ -45,7 +45,8 @@ public final class Varints {
     public long next() {
       long number = 0;
       for (int shift = 0; shift < Long.SIZE; shift += 7) {
-        InvariantViolationError.check(at < bytes.length, "packed data must not end within a varint");
+        InvariantViolationError.check(
+            at < bytes.length, "packed data must not end within a varint");
         byte b = bytes[at++];
         number |= (b & 0x7fL) << shift;
         if (b >= 0) {

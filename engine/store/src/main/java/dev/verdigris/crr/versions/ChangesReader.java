@@ -1,7 +1,5 @@
 package dev.verdigris.crr.versions;
 
-import dev.verdigris.store.types.ChunkSink;
-
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
@@ -17,6 +15,7 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads versions back as changesets, on any connection, including a read-only one.
 ///
-/// A version consists of the cells and row records that still carry its stamp. If none remain, it is
-/// reported as cleared. Missing versions are skipped, and for a partial version the received chunks
-/// are returned.
+/// A version consists of the cells and row records that still carry its stamp. If none remain, it
+/// is reported as cleared. Missing versions are skipped, and for a partial version the received
+/// chunks are returned.
 ///
-/// Results come in pages, each read in its own transaction. Changes that are overwritten between two
-/// pages are omitted. This is harmless, because this node also has the version that overwrote them.
+/// Results come in pages, each read in its own transaction. Changes that are overwritten between
+/// two pages are omitted. This is harmless, because this node also has the version that overwrote
+/// them.
 public final class ChangesReader {
   /// A page ends with the chunk that reaches this size. One row can exceed it by several megabytes.
   static final int PAGE_BYTES = 256 * 1024;

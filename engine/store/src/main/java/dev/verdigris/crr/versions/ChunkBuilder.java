@@ -1,13 +1,12 @@
 package dev.verdigris.crr.versions;
 
-import dev.verdigris.store.types.ChunkSink;
-
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,10 @@
 package dev.verdigris.crr.versions;
 
-import dev.verdigris.store.types.ChunkSink;
-
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
+import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a small local version within the transaction that writes it. The modified rows are known at
-/// that point, so neither the log nor the version vector is needed. The result equals what
+/// Reads a small local version within the transaction that writes it. The modified rows are known
+/// at that point, so neither the log nor the version vector is needed. The result equals what
 /// [ChangesReader] would return right after the commit.
 public final class FreshChanges {
   /// Reading delays the writer. Above this many rows, reading after the commit costs little more.

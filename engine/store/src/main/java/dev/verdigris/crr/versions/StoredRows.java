@@ -5,13 +5,13 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.List;
 

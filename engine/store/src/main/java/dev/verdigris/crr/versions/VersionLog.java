@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - the distance from the previous sequence number, if [#SEQ_JUMP] is set (otherwise it is 1);
 /// - the table ID, if [#OTHER_TABLE] is set (otherwise it is unchanged);
-/// - the length of the prefix shared with the previous key, if the header's low six bits are all set
-///   (otherwise those bits are the length);
+/// - the length of the prefix shared with the previous key, if the header's low six bits are all
+///   set (otherwise those bits are the length);
 /// - the length of the rest of the key, and those bytes.
 public final class VersionLog {
   private static final int CHUNK_BYTES = 32 * 1024;
@@ -60,8 +60,8 @@ public final class VersionLog {
   /// The amount written through one instance.
   ///
   /// @param bytes the size of all entries
-  /// @param overwriting the estimated size of the entries for existing rows, whose older entries may
-  ///     now be obsolete. It counts deletions, but not reinsertions
+  /// @param overwriting the estimated size of the entries for existing rows, whose older entries
+  ///     may now be obsolete. It counts deletions, but not reinsertions
   public record Growth(long bytes, long overwriting) {}
 
   /// Writes a local version, using the indexes of `touched` as sequence numbers.
@@ -238,8 +238,8 @@ public final class VersionLog {
     }
   }
 
-  /// Opens a version's log at a sequence number, or returns null if it has none. Only one cursor may
-  /// be open at a time.
+  /// Opens a version's log at a sequence number, or returns null if it has none. Only one cursor
+  /// may be open at a time.
   @Nullable LogCursor open(long site, long version, long fromSeq) {
     Statement rows = sql.get(fromSeq == 0 ? FROM_START : FROM_SEQ);
     rows.bindLong(1, site).bindLong(2, version);

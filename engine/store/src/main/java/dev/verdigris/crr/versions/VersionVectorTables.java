@@ -92,13 +92,16 @@ public final class VersionVectorTables {
       RangeSet received = RangeSet.of(rows.columnLong(1), rows.columnLong(2));
       var lastSeq = new Seq(rows.columnLong(3));
       partials.merge(
-          new DbVersion(rows.columnLong(0)), new PartialVersion(received, lastSeq), VersionVectorTables::combine);
+          new DbVersion(rows.columnLong(0)),
+          new PartialVersion(received, lastSeq),
+          VersionVectorTables::combine);
     }
     rows.reset();
     return partials;
   }
 
-  /// Combines two partials. The lower last sequence number wins, as in the in-memory version vector.
+  /// Combines two partials. The lower last sequence number wins, as in the in-memory version
+  /// vector.
   private static PartialVersion combine(PartialVersion a, PartialVersion b) {
     Seq last = a.lastSeq().isAfter(b.lastSeq()) ? b.lastSeq() : a.lastSeq();
     RangeSet received = a.received().plus(b.received()).intersect(RangeSet.of(SeqRange.upTo(last)));

@@ -16,8 +16,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntToLongFunction;
 
-/// The SQL functions that decode packed data for the views in [dev.verdigris.crr.tables.ChangesView]
-/// and [dev.verdigris.crr.tables.Layout], and that [normalize][KeyNormalization] keys.
+/// The SQL functions that decode packed data for the views in
+/// [dev.verdigris.crr.tables.ChangesView] and [dev.verdigris.crr.tables.Layout], and that
+/// [normalize][KeyNormalization] keys.
 ///
 /// A cell is passed as (column, column count, initial column count, cl, site, version, cells).
 /// Column -1 is the row record. The result for a cell without a clock is NULL.
@@ -127,7 +128,8 @@ public final class ViewFunctions {
     }
   }
 
-  /// Takes (first seq, entries, table, key) and returns the key's sequence number in that log chunk.
+  /// Takes (first seq, entries, table, key) and returns the key's sequence number in that log
+  /// chunk.
   private static void position(Arguments arguments, FunctionResult result) {
     byte[] entries = arguments.blobAt(1);
     byte[] wanted = arguments.blobAt(3);

@@ -1,6 +1,6 @@
-/// Stores and reads versions: the rows that each one modified, its reconstruction as changesets, the
-/// pruning of its log, and the actor that it belongs to. `dev.verdigris.store` schedules pruning,
-/// and `dev.verdigris.sync` decides what to request.
+/// Stores and reads versions: the rows that each one modified, its reconstruction as changesets,
+/// the pruning of its log, and the actor that it belongs to. `dev.verdigris.store` schedules
+/// pruning, and `dev.verdigris.sync` decides what to request.
 ///
 /// Start with `VersionLog`, then read `ChangesReader` and `VersionVectorTables`. Every object is
 /// confined to the thread that owns its connection. See `docs/adr/0006-one-clock-row-per-row.md`

@@ -134,7 +134,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
   /// Enters merge mode, in which statements are compiled for merging remote changes. Writes to
   /// replicated tables are omitted from both internal and user-defined triggers. The effects of a
   /// trigger on the originating node arrive as changes of their own, and repeating them here would
-  /// create changes that no clock records. Statements compiled in this mode must not run outside it.
+  /// create changes that no clock records. Statements compiled in this mode must not run outside
+  /// it.
   public void beginMerging() {
     merging = true;
   }
@@ -173,8 +174,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
     return ddlMode != Ddl.REFUSE && schemaLockReason == null;
   }
 
-  /// Records the denial of a client statement that SQLite did not compile, and returns the exception
-  /// to throw.
+  /// Records the denial of a client statement that SQLite did not compile, and returns the
+  /// exception to throw.
   public SqliteException deny(SchemaException rejection) {
     denialReason = rejection.problem();
     return SqliteException.denied(rejection.problem(), rejection);
@@ -225,8 +226,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
     return taken;
   }
 
-  /// Returns the replicated table into which the most recent client statement inserts, or null if no
-  /// such statement was compiled since the last call.
+  /// Returns the replicated table into which the most recent client statement inserts, or null if
+  /// no such statement was compiled since the last call.
   public @Nullable String takeInsertTarget() {
     String table = insertTarget;
     insertTarget = null;
@@ -286,10 +287,10 @@ public final class ClientSqlAuthorizer implements Authorizer {
                   + " and its rows exist only on this node"
                   + (!allowsClusterDdl()
                       ? "; to replicate it, define it in the schema files of all nodes and run"
-                            + " `verdigris reload`"
+                          + " `verdigris reload`"
                       : action == Action.CREATE_TABLE
                           ? "; to replicate it, add a primary key with ALTER TABLE … ADD PRIMARY"
-                                + " KEY (…)"
+                              + " KEY (…)"
                           : "");
       case CREATE_VIEW ->
           "view " + name + " exists only on this node; create it on each node that needs it";
@@ -344,13 +345,15 @@ public final class ClientSqlAuthorizer implements Authorizer {
       case ATTACH, DETACH -> "databases cannot be attached, detached or vacuumed";
       case PRAGMA -> checkPragma(first, second);
       case FUNCTION ->
-          !inInternalTrigger && Names.isInternalFunction(second) && !KeyGenerator.isKeyFunction(second)
+          !inInternalTrigger
+                  && Names.isInternalFunction(second)
+                  && !KeyGenerator.isKeyFunction(second)
               ? "function " + second + " is internal"
               : null;
       case INSERT, UPDATE, DELETE ->
           TEMP_SCHEMA_TABLE.equals(first)
               ? "temporary objects are not supported because all clients share one connection;"
-                    + " create a regular object and drop it in the same transaction"
+                  + " create a regular object and drop it in the same transaction"
               : SCHEMA_TABLE.equals(first) && schemaLockReason != null
                   ? schemaLockReason
                   : SCHEMA_TABLE.equals(first) && ddlMode == Ddl.REFUSE

@@ -38,8 +38,8 @@ public final class DatabaseFiles {
     return readImmutable(file, work);
   }
 
-  /// Like [#read], for very short work. If the database is not open elsewhere, this leaves no `-wal`
-  /// or `-shm` file behind.
+  /// Like [#read], for very short work. If the database is not open elsewhere, this leaves no
+  /// `-wal` or `-shm` file behind.
   public static <T extends @Nullable Object> T peek(Path file, Function<Connection, T> work) {
     return hasWal(file) ? read(file, work) : readImmutable(file, work);
   }

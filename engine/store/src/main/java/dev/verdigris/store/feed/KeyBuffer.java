@@ -5,8 +5,8 @@ import dev.verdigris.store.TouchedKeys;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// Stores touched keys compactly, as one array of bytes and one of end offsets, because there may be
-/// many of them.
+/// Stores touched keys compactly, as one array of bytes and one of end offsets, because there may
+/// be many of them.
 final class KeyBuffer implements TouchedKeys {
   private static final int INITIAL_BYTES = 64;
 

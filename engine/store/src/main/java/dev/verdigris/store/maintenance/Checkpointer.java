@@ -36,8 +36,8 @@ import java.util.concurrent.atomic.LongAdder;
 /// See sqlite.org/wal.html, "Avoiding Excessively Large WAL Files".
 public final class Checkpointer implements AutoCloseable {
   /// 32 MiB of pages, half the usual maximum size of the WAL. While a checkpoint syncs its files,
-  /// the file system can stall appends to the WAL. With SQLite's default of 1,000 pages, a busy node
-  /// would stall several times per second.
+  /// the file system can stall appends to the WAL. With SQLite's default of 1,000 pages, a busy
+  /// node would stall several times per second.
   static final int PASSIVE_FRAMES = 8_000;
 
   /// The writer counts as idle when the WAL has not grown for this long. Shorter than the interval

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// A sweep scans the whole log in steps, on its own connection, and uses the writer only to remove
 /// what it has found. The next sweep starts when the log has grown by as many bytes as the last
 /// sweep kept, even across a restart, and enough of those bytes overwrite existing rows. The log is
-/// therefore at most about twice its necessary size, and the amortized cost is one scanned entry per
-/// entry written. An insert-only workload triggers no sweep, except after a restart, because the
-/// count of overwriting bytes is not stored. A log that has never been swept is assumed to contain
-/// no obsolete entries.
+/// therefore at most about twice its necessary size, and the amortized cost is one scanned entry
+/// per entry written. An insert-only workload triggers no sweep, except after a restart, because
+/// the count of overwriting bytes is not stored. A log that has never been swept is assumed to
+/// contain no obsolete entries.
 public final class LogPruningTask implements AutoCloseable {
 
   /// A smaller log is not worth a sweep.

@@ -21,8 +21,8 @@ public final class MaintenanceThread implements AutoCloseable {
   /// The interval between two passes when nothing triggers one earlier.
   static final long TICK_NANOS = 1_000_000_000;
 
-  /// With less free space, the disk is probed even without writes, so that an idle node reports that
-  /// it cannot write. Twice the size of a probe.
+  /// With less free space, the disk is probed even without writes, so that an idle node reports
+  /// that it cannot write. Twice the size of a probe.
   private static final long PROBE_BELOW_FREE_BYTES = 128 << 10;
 
   /// The interval between two such probes. They may succeed, because some users can write to the
@@ -64,7 +64,8 @@ public final class MaintenanceThread implements AutoCloseable {
     thread.start();
   }
 
-  /// Wakes the maintenance thread if a commit has made a checkpoint due. Called on the writer thread.
+  /// Wakes the maintenance thread if a commit has made a checkpoint due. Called on the writer
+  /// thread.
   ///
   /// @param walFrames the length of the write-ahead log, including this commit
   public void afterCommit(int walFrames) {
@@ -98,9 +99,8 @@ public final class MaintenanceThread implements AutoCloseable {
   private long runPass() {
     try {
       disk.recordSpace(DiskSpace.of(file));
-      writer
-          .deliverPendingNotifications(); // The thread responsible may still be waiting for its
-                                          // client.
+      writer.deliverPendingNotifications(); // The thread responsible may still be waiting for its
+      // client.
       checkpointer.step();
       probeDiskIfDue();
       if (disk.areCommitsFailing()) {

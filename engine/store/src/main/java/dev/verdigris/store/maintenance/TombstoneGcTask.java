@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// [#allowRemovalBefore] and [#setConfig].
 ///
 /// It periodically scans all clocks in steps, on its own connection, and uses the writer only to
-/// remove what it has found. A tombstone with a higher causal length than any removed before is kept
-/// until the next scan, because the initial causal length of new rows must first be raised above it.
+/// remove what it has found. A tombstone with a higher causal length than any removed before is
+/// kept until the next scan, because the initial causal length of new rows must first be raised
+/// above it.
 public final class TombstoneGcTask implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Store.class.getName());
 

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 /// Reads the part of the write-ahead log file that the writer is about to overwrite.
 ///
 /// WAL frames are not aligned with the pages of the operating system, which must therefore load a
-/// page before overwriting part of it. If the page has been evicted from the cache, the commit waits
-/// for the disk. That happens for every page, because there is no read-ahead for writes.
+/// page before overwriting part of it. If the page has been evicted from the cache, the commit
+/// waits for the disk. That happens for every page, because there is no read-ahead for writes.
 ///
 /// Confined to the maintenance thread, except for [#isDue]. SQLite holds no locks on this file, so
 /// closing it cannot release any.

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// on first use.
 ///
 /// After two consecutive slow queries on a connection, the pool is disabled briefly, because pages
-/// are probably being read from disk. A single slow query has usually just been preempted by another
-/// thread.
+/// are probably being read from disk. A single slow query has usually just been preempted by
+/// another thread.
 final class InlineReaderPool implements AutoCloseable {
   /// The number of threads that can read at the same time.
   private static final int SLOT_COUNT = 2;

@@ -1,7 +1,6 @@
 package dev.verdigris.store.reader;
 
 import dev.verdigris.crr.versions.ChangesReader;
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
@@ -14,6 +13,7 @@ import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.Connections;
+import dev.verdigris.store.types.ChunkSink;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

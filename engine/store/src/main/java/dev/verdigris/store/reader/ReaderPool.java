@@ -94,8 +94,8 @@ public final class ReaderPool implements AutoCloseable {
     }
   }
 
-  /// Runs `work` on the next free reader and waits for its result. A statement that is running at the
-  /// deadline is interrupted.
+  /// Runs `work` on the next free reader and waits for its result. A statement that is running at
+  /// the deadline is interrupted.
   <T extends @Nullable Object, X extends Exception> T call(
       Deadline deadline, Function<Reader, T> work) throws X {
     var result = new BlockingResult<T>();

@@ -55,7 +55,8 @@ public final class ChangeMerger {
         MergeRetryPolicy.optimistic(),
         retryPolicy -> {
           engine.refresh();
-          Engine.ApplyResult merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+          Engine.ApplyResult merged =
+              transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
           transactions.commit();

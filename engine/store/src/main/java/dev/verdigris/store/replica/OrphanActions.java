@@ -58,7 +58,8 @@ public final class OrphanActions {
     }
     try {
       return resolveInTransaction(orphans, false);
-    } catch (TransactionRolledBackException _) { // A user-defined trigger rolled back the transaction.
+    } catch (
+        TransactionRolledBackException _) { // A user-defined trigger rolled back the transaction.
       return null;
     } catch (SqliteException e) {
       if (e.isFatal()) {
@@ -71,7 +72,8 @@ public final class OrphanActions {
   /// @param checkEachRow whether to check foreign keys after each row, within a savepoint. SQLite
   ///     undoes a statement that violates an immediate constraint, but a deferred violation has to
   ///     be traced to its row.
-  private @Nullable Commit resolveInTransaction(List<Orphans.PendingAction> orphans, boolean checkEachRow) {
+  private @Nullable Commit resolveInTransaction(
+      List<Orphans.PendingAction> orphans, boolean checkEachRow) {
     try {
       return localWrites
           .transact(

@@ -8,8 +8,8 @@ import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Internal operations that a client session needs and that the authorizer would deny to client SQL.
-/// Confined to the writer thread.
+/// Internal operations that a client session needs and that the authorizer would deny to client
+/// SQL. Confined to the writer thread.
 final class PrivilegedOperations {
   private static final String NO_OP_SQL = "DELETE FROM __vg_state WHERE false";
 

@@ -93,7 +93,8 @@ public final class SchemaManager {
 
   /// Restores the values that [dev.verdigris.crr.conflicts.PendingUniqueValues] has preserved.
   public void restorePendingUniqueValues() {
-    transactions.inTransaction(() -> transactions.resolveConflicts(engine::restorePendingUniqueValues));
+    transactions.inTransaction(
+        () -> transactions.resolveConflicts(engine::restorePendingUniqueValues));
   }
 
   private SchemaResult changeTables(Supplier<SchemaChange.Outcome> change) {
@@ -119,7 +120,8 @@ public final class SchemaManager {
           transactions.connection().clearStatementCache();
           PendingVersionVector pending = versionVector.beginTransaction();
           Commit commit = transactions.recordVersion(pending, version);
-          Engine.ApplyResult merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+          Engine.ApplyResult merged =
+              transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
           transactions.recordMergedRows(merged);
           transactions.recordSchemaChange();
           boolean hasParked = engine.hasParked();

@@ -2,7 +2,8 @@ package dev.verdigris.store.types;
 
 import dev.verdigris.model.SqlValue;
 
-/// A [Conflict] in the form shown to users. Multi-column keys and values are joined into one string.
+/// A [Conflict] in the form shown to users. Multi-column keys and values are joined into one
+/// string.
 ///
 /// @param kind `unique` or `reference`
 /// @param key the key of the conflicting row

@@ -123,7 +123,8 @@ public final class ClusterWrites {
     commits.publish(result.commit());
   }
 
-  /// See [Replication#raiseInitialCausalLength]. Each step is a separate job, so that other writes can interleave.
+  /// See [Replication#raiseInitialCausalLength]. Each step is a separate job, so that other writes
+  /// can interleave.
   public long raiseInitialCausalLength(long causalLength) {
     long initialCausalLength =
         writer.callLocal(

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// No transaction waits for a group to fill. A group consists of the transactions that arrive while
 /// its members run, and a transaction that finds the writer idle commits alone. Members complete
-/// when the group has committed. A member that fails completes immediately, and only its own work is
-/// rolled back.
+/// when the group has committed. A member that fails completes immediately, and only its own work
+/// is rolled back.
 ///
 /// One member can make SQLite roll back the whole transaction: with `OR ROLLBACK`, by being
 /// interrupted during a write, or by running out of disk space. A deferred constraint that one
-/// member violates makes the commit fail for all. In these cases the group is dissolved, and each of
-/// the other members runs again alone.
+/// member violates makes the commit fail for all. In these cases the group is dissolved, and each
+/// of the other members runs again alone.
 public final class GroupCommit {
   /// The maximum group size. At this size, each member bears less than 1 % of the commit cost.
   public static final int MEMBERS_MAX = 128;
@@ -49,8 +49,8 @@ public final class GroupCommit {
 
   /// @param nanoClock a monotonic clock
   /// @param onCommit receives the committed versions, in order, before their transactions complete
-  /// @param notifyListener delivers the commit notifications; called before the transactions that do
-  ///     not defer them complete
+  /// @param notifyListener delivers the commit notifications; called before the transactions that
+  ///     do not defer them complete
   public GroupCommit(
       ReplicaCore replica,
       DiskMonitor disk,
@@ -74,7 +74,8 @@ public final class GroupCommit {
     return groups.sum();
   }
 
-  /// Runs `first`, followed by transactions from `more` until it returns null or a limit is reached.
+  /// Runs `first`, followed by transactions from `more` until it returns null or a limit is
+  /// reached.
   public void run(LocalTransaction<?, ?> first, Supplier<@Nullable LocalTransaction<?, ?>> more) {
     LocalTransaction<?, ?> postponed = run(first, more, Long.MAX_VALUE);
     if (postponed != null) {

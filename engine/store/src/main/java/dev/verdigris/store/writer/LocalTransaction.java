@@ -30,7 +30,8 @@ public final class LocalTransaction<T extends @Nullable Object, X extends Except
   private boolean started;
   private boolean completed;
 
-  /// @param groupable whether it may share a SQLite transaction with others, and so may be run again
+  /// @param groupable whether it may share a SQLite transaction with others, and so may be run
+  ///     again
   public LocalTransaction(Deadline deadline, LocalWork<T, X> work, boolean groupable) {
     this(deadline, work, groupable, false, _ -> {});
   }

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// before replication jobs, and each kind in arrival order.
 ///
 /// While transactions arrive one at a time, it lends the replica to the submitting thread, which
-/// would otherwise just wait: two thread wake-ups cost more than writing a row. The borrower acts as
-/// the writer until its transaction ends, and "the writer thread" elsewhere includes it. Under
+/// would otherwise just wait: two thread wake-ups cost more than writing a row. The borrower acts
+/// as the writer until its transaction ends, and "the writer thread" elsewhere includes it. Under
 /// contention, the writer's own thread runs all transactions, in larger groups.
 public final class Writer implements AutoCloseable {
-  /// The capacity of the replication queue. The node submits one batch and waits for its result; the
-  /// rest is for occasional maintenance jobs.
+  /// The capacity of the replication queue. The node submits one batch and waits for its result;
+  /// the rest is for occasional maintenance jobs.
   static final int REMOTE_JOBS_MAX = 16;
 
   /// The number of consecutive client jobs while a replication job is queued. A busy node slows
@@ -179,8 +179,8 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// Submits a transaction for a thread that must not block. It runs on that thread if the writer is
-  /// idle and it finishes quickly, and otherwise on the writer's own thread.
+  /// Submits a transaction for a thread that must not block. It runs on that thread if the writer
+  /// is idle and it finishes quickly, and otherwise on the writer's own thread.
   ///
   /// @throws StoreException if the queue is full
   public void runInlineOrQueue(LocalTransaction<?, ?> transaction) {
@@ -371,8 +371,8 @@ public final class Writer implements AutoCloseable {
     return result.get(Deadline.NONE);
   }
 
-  /// Runs `work` in the queue of client jobs and waits for its result. A statement that is running at
-  /// the deadline is interrupted.
+  /// Runs `work` in the queue of client jobs and waits for its result. A statement that is running
+  /// at the deadline is interrupted.
   public <T extends @Nullable Object> T callLocal(
       Deadline deadline, Function<ReplicaCore, T> work) {
     var job = new BlockingJob<T>(deadline, work, disk);

@@ -1,13 +1,12 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.store.types.SqlValues;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

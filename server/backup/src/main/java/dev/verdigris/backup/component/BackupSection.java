@@ -30,7 +30,8 @@ public final class BackupSection implements ComponentType<BackupConfig> {
   private static final Key<String> BUCKET = Key.of("backup.s3.bucket", Types.TEXT).reloadable();
   private static final Key<String> PREFIX =
       Key.of("backup.s3.prefix", Types.TEXT).orElse("").reloadable();
-  private static final Key<URI> ENDPOINT = Key.of("backup.s3.endpoint", BackupSection::url).reloadable();
+  private static final Key<URI> ENDPOINT =
+      Key.of("backup.s3.endpoint", BackupSection::url).reloadable();
   private static final Key<Path> CA_FILE = Key.of("backup.s3.ca_file", Types.PATH).reloadable();
   private static final Key<String> REGION =
       Key.of("backup.s3.region", Types.TEXT).orElse("us-east-1").reloadable();

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// `pg.*.bind_addr` for `[[pg]]`. Paths are case-insensitive and treat `-` and `_` as equal;
 /// user-defined names keep their spelling.
 ///
-///
 /// @param aliases alternative paths. An alias without the `*` refers to the first table of the
 ///     array
 /// @param defaultValue the value if the key is not set; null if there is no default, or if it is

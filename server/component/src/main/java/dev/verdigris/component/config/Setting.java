@@ -4,7 +4,6 @@ import java.util.List;
 
 /// A raw configuration value and its origin, before conversion to the type of its key.
 ///
-///
 /// @param value a `String`, `Long`, `Double`, `Boolean` or another TOML scalar, or a list of
 ///     settings that each have their own origin
 /// @param name the key as the user wrote it, for messages

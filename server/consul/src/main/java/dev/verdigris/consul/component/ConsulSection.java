@@ -21,7 +21,9 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final String TLS = "consul.client.tls";
 
   private static final Key<String> ADDRESS =
-      Key.of("consul.client.address", ConsulSection::address).reloadable().orElse(ConsulConfig.ADDRESS);
+      Key.of("consul.client.address", ConsulSection::address)
+          .reloadable()
+          .orElse(ConsulConfig.ADDRESS);
   private static final Key<Path> CA_FILE = file("consul.client.tls.ca_file");
   private static final Key<Path> CERT_FILE = file("consul.client.tls.cert_file");
   private static final Key<Path> KEY_FILE = file("consul.client.tls.key_file");

@@ -17,7 +17,8 @@ import java.util.List;
 public final class ApiSection implements ComponentType<ApiSettings> {
   private static final Key<List<InetSocketAddress>> BIND_ADDR =
       Key.of("api.bind_addr", Types.someOf(Types.ADDRESS)).withAliases("api.addr").required();
-  private static final Key<String> ENDPOINT_NAME = Key.of("api.endpoint_name", Types.TEXT).reloadable();
+  private static final Key<String> ENDPOINT_NAME =
+      Key.of("api.endpoint_name", Types.TEXT).reloadable();
 
   @Override
   public Class<ApiSettings> type() {

@@ -2,8 +2,8 @@ package dev.verdigris.http.message;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 
-/// Matches request paths against routes, and extracts the last path segment for routes that end with
-/// a name in braces.
+/// Matches request paths against routes, and extracts the last path segment for routes that end
+/// with a name in braces.
 public final class PathParameter {
   private PathParameter() {}
 
@@ -36,7 +36,8 @@ public final class PathParameter {
             && path.indexOf('/', parameter) < 0;
   }
 
-  /// Returns the path of a request target in origin form, or in the absolute form that proxies send.
+  /// Returns the path of a request target in origin form, or in the absolute form that proxies
+  /// send.
   public static String path(String target) {
     int start = 0;
     int scheme = target.indexOf("://");

@@ -20,8 +20,8 @@ public final class QueryString {
     this.target = target;
   }
 
-  /// Returns the deadline that the `timeout` parameter specifies, in whole seconds from now. 0 means
-  /// no deadline.
+  /// Returns the deadline that the `timeout` parameter specifies, in whole seconds from now. 0
+  /// means no deadline.
   ///
   /// @param defaultTimeout used if `timeout` is absent; zero for no deadline
   /// @throws HttpStatusException with 400 if the parameter is not a number or is repeated

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 /// because running out of heap terminates the process.
 ///
 /// A quarter is reserved for requests with small bodies, so that they never wait for large ones. A
-/// request that needs more than is available waits for a limited time and is then rejected. To avoid
-/// deadlock, it waits only while it holds no memory that others may be waiting for.
+/// request that needs more than is available waits for a limited time and is then rejected. To
+/// avoid deadlock, it waits only while it holds no memory that others may be waiting for.
 ///
 /// Thread-safe. A [Reservation] is confined to the thread of its request.
 public final class RequestMemory {
@@ -107,7 +107,8 @@ public final class RequestMemory {
       return true;
     }
 
-    /// Reserves memory for the body before it is read, unless that has been done already. May block.
+    /// Reserves memory for the body before it is read, unless that has been done already. May
+    /// block.
     ///
     /// @throws HttpStatusException with 413 if the body is too large, or with 503 if no memory
     ///     becomes available in time

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Buffers a query result between the reader that produces it and the client that consumes it.
 ///
-/// The reader holds a database connection and a snapshot, so it must not wait for the client. Unsent
-/// data stays in memory up to [#MEMORY_BYTES_MAX], and the rest spills to a file. The reader waits
-/// only when the spill space is exhausted, and only for a limited time. Data is sent in chunks. A
-/// partial chunk is sent after [#FLUSH_DELAY_MILLIS], so that a slow row does not delay the rows
-/// before it.
+/// The reader holds a database connection and a snapshot, so it must not wait for the client.
+/// Unsent data stays in memory up to [#MEMORY_BYTES_MAX], and the rest spills to a file. The reader
+/// waits only when the spill space is exhausted, and only for a limited time. Data is sent in
+/// chunks. A partial chunk is sent after [#FLUSH_DELAY_MILLIS], so that a slow row does not delay
+/// the rows before it.
 ///
 /// One thread appends and another takes. Any thread may call [#abandon].
 public final class Spool implements LineSink, AutoCloseable {
@@ -183,7 +183,8 @@ public final class Spool implements LineSink, AutoCloseable {
   /// Blocks until data is available and returns it. Returns null at the end of the result.
   ///
   /// @param mayBeDisconnected whether the client may have disconnected unnoticed. If so, an empty
-  ///     line is returned whenever the result pauses, because only a write can detect the disconnect
+  ///     line is returned whenever the result pauses, because only a write can detect the
+  ///     disconnect
   /// @throws SqlFailureException if the query failed before producing output
   /// @throws ClientDisconnectedException if the spool was abandoned
   public byte @Nullable [] take(BooleanSupplier mayBeDisconnected) {

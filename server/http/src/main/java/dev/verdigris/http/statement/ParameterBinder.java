@@ -10,8 +10,8 @@ import java.util.List;
 public final class ParameterBinder {
   private ParameterBinder() {}
 
-  /// Binds all parameters. The number of positional values must equal the number of parameters. Each
-  /// named value must match a parameter, and a named parameter without a value is NULL.
+  /// Binds all parameters. The number of positional values must equal the number of parameters.
+  /// Each named value must match a parameter, and a named parameter without a value is NULL.
   ///
   /// @throws SqlFailureException if the values do not match the parameters
   public static void bind(Statement statement, Parameters parameters) {

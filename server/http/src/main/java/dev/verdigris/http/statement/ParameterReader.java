@@ -120,8 +120,8 @@ final class ParameterReader {
     return text;
   }
 
-  /// Reads the rest of an array or object as JSON text. The current token is either inside it or, if
-  /// `text` is empty, its start.
+  /// Reads the rest of an array or object as JSON text. The current token is either inside it or,
+  /// if `text` is empty, its start.
   private SqlValue jsonText(JsonBytes text) {
     int depth = text.length() == 0 ? 0 : 1;
     boolean needsComma = false;

@@ -27,8 +27,8 @@ public final class StatementReader implements AutoCloseable {
   /// The maximum length of a number.
   static final int NUMBER_CHARACTERS_MAX = 1_000;
 
-  /// The memory per character of SQL until it is compiled. The text exists both as characters and as
-  /// UTF-8.
+  /// The memory per character of SQL until it is compiled. The text exists both as characters and
+  /// as UTF-8.
   private static final int BYTES_PER_CHARACTER = 4;
 
   /// The memory that SQLite uses per list item when it compiles a statement. This is native memory,

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The raw bytes of a request head that Netty has parsed, together with the parsed result. Clients
 /// typically repeat the same head and change only the digits of `Content-Length`.
 ///
-/// This class does not parse HTTP. A head that differs in any other byte is left to Netty's decoder.
+/// This class does not parse HTTP. A head that differs in any other byte is left to Netty's
+/// decoder.
 final class CachedRequestHead {
   /// The size limit for a cached head.
   static final int BYTES_MAX = 1024;

@@ -41,8 +41,8 @@ public final class Dispatcher {
   /// Starts handling a request on the event loop, without a thread, if its route supports that. The
   /// complete body must have arrived.
   ///
-  /// @param toLoop receives, on any thread, the task that sends the response, and must run it on the
-  ///     event loop
+  /// @param toLoop receives, on any thread, the task that sends the response, and must run it on
+  ///     the event loop
   /// @param toThread receives the task instead if it may have to wait for the client
   /// @return false if the request needs a thread from the start, which includes requests to reject
   boolean tryDispatchInline(

@@ -81,8 +81,8 @@ final class EventSender implements ActiveExchange, Runnable {
     run();
   }
 
-  /// Enables heartbeats at the given interval, unless they are already more frequent. A disconnected
-  /// client can only be detected by writing to it.
+  /// Enables heartbeats at the given interval, unless they are already more frequent. A
+  /// disconnected client can only be detected by writing to it.
   void enableHeartbeat(Duration interval) {
     if (heartbeatNanos == 0 || heartbeatNanos > interval.toNanos()) {
       heartbeatNanos = interval.toNanos();

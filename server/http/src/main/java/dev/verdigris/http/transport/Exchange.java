@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Confined to one thread, except for the methods of [ActiveExchange], [#isDisconnected],
 /// [#isStarted] and [#markInputEnded].
 public final class Exchange implements ActiveExchange {
-  /// The limit on bytes that were passed to the transport but not sent yet. At the limit, the writer
-  /// waits.
+  /// The limit on bytes that were passed to the transport but not sent yet. At the limit, the
+  /// writer waits.
   public static final int WINDOW_BYTES = 256 * 1024;
 
   /// An unread request body is discarded up to this size so that the connection can be reused.
@@ -91,7 +91,8 @@ public final class Exchange implements ActiveExchange {
     inputEnded = true;
   }
 
-  /// Returns whether the client has closed its sending side, in which case it may have disconnected.
+  /// Returns whether the client has closed its sending side, in which case it may have
+  /// disconnected.
   public boolean hasInputEnded() {
     return inputEnded;
   }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// gets a virtual thread, unless it arrived in one read and can be handled inline.
 ///
 /// Runs on the channel's event loop. Messages are read only on demand, except for one message after
-/// the end of each request. That read detects when the client closes the connection. If it returns a
-/// pipelined request, the request waits until the previous response has been sent.
+/// the end of each request. That read detects when the client closes the connection. If it returns
+/// a pipelined request, the request waits until the previous response has been sent.
 final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   /// The largest body that is parsed on the event loop.
   private static final int INLINE_BYTES_MAX = 16 * 1024;
@@ -348,9 +348,9 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     ctx.fireUserEventTriggered(event);
   }
 
-  /// Handles the end of the client's input. The client may have disconnected or may still be waiting
-  /// for the response. Only a write can distinguish the two, because a closed socket replies with a
-  /// reset.
+  /// Handles the end of the client's input. The client may have disconnected or may still be
+  /// waiting for the response. Only a write can distinguish the two, because a closed socket
+  /// replies with a reset.
   private void onInputEnded(ChannelHandlerContext ctx) {
     inputEnded = true;
     if (body != null && !bodyEnded) {
@@ -377,8 +377,8 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     probe(ctx, exchange, PROBE_INTERVAL);
   }
 
-  /// Sends interim responses, at doubling intervals, to a client that is waiting for its response to
-  /// start. HTTP/1.0 has no interim responses, so such a connection is closed after the read
+  /// Sends interim responses, at doubling intervals, to a client that is waiting for its response
+  /// to start. HTTP/1.0 has no interim responses, so such a connection is closed after the read
   /// timeout.
   private void probe(ChannelHandlerContext ctx, Exchange exchange, Duration interval) {
     boolean supportsInterimResponses =

@@ -30,8 +30,8 @@ public final class RequestAuthenticator {
     endpointName = newEndpointName;
   }
 
-  /// @throws HttpStatusException with 400 or 421 if the request is for another endpoint, or with 401
-  ///     if it has no valid token
+  /// @throws HttpStatusException with 400 or 421 if the request is for another endpoint, or with
+  ///     401 if it has no valid token
   RequestPrincipal authenticate(RequestHead head) {
     String expected = endpointName;
     String requested = head.endpoint();

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Extends Netty's HTTP/1.1 encoder with a fast path that writes an [eligible][#isFastPathEligible]
-/// [Response] directly. Within one second, the heads of such responses differ only in the length, so
-/// the rest is cached.
+/// [Response] directly. Within one second, the heads of such responses differ only in the length,
+/// so the rest is cached.
 final class ResponseEncoder extends HttpResponseEncoder {
   /// Copying a larger body costs more than the fast path saves.
   private static final int BODY_BYTES_MAX = 16 * 1024;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes to one client with backpressure: the writer blocks while the client is slow.
 ///
-/// One thread writes. [#onClientDisconnected], [#isDisconnected] and [#abort] may be called from any
-/// thread.
+/// One thread writes. [#onClientDisconnected], [#isDisconnected] and [#abort] may be called from
+/// any thread.
 final class ResponseStream {
   /// The stall timeout while the write backlog of all clients exceeds its limit.
   private static final Duration STALL_TIMEOUT_IF_FULL = Duration.ofSeconds(5);

@@ -38,7 +38,8 @@ public record Route(
     void afterResponse();
   }
 
-  /// Completes a request that was started on an event loop. Exactly one method must be called, once.
+  /// Completes a request that was started on an event loop. Exactly one method must be called,
+  /// once.
   public interface Continuation {
     /// Sends a response. May be called from any thread.
     ///

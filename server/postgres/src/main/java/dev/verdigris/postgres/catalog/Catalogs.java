@@ -8,8 +8,8 @@ import dev.verdigris.sqlite.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Provides `pg_catalog` and `information_schema` to all sessions of a node. They are built once per
-/// schema version, and all connections share the same in-memory images.
+/// Provides `pg_catalog` and `information_schema` to all sessions of a node. They are built once
+/// per schema version, and all connections share the same in-memory images.
 ///
 /// Thread-safe, provided that each thread passes its own connection.
 public final class Catalogs {
@@ -30,7 +30,6 @@ public final class Catalogs {
 
   /// Returns the type of a column from its declaration. In the catalogs, INT2 means exactly 16 bits
   /// and CHAR a single character, whereas user columns can hold any SQLite value.
-  ///
   ///
   /// @param database the column's database, as returned by [Statement#columnDatabase]
   public static PgType typeOf(@Nullable String database, String declaration) {

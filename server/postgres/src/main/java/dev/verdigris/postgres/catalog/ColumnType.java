@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 
 /// The PostgreSQL type that is reported for a column.
 ///
-///
 /// @param modifier the length or precision in PostgreSQL's encoding, or -1 if none is declared
 record ColumnType(int oid, int modifier) {
   private static final int NO_MODIFIER = -1;

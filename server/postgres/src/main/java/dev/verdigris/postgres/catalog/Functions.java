@@ -42,7 +42,6 @@ record Functions(Connection connection) {
 
   /// Returns the first value of a query's first row.
   ///
-  ///
   /// @param sql a query on `pg_catalog`, with one parameter per element of `values`
   /// @return null if there is no row
   @Nullable String text(String sql, @Nullable Object... values) {

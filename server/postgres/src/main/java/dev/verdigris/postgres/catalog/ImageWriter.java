@@ -32,8 +32,8 @@ final class ImageWriter implements AutoCloseable {
   /// Pages are small because most tables are empty and each needs at least one page.
   private static final int PAGE_BYTES = 1024;
 
-  /// Columns whose values depend on the session. They are computed on read, so that all sessions can
-  /// share one image.
+  /// Columns whose values depend on the session. They are computed on read, so that all sessions
+  /// can share one image.
   private static final Map<String, String> SESSION_COLUMNS =
       Map.of(
           "pg_database.datname", "current_database()",

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 /// Assigns OIDs to schema objects. An OID is a hash of the name, so a table has the same OID on all
-/// nodes and keeps it when other tables are added. The order of assignment matters only for the rare
-/// hash collisions.
+/// nodes and keeps it when other tables are added. The order of assignment matters only for the
+/// rare hash collisions.
 final class Oids {
   /// Smaller OIDs belong to PostgreSQL's built-in objects.
   static final long FIRST = 16384;

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a database's schema into [Staging]. It includes all user objects, and excludes the internal
-/// objects of SQLite and Verdigris.
+/// Reads a database's schema into [Staging]. It includes all user objects, and excludes the
+/// internal objects of SQLite and Verdigris.
 final class SchemaReader implements Schema {
   /// The OID of the `public` schema, which contains the user tables.
   static final long PUBLIC = 2200;
@@ -99,8 +99,8 @@ final class SchemaReader implements Schema {
   }
 
   /// Returns the shadow tables in which virtual tables store their data. Only `main` may be
-  /// inspected: the attached databases include the catalogs, which cannot be replaced once they have
-  /// been read.
+  /// inspected: the attached databases include the catalogs, which cannot be replaced once they
+  /// have been read.
   private Set<String> shadows() {
     var names = new HashSet<String>();
     try (Statement rows = source.prepare("PRAGMA main.table_list")) {

@@ -20,13 +20,11 @@ public interface SessionInfo {
 
   /// Returns a setting that the session has set, or that differs from the default in [Settings].
   ///
-  ///
   /// @param name the lowercase name
   /// @return null if there is no such setting
   @Nullable String setting(String name);
 
   /// Implements `set_config`, which behaves like `SET`.
-  ///
   ///
   /// @param local whether the value lasts only until the end of the transaction
   void set(String name, String value, boolean local);

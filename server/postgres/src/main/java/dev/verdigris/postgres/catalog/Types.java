@@ -51,7 +51,6 @@ final class Types {
 
   /// Formats a type as `format_type` does: `character varying(20)`, `bigint[]`.
   ///
-  ///
   /// @param modifier the type modifier, as in [ColumnType]
   static String format(long oid, int modifier) {
     String name = NAMES.get(oid);

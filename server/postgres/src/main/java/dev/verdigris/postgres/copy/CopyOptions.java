@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of a `COPY` statement.
 ///
-///
 /// @param delimiter the column separator; a single byte, like `quote` and `escape`
 /// @param nullText the string that represents NULL
 /// @param forceQuote the columns that are always quoted; in this list and the next two, `*` means
@@ -72,9 +71,8 @@ public record CopyOptions(
 
   /// Parses and validates the options.
   ///
-  ///
-  /// @param options the values by lowercase option name; column lists are comma-separated, and names
-  ///     that are not lowercase are double-quoted
+  /// @param options the values by lowercase option name; column lists are comma-separated, and
+  ///     names that are not lowercase are double-quoted
   /// @param isCopyFrom whether the statement is `COPY FROM`
   /// @throws CopyException if the options are invalid or conflict
   public static CopyOptions of(Map<String, String> options, boolean isCopyFrom) {
@@ -208,7 +206,6 @@ public record CopyOptions(
   }
 
   /// Returns, for each column, whether `names` includes it.
-  ///
   ///
   /// @throws CopyException if `names` includes a column that is not being copied
   static boolean[] selected(List<String> names, List<CopyColumn> columns) {

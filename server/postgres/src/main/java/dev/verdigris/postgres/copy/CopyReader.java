@@ -33,7 +33,6 @@ public final class CopyReader {
 
   /// Parses the next chunk. An incomplete last row is copied and kept for the next call.
   ///
-  ///
   /// @throws CopyException if the data is malformed; the reader must not be used afterwards
   public void feed(byte[] chunk, int chunkOffset, int length) {
     if (from > 0) {
@@ -51,7 +50,6 @@ public final class CopyReader {
   }
 
   /// Signals the end of the data.
-  ///
   ///
   /// @throws CopyException if the data is malformed or the last row is incomplete
   public void end() {

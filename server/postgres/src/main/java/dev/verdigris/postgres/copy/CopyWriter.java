@@ -34,7 +34,6 @@ public final class CopyWriter {
 
   /// Writes the current row of `row`.
   ///
-  ///
   /// @throws dev.verdigris.postgres.types.InvalidValueException if a value cannot be encoded; no
   ///     part of the row is sent, and no further row may be written
   public void row(MessageWriter out, Statement row) throws IOException {

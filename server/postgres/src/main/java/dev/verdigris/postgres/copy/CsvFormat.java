@@ -80,7 +80,6 @@ final class CsvFormat implements LineFormat {
 
   /// Unquotes a column that contains quotes and passes it to `fields`.
   ///
-  ///
   /// @return the end offset of the column
   private int quoted(byte[] line, int from, int to, int column, Fields fields) {
     if (unquoted.length < to - from) {

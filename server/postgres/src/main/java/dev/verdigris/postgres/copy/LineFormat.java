@@ -4,7 +4,6 @@ package dev.verdigris.postgres.copy;
 sealed interface LineFormat permits CsvFormat, TextFormat {
   /// Scans for the end of the line.
   ///
-  ///
   /// @return the offset of the line ending, or the offset at which to resume when more data has
   ///     arrived
   int scanLine(byte[] bytes, int from, int end, boolean isLast);
@@ -13,7 +12,6 @@ sealed interface LineFormat permits CsvFormat, TextFormat {
   int takeInnerLineEnds();
 
   /// Splits a line into its columns.
-  ///
   ///
   /// @throws CopyException without a position, if the line is malformed
   void split(byte[] line, int from, int to, Fields fields);

@@ -103,8 +103,8 @@ final class LineReader implements RecordReader {
     return "COPY " + table + ", line " + line;
   }
 
-  /// Returns the length of the line ending at `at`, or 0 if there is none or the next byte is needed
-  /// to decide. All lines must have the same ending as the first.
+  /// Returns the length of the line ending at `at`, or 0 if there is none or the next byte is
+  /// needed to decide. All lines must have the same ending as the first.
   private int lineEndBytes(byte[] bytes, int at, int end, boolean isLast) {
     boolean isReturn = bytes[at] == '\r';
     if (!isReturn && bytes[at] != '\n') {

@@ -4,7 +4,6 @@ package dev.verdigris.postgres.copy;
 sealed interface RecordReader permits BinaryReader, LineReader {
   /// Reads the first row between `from` and `end`, if it is complete.
   ///
-  ///
   /// @param isLast whether the data ends at `end`
   /// @return the number of bytes consumed; 0 if more data is needed
   int read(byte[] bytes, int from, int end, boolean isLast);

@@ -111,7 +111,8 @@ final class DateFormat {
     };
   }
 
-  /// Formats a month or day name (`MONTH`, `Mon`, `dy`). Full names are padded with trailing spaces.
+  /// Formats a month or day name (`MONTH`, `Mon`, `dy`). Full names are padded with trailing
+  /// spaces.
   private static String name(LocalDateTime timestamp, String field) {
     boolean isMonth = field.toUpperCase(Locale.ROOT).startsWith("MON");
     boolean isLong = field.length() == 5 || field.equalsIgnoreCase("day");

@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// PostgreSQL's date, time and interval functions. All values are stored as text, and timestamps are
-/// in UTC.
+/// PostgreSQL's date, time and interval functions. All values are stored as text, and timestamps
+/// are in UTC.
 final class DateTimeFunctions {
   private static final Pattern DATE = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d");
   private static final Pattern TIMESTAMP = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d[T ].+");

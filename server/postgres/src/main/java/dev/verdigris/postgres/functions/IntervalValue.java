@@ -64,7 +64,8 @@ record IntervalValue(long months, long days, long micros) {
         Math.addExact(micros, other.micros));
   }
 
-  /// Multiplies the interval. Fractional months carry over into days, and fractional days into time.
+  /// Multiplies the interval. Fractional months carry over into days, and fractional days into
+  /// time.
   IntervalValue times(double factor) {
     double inMonths = months * factor;
     long wholeMonths = (long) inMonths;

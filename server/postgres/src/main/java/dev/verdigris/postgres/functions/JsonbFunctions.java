@@ -156,7 +156,6 @@ final class JsonbFunctions {
 
   /// Resolves an array index. A negative index counts from the end.
   ///
-  ///
   /// @return -1 if there is no such element
   private static int index(String step, List<?> elements) {
     if (!step.matches("-?\\d{1,9}")) {

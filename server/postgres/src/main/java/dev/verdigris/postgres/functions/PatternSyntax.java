@@ -25,8 +25,8 @@ final class PatternSyntax {
     this.source = source;
   }
 
-  /// @param flags `i` for case-insensitive, `n` for newline-sensitive, `x` to ignore whitespace, `q`
-  ///     for a literal string
+  /// @param flags `i` for case-insensitive, `n` for newline-sensitive, `x` to ignore whitespace,
+  ///     `q` for a literal string
   static Pattern compile(String pattern, String flags) {
     boolean multiline = flags.indexOf('n') >= 0 || flags.indexOf('m') >= 0;
     int options = multiline ? Pattern.MULTILINE : Pattern.DOTALL;

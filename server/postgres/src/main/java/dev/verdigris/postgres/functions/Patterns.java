@@ -109,7 +109,6 @@ final class Patterns {
 
   /// Creates a matcher from the first two arguments, the string and the pattern.
   ///
-  ///
   /// @param flagsIndex the index of the optional flags argument
   private Matcher matcher(Arguments arguments, int flagsIndex) {
     String flagLetters =

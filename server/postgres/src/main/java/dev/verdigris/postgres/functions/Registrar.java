@@ -17,7 +17,6 @@ record Registrar(Connection connection) {
 
   /// Registers a strict function, which returns NULL if any argument is NULL.
   ///
-  ///
   /// @param minArgs the minimum number of arguments
   void strict(String name, int minArgs, int maxArgs, ScalarFunction function) {
     for (int count = minArgs; count <= maxArgs; count++) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The table function `pg_rows(a, b)`, which unnests arrays side by side and returns as many rows as
-/// the longest array has elements. `pg_0` is the element of the first array, and `pg_n` is the
+/// The table function `pg_rows(a, b)`, which unnests arrays side by side and returns as many rows
+/// as the longest array has elements. `pg_0` is the element of the first array, and `pg_n` is the
 /// 1-based row number.
 ///
 /// The column names are deliberately unusual, because they are in scope throughout the query.

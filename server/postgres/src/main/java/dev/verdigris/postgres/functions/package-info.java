@@ -1,6 +1,7 @@
 /// Implements the PostgreSQL functions that SQLite lacks, for the SQL that
 /// `dev.verdigris.sql.postgres` generates. Their names all start with `pg_`, so they do not affect
-/// other clients. Start with `Functions`. Catalog functions are in `dev.verdigris.postgres.catalog`.
+/// other clients. Start with `Functions`. Catalog functions are in
+/// `dev.verdigris.postgres.catalog`.
 ///
 /// The functions run on the thread of their connection. They follow
 /// postgresql.org/docs/current/functions.html.

@@ -17,7 +17,8 @@ final class ArrayLiteral {
     this.shape = new ArrayShape(text);
   }
 
-  /// @throws InvalidValueException if the literal is malformed or an element is invalid for its type
+  /// @throws InvalidValueException if the literal is malformed or an element is invalid for its
+  ///     type
   static ArrayValue parse(PgType element, String text) {
     // Explicit bounds, as in [0:1]={1,2}, are dropped because JSON cannot represent them.
     int from = text.stripLeading().startsWith("[") ? text.indexOf('=') + 1 : 0;

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 /// An array value. It is stored as JSON so that SQLite's functions can read it, with `bytea`
 /// elements as hexadecimal strings.
 ///
-///
 /// @param sizes the length of each dimension, outermost first; empty for an empty array
 /// @param elements all elements in row-major order
 record ArrayValue(List<Integer> sizes, List<Value> elements) {

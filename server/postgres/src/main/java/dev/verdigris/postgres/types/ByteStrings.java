@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// The text format of `bytea`. Output is hexadecimal (`\x6162`); input may also use the older escape
-/// format (`ab\\\000`).
+/// The text format of `bytea`. Output is hexadecimal (`\x6162`); input may also use the older
+/// escape format (`ab\\\000`).
 final class ByteStrings {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 

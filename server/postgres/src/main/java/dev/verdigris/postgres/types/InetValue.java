@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 /// Sources: `network_send` in PostgreSQL's `src/backend/utils/adt/network.c`, and
 /// `src/port/inet_net_ntop.c`.
 ///
-///
 /// @param address 4 or 16 bytes
 record InetValue(byte[] address, int bits) {
   private static final int IPV4 = 2;

@@ -177,7 +177,8 @@ record Interval(int months, int days, long micros) {
     }
   }
 
-  /// Uses PostgreSQL's output format, in which a positive part after a negative one has a plus sign.
+  /// Uses PostgreSQL's output format, in which a positive part after a negative one has a plus
+  /// sign.
   @Override
   public String toString() {
     var text = new StringBuilder();

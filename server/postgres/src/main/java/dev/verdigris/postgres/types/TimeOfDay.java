@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A time of day.
 ///
-///
 /// @param micros microseconds since midnight, up to and including 24:00
 /// @param offsetSeconds the offset east of UTC; null if there is none
 record TimeOfDay(long micros, @Nullable Integer offsetSeconds) {

@@ -30,8 +30,8 @@ final class Times {
 
   /// Parses a timestamp into microseconds since 2000.
   ///
-  ///
-  /// @param inUtc whether to convert to UTC by the offset in `text`; otherwise the offset is ignored
+  /// @param inUtc whether to convert to UTC by the offset in `text`; otherwise the offset is
+  ///     ignored
   static long timestamp(PgType type, String text, boolean inUtc) {
     Long special = notFinite(text);
     if (special != null) {
@@ -60,8 +60,8 @@ final class Times {
         || days >= DAYS_MIN && days <= TIMESTAMP_DAYS_MAX;
   }
 
-  /// Formats a timestamp. SQLite's date functions accept the result unless it is infinite or outside
-  /// their range of years.
+  /// Formats a timestamp. SQLite's date functions accept the result unless it is infinite or
+  /// outside their range of years.
   static String timestamp(long micros) {
     if (micros == INFINITY || micros == MINUS_INFINITY) {
       return micros == INFINITY ? "infinity" : "-infinity";
@@ -84,8 +84,8 @@ final class Times {
 
   /// Parses a date into days since 2000.
   ///
-  ///
-  /// @param ignoresTime whether a time after the date is ignored; otherwise only midnight is allowed
+  /// @param ignoresTime whether a time after the date is ignored; otherwise only midnight is
+  ///     allowed
   static int date(String text, boolean ignoresTime) {
     Long special = notFinite(text);
     if (special != null) {

@@ -91,8 +91,8 @@ final class TypeNames {
     return quoted ? BY_NAME.get(name.substring(1, name.length() - 1)) : null;
   }
 
-  /// Returns whether the type is resolved by its PostgreSQL name, because SQLite has no rule for the
-  /// name or would misread it. For example, INTERVAL and INT2VECTOR both contain INT.
+  /// Returns whether the type is resolved by its PostgreSQL name, because SQLite has no rule for
+  /// the name or would misread it. For example, INTERVAL and INT2VECTOR both contain INT.
   private static boolean isResolvedByName(PgType type) {
     return switch (type.wireFormat()) {
       case INT2, INT4, INT8, FLOAT4, FLOAT8 -> false;

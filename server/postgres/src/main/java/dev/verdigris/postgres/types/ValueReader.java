@@ -4,9 +4,8 @@ package dev.verdigris.postgres.types;
 public final class ValueReader {
   private ValueReader() {}
 
-  /// Decodes the `length` bytes at `offset` into the value that SQLite stores. The bytes are copied.
-  /// A negative `length` means NULL.
-  ///
+  /// Decodes the `length` bytes at `offset` into the value that SQLite stores. The bytes are
+  /// copied. A negative `length` means NULL.
   ///
   /// @throws InvalidValueException if the bytes are not valid for `type`
   public static Value read(PgType type, byte[] message, int offset, int length, boolean binary) {

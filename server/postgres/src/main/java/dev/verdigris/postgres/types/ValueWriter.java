@@ -10,9 +10,9 @@ import java.util.Set;
 
 /// Encodes result values for clients.
 ///
-/// SQLite can store a value of any type in any column. In the text format, a value that is not valid
-/// for the reported type is sent unchanged. In the binary format the client would decode it as a
-/// different value, so it is rejected.
+/// SQLite can store a value of any type in any column. In the text format, a value that is not
+/// valid for the reported type is sent unchanged. In the binary format the client would decode it
+/// as a different value, so it is rejected.
 public final class ValueWriter {
   private static final int NULL_LENGTH = -1;
 
@@ -37,8 +37,8 @@ public final class ValueWriter {
 
   private ValueWriter() {}
 
-  /// Writes the length and bytes of one column of the current row. NULL is written as the length -1.
-  ///
+  /// Writes the length and bytes of one column of the current row. NULL is written as the length
+  /// -1.
   ///
   /// @param column the 0-based column index
   /// @param type the type reported for the column

@@ -33,7 +33,6 @@ public final class MessageReader {
 
   /// Waits for the next message, skipping any unread part of the current one.
   ///
-  ///
   /// @return the message type, or 0 if the client has closed the connection
   /// @throws ProtocolViolationException if the message, including its length field, exceeds
   ///     `bytesMax`
@@ -48,7 +47,6 @@ public final class MessageReader {
   }
 
   /// Like [#next], for startup messages, which have no type byte.
-  ///
   ///
   /// @return false if the client has closed the connection
   public boolean nextStartupMessage(int bytesMax) throws IOException {
@@ -173,7 +171,6 @@ public final class MessageReader {
   }
 
   /// Reads a zero-terminated string.
-  ///
   ///
   /// @throws CharacterCodingException if it is not valid UTF-8
   public String string() throws CharacterCodingException {

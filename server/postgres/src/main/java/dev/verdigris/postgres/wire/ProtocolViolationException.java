@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.wire;
 
-/// Thrown when a client sends a malformed or oversized message. The rest of its stream can no longer
-/// be interpreted.
+/// Thrown when a client sends a malformed or oversized message. The rest of its stream can no
+/// longer be interpreted.
 public final class ProtocolViolationException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

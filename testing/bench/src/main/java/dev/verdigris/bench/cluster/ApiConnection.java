@@ -36,7 +36,6 @@ final class ApiConnection implements AutoCloseable {
 
   /// Opens the connection.
   ///
-  ///
   /// @param whenIdle called after each response, when the connection can accept another request
   ApiConnection(URI node, Consumer<ApiConnection> whenIdle) throws IOException {
     this.whenIdle = whenIdle;

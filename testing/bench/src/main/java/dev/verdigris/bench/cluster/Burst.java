@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures how long a large cluster takes to converge after a burst of transactions on all nodes.
 ///
-///
 /// @param transactionCount the number of transactions, distributed round-robin
 /// @param goalSeconds the target time to convergence
 record Burst(int nodes, int transactionCount, double goalSeconds, NetworkSettings network)
@@ -62,7 +61,6 @@ record Burst(int nodes, int transactionCount, double goalSeconds, NetworkSetting
   }
 
   /// Sends one burst and measures it.
-  ///
   ///
   /// @param first the number of the first transaction
   /// @param prefix the prefix for the metric names

@@ -40,7 +40,6 @@ public final class ClusterBench {
 
   /// Runs the selected scenarios.
   ///
-  ///
   /// @param progress receives progress messages
   /// @throws IllegalStateException if a cluster misbehaves, for example by failing to converge
   public static ScenarioReport run(ClusterSettings settings, Consumer<String> progress)

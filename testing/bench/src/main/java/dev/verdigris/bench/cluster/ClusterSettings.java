@@ -5,7 +5,6 @@ import java.util.List;
 
 /// Selects the cluster scenarios and their size.
 ///
-///
 /// @param scenarios the names to run, or empty for all
 /// @param scale a positive factor for the warm-up, duration, transactions, rows and the node count
 ///     of large clusters; the goals apply at 1, and other values are for quick checks

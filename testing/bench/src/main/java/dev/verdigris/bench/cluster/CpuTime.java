@@ -6,7 +6,6 @@ import java.util.List;
 
 /// Cumulative CPU time.
 ///
-///
 /// @param nodes the total for all nodes
 /// @param bench the time of this process, which writes and polls; on a small machine it competes
 ///     with the nodes

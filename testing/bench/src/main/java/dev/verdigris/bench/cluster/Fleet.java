@@ -3,8 +3,8 @@ package dev.verdigris.bench.cluster;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.NodeStatus;
-import dev.verdigris.cli.nodes.Topology;
 import dev.verdigris.cli.nodes.Polling;
+import dev.verdigris.cli.nodes.Topology;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -52,7 +52,6 @@ final class Fleet implements AutoCloseable {
   }
 
   /// Subscribes on a node to the probe rows of the first writer.
-  ///
   ///
   /// @param rows the expected number of rows
   ProbeSubscriber subscribe(int node, int rows) {

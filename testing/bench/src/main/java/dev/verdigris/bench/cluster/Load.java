@@ -34,7 +34,6 @@ final class Load {
 
   /// Creates the load.
   ///
-  ///
   /// @param firstWriter the writer ID of the first of `writers`; each load on a cluster needs
   ///     distinct IDs
   /// @param perSecond the total rate of one-row transactions
@@ -50,7 +49,6 @@ final class Load {
   }
 
   /// Sends rows until all are sent or [#stop] is called, then waits for all responses.
-  ///
   ///
   /// @return the number of rows sent per writer
   int run() throws InterruptedException {

@@ -24,7 +24,6 @@ public final class ReplicationLatencyProbe {
 
   /// Creates the probe.
   ///
-  ///
   /// @param writer the API address of the node to write to
   /// @param writerDatabase the database file of that node
   /// @param receiverDatabase the database file of the receiving node
@@ -44,7 +43,6 @@ public final class ReplicationLatencyProbe {
   }
 
   /// Writes rows one at a time and waits until all have been replicated.
-  ///
   ///
   /// @return for each row, the nanoseconds from its commit to its arrival
   /// @throws IllegalStateException if a row does not arrive

@@ -42,7 +42,6 @@ final class RowPoller implements AutoCloseable {
 
   /// Returns once polling has started, so that every later commit is seen promptly.
   ///
-  ///
   /// @param rowsMax the number of rows to track per writer; further rows are ignored
   RowPoller(List<Path> databases, int writers, int rowsMax) throws InterruptedException {
     this.databases = List.copyOf(databases);

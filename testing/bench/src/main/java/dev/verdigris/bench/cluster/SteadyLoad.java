@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures how soon a commit is visible on other nodes while all nodes write at a fixed rate.
 ///
-///
 /// @param perSecond the total rate of one-row transactions
 /// @param p50Max the goal for the median commit-to-visible latency in milliseconds, or NaN for none
 /// @param p99Max the same goal for the 99th percentile
@@ -124,7 +123,6 @@ record SteadyLoad(
   }
 
   /// Writes as many rows as the nodes accept during the warm-up period.
-  ///
   ///
   /// @return the number of rows written per node
   private int warmUp(Fleet fleet, TransactionClient api) throws InterruptedException {

@@ -34,7 +34,6 @@ public final class TransactionClient implements AutoCloseable {
 
   /// Sends a transaction.
   ///
-  ///
   /// @param statements a JSON array in the format of the HTTP API
   /// @return a future that completes when the transaction commits, or exceptionally if it fails
   public CompletableFuture<Void> transact(URI node, String statements) {
@@ -81,7 +80,6 @@ public final class TransactionClient implements AutoCloseable {
   }
 
   /// Waits until all transactions have committed.
-  ///
   ///
   /// @throws CompletionException if one fails or times out
   static void await(Collection<CompletableFuture<Void>> transactions) {

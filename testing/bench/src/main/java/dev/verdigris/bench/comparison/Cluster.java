@@ -41,7 +41,6 @@ public interface Cluster extends AutoCloseable {
   /// Subscribes on the second node to a group that has no rows yet. Returns once the subscription
   /// is active.
   ///
-  ///
   /// @param onRow receives the number of each new row, on any thread
   Watch watch(int group, IntConsumer onRow) throws IOException, InterruptedException;
 

@@ -29,14 +29,12 @@ interface ComparisonBenchmark {
 
   /// Runs the workload on one cluster.
   ///
-  ///
   /// @param group an unused row group
-  /// @return a value for each metric except those of [#measureAfterRound]; NaN if the product does not
-  ///     support the workload
+  /// @return a value for each metric except those of [#measureAfterRound]; NaN if the product does
+  ///     not support the workload
   double[] run(Cluster cluster, int group) throws IOException, InterruptedException;
 
   /// Measures the remaining metrics after all products have run.
-  ///
   ///
   /// @param endNanos when this cluster's run ended
   /// @return the values of the last metrics

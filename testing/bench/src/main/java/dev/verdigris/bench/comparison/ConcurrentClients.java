@@ -15,7 +15,6 @@ final class ConcurrentClients implements AutoCloseable {
   interface Call {
     /// Runs the work.
     ///
-    ///
     /// @param caller the zero-based client index
     void run(Session session, int caller) throws IOException, InterruptedException;
   }
@@ -26,7 +25,6 @@ final class ConcurrentClients implements AutoCloseable {
 
   /// Connects the clients. Each reads one row so that its connection is established before timing
   /// starts.
-  ///
   ///
   /// @param row the number of an existing row
   ConcurrentClients(Cluster cluster, int count, int group, int row)
@@ -39,7 +37,6 @@ final class ConcurrentClients implements AutoCloseable {
   }
 
   /// Runs `call` on every client and waits for all of them.
-  ///
   ///
   /// @throws IllegalStateException if a client fails
   void run(Call call) throws InterruptedException {

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 /// Measures a node's resident memory after startup, under load and after an idle period, as well as
 /// the throughput of cold nodes.
 ///
-///
 /// @param idlePeriod the idle period after the load
 record Memory(Throughput benchmark, Duration idlePeriod) implements ComparisonBenchmark {
   @Override

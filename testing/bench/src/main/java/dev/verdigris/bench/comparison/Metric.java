@@ -4,7 +4,6 @@ import java.util.Locale;
 
 /// The metric that one report row shows.
 ///
-///
 /// @param name a human-readable name
 /// @param unit the unit, such as `/s`
 /// @param preference whether higher or lower values are better
@@ -22,8 +21,8 @@ record Metric(String name, String unit, Preference preference) {
     return new Metric(name, unit, Preference.LOWER);
   }
 
-  /// Returns how many times better `value` is than `otherValue`: above 1 if it is better, and NaN if
-  /// either is NaN.
+  /// Returns how many times better `value` is than `otherValue`: above 1 if it is better, and NaN
+  /// if either is NaN.
   double ratio(double value, double otherValue) {
     return switch (preference) {
       case HIGHER -> value / otherValue;

@@ -42,7 +42,6 @@ public final class PeersBench {
 
   /// Runs the comparison.
   ///
-  ///
   /// @param others the products to compare Verdigris with
   /// @param progress receives progress messages
   public static PeersReport run(
@@ -120,7 +119,6 @@ public final class PeersBench {
   }
 
   /// Runs one round on every product.
-  ///
   ///
   /// @param round 0 for a warm-up; also determines which product goes first
   private void round(ComparisonBenchmark benchmark, int round, List<ResultRow> lines)

@@ -10,7 +10,6 @@ import tools.jackson.core.JsonGenerator;
 public final class PeersReport {
   /// A product that was measured.
   ///
-  ///
   /// @param writeGuarantee what an acknowledged write guarantees
   record Peer(String name, String version, String writeGuarantee) {}
 
@@ -21,7 +20,6 @@ public final class PeersReport {
   private final List<ResultRow> lines;
 
   /// Creates the report.
-  ///
   ///
   /// @param peers the products, with Verdigris first
   /// @param notices messages about products that were skipped or failed

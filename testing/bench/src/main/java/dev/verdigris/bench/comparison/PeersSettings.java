@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 
 /// Selects the benchmarks and products, the scale and the number of rounds.
 ///
-///
 /// @param only lowercase benchmark and product names. If it lists no benchmark, all benchmarks run;
 ///     if it lists no product, all products run. Verdigris always runs.
 /// @param scale a positive factor for durations, rows and watchers
@@ -38,7 +37,6 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
   }
 
   /// Validates the names.
-  ///
   ///
   /// @param others the products that Verdigris can be compared with
   /// @throws IllegalArgumentException if a name is unknown or ambiguous

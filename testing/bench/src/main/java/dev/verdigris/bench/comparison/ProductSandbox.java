@@ -48,7 +48,6 @@ public final class ProductSandbox implements AutoCloseable {
 
   /// Registers a server without starting it.
   ///
-  ///
   /// @param log the name of its log file in the temporary directory
   /// @param stopSignal the signal that shuts it down gracefully while clients are connected, such
   ///     as `TERM`
@@ -62,7 +61,6 @@ public final class ProductSandbox implements AutoCloseable {
   }
 
   /// Runs a program to completion.
-  ///
   ///
   /// @return its output
   /// @throws IOException if it cannot be started or fails; the message includes its output

@@ -28,7 +28,6 @@ public final class ServerProcess implements AutoCloseable {
 
   /// Starts the process without waiting for it.
   ///
-  ///
   /// @throws IllegalStateException if called after [#close]
   public synchronized void start() throws IOException {
     if (closed) {
@@ -92,7 +91,6 @@ public final class ServerProcess implements AutoCloseable {
 
   /// Checks that the process is running.
   ///
-  ///
   /// @throws IllegalStateException if it has exited; the message includes the tail of its log
   public void requireRunning() {
     if (!isRunning()) {
@@ -108,7 +106,6 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /// Returns an exception that includes the tail of the log.
-  ///
   ///
   /// @param what the failure, phrased to follow the program name
   public IllegalStateException failed(String what) {

@@ -29,7 +29,6 @@ final class VerdigrisCluster implements Cluster {
 
   /// One node.
   ///
-  ///
   /// @param port the HTTP API port
   /// @param data the database directory
   record Node(ServerProcess process, int port, Path data) {

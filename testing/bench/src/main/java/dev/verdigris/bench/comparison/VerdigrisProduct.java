@@ -30,7 +30,6 @@ public final class VerdigrisProduct implements Product {
 
   /// Creates the product for another build, such as an earlier Verdigris version or Corrosion.
   ///
-  ///
   /// @param launcher the build's executable, such as `bin/verdigris` in a distribution
   /// @throws IllegalArgumentException if `launcher` is not an executable file
   public VerdigrisProduct(String name, Path launcher) {

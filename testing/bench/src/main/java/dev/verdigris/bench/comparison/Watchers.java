@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 /// Measures the latency from a write until the last of many watchers on another node receives the
 /// event.
 ///
-///
 /// @param rows the number of rows; each is written after all watchers have received the previous
 ///     one
 record Watchers(int count, int rows) implements ComparisonBenchmark {

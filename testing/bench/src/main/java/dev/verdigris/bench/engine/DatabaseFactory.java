@@ -74,8 +74,8 @@ final class DatabaseFactory implements AutoCloseable {
             }));
   }
 
-  /// Returns a copy of the template `name`. On first use, `createTemplate` creates the template at the given
-  /// path and must not leave a WAL file.
+  /// Returns a copy of the template `name`. On first use, `createTemplate` creates the template at
+  /// the given path and must not leave a WAL file.
   Path copy(String name, Consumer<Path> createTemplate) {
     Path template = templates.get(name);
     if (template == null) { // not computeIfAbsent: a template may be built from another

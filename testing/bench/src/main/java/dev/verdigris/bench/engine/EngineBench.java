@@ -79,7 +79,6 @@ public final class EngineBench {
 
   /// Runs the selected benchmarks.
   ///
-  ///
   /// @param progress receives progress messages
   public static EngineReport run(EngineSettings settings, Consumer<String> progress)
       throws IOException {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects the engine benchmarks, their size and the number of rounds.
 ///
-///
 /// @param benchmarks benchmark names or prefixes followed by `*`; empty for all
 /// @param rounds the number of measured rounds, at least 1
 /// @param scale a positive factor for the size of each benchmark; the goals apply at 1

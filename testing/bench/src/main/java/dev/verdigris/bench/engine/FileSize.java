@@ -2,7 +2,6 @@ package dev.verdigris.bench.engine;
 
 /// Measures the file size after an insert, an update, a delete and a checkpoint.
 ///
-///
 /// @param table the table to write to
 record FileSize(Table table) implements Benchmark {
   @Override

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The performance target of a benchmark.
 ///
-///
 /// @param ratioMax the maximum ratio of replicated to plain cost, or null for none
 /// @param rateMin the minimum number of replicated operations per CPU second, or null for none
 record Goal(@Nullable Double ratioMax, @Nullable Double rateMin) {
@@ -23,7 +22,6 @@ record Goal(@Nullable Double ratioMax, @Nullable Double rateMin) {
   }
 
   /// Returns whether the goal is met, or null if there is no goal.
-  ///
   ///
   /// @param ratio null if the benchmark has no plain variant
   @Nullable Boolean isMet(@Nullable Double ratio, double rate) {

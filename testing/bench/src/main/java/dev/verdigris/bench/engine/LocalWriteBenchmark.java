@@ -8,7 +8,6 @@ abstract class LocalWriteBenchmark implements Benchmark {
 
   /// Creates the benchmark.
   ///
-  ///
   /// @param name its name for the Corrosion table; for other tables, the table's label is appended
   /// @param goal its goal, which applies only to the Corrosion table
   LocalWriteBenchmark(String name, Table table, Goal goal) {

@@ -11,7 +11,6 @@ import tools.jackson.core.JsonGenerator;
 
 /// Describes the machine that ran a benchmark.
 ///
-///
 /// @param load the one-minute load average, which indicates competing work; negative if unknown
 public record Machine(
     String processor, int processors, String system, String java, String sqlite, double load) {

@@ -35,7 +35,6 @@ final class Merge extends MergeBenchmark {
 
   /// Creates the benchmark.
   ///
-  ///
   /// @param fromBytes whether to include decoding the changes from the wire format
   Merge(String name, Kind kind, boolean fromBytes, Goal goal) {
     super(name, goal);

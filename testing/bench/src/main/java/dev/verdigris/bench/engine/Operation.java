@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 
 /// A remote actor's operation on one row, available as changes and as the equivalent SQL statement.
 ///
-///
 /// @param table the table name
 /// @param causalLength the row's causal length after the operation
 /// @param columnVersion the column version of the written cells

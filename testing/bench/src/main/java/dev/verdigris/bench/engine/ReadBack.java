@@ -17,7 +17,6 @@ final class ReadBack implements Benchmark {
 
   /// Creates the benchmark.
   ///
-  ///
   /// @param small whether to read many versions of two changes instead of one large version
   ///     repeatedly
   ReadBack(boolean small, Goal goal) {
@@ -116,7 +115,8 @@ final class ReadBack implements Benchmark {
       for (int i = 0; i < READS; i++) {
         read(database, new DbVersion(1), changes);
       }
-      InvariantViolationError.check(changes[0] == operations(scale), "all changes must be read back");
+      InvariantViolationError.check(
+          changes[0] == operations(scale), "all changes must be read back");
     }
   }
 

@@ -10,7 +10,6 @@ import tools.jackson.core.json.JsonFactory;
 
 /// The metadata common to all reports.
 ///
-///
 /// @param bench the subcommand name
 /// @param elapsed the duration of the whole run
 public record ReportHeader(String bench, Machine machine, Instant start, Duration elapsed) {

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of a benchmark.
 ///
-///
 /// @param operations the number of operations per round
 /// @param plain null if the benchmark has no plain variant
 /// @param ratio the per-round ratios of replicated to plain cost (not the ratio of the medians), or

@@ -12,7 +12,6 @@ import java.util.List;
 
 /// A remote actor's writes, which can be merged as changesets or run as plain statements.
 ///
-///
 /// @param batches the operations, grouped by merge transaction and then by version
 record Script(List<List<List<Operation>>> batches) {
   /// The remote actor.
@@ -46,7 +45,6 @@ record Script(List<List<List<Operation>>> batches) {
   }
 
   /// Returns the changesets by batch, one per version.
-  ///
   ///
   /// @param first the number of the first version
   List<List<Changeset>> completeChangesets(long first) {

@@ -4,7 +4,6 @@ package dev.verdigris.bench.engine;
 interface Trial extends AutoCloseable {
   /// Runs the workload.
   ///
-  ///
   /// @return the measured value; see [Benchmark#quantity]
   long run();
 

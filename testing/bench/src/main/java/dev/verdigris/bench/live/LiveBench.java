@@ -31,7 +31,6 @@ public final class LiveBench {
 
   /// Runs the selected scenarios.
   ///
-  ///
   /// @param progress receives progress messages
   public static ScenarioReport run(LiveSettings settings, Consumer<String> progress)
       throws IOException, InterruptedException {

@@ -4,7 +4,6 @@ import java.util.List;
 
 /// Selects the live query scenarios and their size.
 ///
-///
 /// @param scenarios the names to run, or empty for all
 /// @param scale a positive factor for rows, queries and transactions; the goals apply at 1, and
 ///     other values are for quick checks

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Updates subscribed orders at a fixed rate and measures the event latency.
 ///
-///
 /// @param customers the number of customers, starting at ID 0, whose orders are updated
 /// @param orders the number of one customer's orders that each transaction updates
 record OrderWriteLoad(int perSecond, int transactions, int customers, int orders) {
@@ -19,7 +18,6 @@ record OrderWriteLoad(int perSecond, int transactions, int customers, int orders
   /// An equal number of unmeasured transactions runs first. The JIT compiles code after about
   /// 10,000 executions, and most of this code runs once per transaction. With a warm-up of only 25
   /// %, compilation uses up to 20 % of a core during the measurement.
-  ///
   ///
   /// @param p50Max the goal in milliseconds, or null
   List<Measurement> run(

@@ -92,7 +92,6 @@ final class OrdersFixture implements AutoCloseable {
 
   /// Runs a statement in its own transaction.
   ///
-  ///
   /// @return the committed version
   long execute(String sql) {
     var commit = store.transact(Deadline.NONE, session -> session.execute(sql)).commit();
@@ -103,7 +102,6 @@ final class OrdersFixture implements AutoCloseable {
   }
 
   /// Sets the `stamp` column of some of a customer's orders in one transaction.
-  ///
   ///
   /// @return the committed version
   long stamp(long customer, int orders, long stamp) {

@@ -96,7 +96,6 @@ final class SubscriberThread implements AutoCloseable {
 
   /// Stops the thread and returns, for every event, the time from the commit to its arrival.
   ///
-  ///
   /// @param durableNanos the commit times by stamp; 0 for stamps to exclude
   long[] eventLatencyNanos(long[] durableNanos) {
     live.awaitPublished();

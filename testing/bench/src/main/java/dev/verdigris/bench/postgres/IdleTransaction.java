@@ -23,7 +23,6 @@ public final class IdleTransaction {
 
   /// The measured latencies.
   ///
-  ///
   /// @param rows the number of rows measured in each condition
   /// @param without the replication latencies with no open transaction
   /// @param with the replication latencies with an open transaction
@@ -57,7 +56,6 @@ public final class IdleTransaction {
   }
 
   /// Runs the benchmark.
-  ///
   ///
   /// @param duration how long the client stays idle
   public static Result run(Duration duration, int rounds, Consumer<String> progress)
@@ -99,7 +97,6 @@ public final class IdleTransaction {
   }
 
   /// Measures while a client has a transaction open.
-  ///
   ///
   /// @throws IllegalStateException if the transaction cannot commit after the replicated writes
   private long[] measureWithOpenTransaction(int round) throws IOException, InterruptedException {

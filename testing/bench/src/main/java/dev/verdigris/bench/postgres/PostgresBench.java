@@ -41,7 +41,6 @@ public final class PostgresBench {
 
   /// One row of the report, with the transactions per second of each round.
   ///
-  ///
   /// @param other the name of what the node's PostgreSQL interface is compared with
   private record ResultRow(
       String workload, String other, List<Double> verdigris, List<Double> otherValues) {
@@ -80,7 +79,6 @@ public final class PostgresBench {
   }
 
   /// Runs the benchmark.
-  ///
   ///
   /// @param duration the duration of each run
   /// @return the results as a table

@@ -18,7 +18,6 @@ public record PostgresBinaries(Path directory) {
 
   /// Locates an installation.
   ///
-  ///
   /// @throws IllegalStateException if there is none
   public static PostgresBinaries find() {
     Stream<Path> path = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
@@ -53,14 +52,12 @@ public record PostgresBinaries(Path directory) {
 
   /// Runs one of the executables to completion.
   ///
-  ///
   /// @return its output
   String run(String program, String... arguments) throws IOException, InterruptedException {
     return run(List.of(), program, arguments);
   }
 
   /// Runs one of the executables to completion and returns its output.
-  ///
   ///
   /// @param commandPrefix a command prefix, for example to switch users
   public String run(List<String> commandPrefix, String program, String... arguments)

@@ -64,7 +64,6 @@ public final class RealPostgres implements Server {
   /// Prepares to run PostgreSQL as an unprivileged user if necessary, because it does not run as
   /// root.
   ///
-  ///
   /// @param directory the directory to transfer to that user
   /// @return the command prefix that switches to that user
   public static List<String> asUser(Path directory) throws IOException {

@@ -36,7 +36,6 @@ final class VerdigrisNode implements Server {
 
   /// Starts a node.
   ///
-  ///
   /// @param directory an existing empty directory
   /// @param peers the nodes whose cluster it joins
   static VerdigrisNode start(Path directory, String schema, List<VerdigrisNode> peers)

@@ -34,7 +34,6 @@ final class WireSession implements AutoCloseable {
 
   /// Runs SQL with the simple query protocol.
   ///
-  ///
   /// @throws IllegalStateException if the server returns an error
   void run(String sql) throws IOException {
     byte[] text = (sql + '\0').getBytes(StandardCharsets.UTF_8);

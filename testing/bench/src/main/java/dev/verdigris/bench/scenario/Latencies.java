@@ -21,7 +21,6 @@ public final class Latencies {
 
   /// Returns the nearest-rank percentile in milliseconds, or NaN if the sample is empty.
   ///
-  ///
   /// @param share the quantile, greater than 0 and at most 1
   public double millis(double share) {
     if (sortedNanos.length == 0) {
@@ -32,7 +31,6 @@ public final class Latencies {
   }
 
   /// Returns the p50, p99 and maximum.
-  ///
   ///
   /// @param p50Max the goal in milliseconds, or null
   /// @param p99Max the goal in milliseconds, or null

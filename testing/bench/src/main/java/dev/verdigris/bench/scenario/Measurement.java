@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /// One measured value.
 ///
-///
 /// @param max the goal that the value should not exceed, or null for none
 public record Measurement(String name, double value, String unit, @Nullable Double max) {
   public static Measurement of(String name, double value, String unit) {

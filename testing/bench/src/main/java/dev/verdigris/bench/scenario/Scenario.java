@@ -14,7 +14,6 @@ public interface Scenario {
 
   /// Sets up the system under test, measures it and shuts it down.
   ///
-  ///
   /// @param progress receives progress messages
   List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException;
 }

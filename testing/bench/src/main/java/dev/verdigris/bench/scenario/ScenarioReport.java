@@ -14,7 +14,6 @@ public final class ScenarioReport {
   public record Result(String scenario, String description, List<Measurement> measurements) {
     /// Runs a scenario.
     ///
-    ///
     /// @param progress receives progress messages
     public static Result of(Scenario scenario, Consumer<String> progress)
         throws IOException, InterruptedException {
@@ -28,7 +27,6 @@ public final class ScenarioReport {
   private final Consumer<JsonGenerator> settings;
 
   /// Creates the report.
-  ///
   ///
   /// @param settings writes additional properties of the JSON `settings` object
   public ScenarioReport(

@@ -1,7 +1,5 @@
 package dev.verdigris.bench.torture;
 
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -16,6 +14,8 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.types.CheckProgress;
+import dev.verdigris.store.types.CheckReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,9 +38,8 @@ final class CrashRecoveryCheck {
 
   /// Runs the checks.
   ///
-  ///
-  /// @param withSyncCheck whether to also check that a new replica synced from this one has the same
-  ///     content
+  /// @param withSyncCheck whether to also check that a new replica synced from this one has the
+  ///     same content
   /// @return the violations, or an empty list
   static List<String> check(
       Path directory, AcknowledgedWrites acknowledged, boolean withSyncCheck) {
@@ -207,7 +206,11 @@ final class CrashRecoveryCheck {
       }
     }
     long head =
-        replica.versionVector().getOrDefault(TortureSchema.LOCAL_ACTOR, ActorVersions.EMPTY).head().value();
+        replica
+            .versionVector()
+            .getOrDefault(TortureSchema.LOCAL_ACTOR, ActorVersions.EMPTY)
+            .head()
+            .value();
     Commit commit =
         replica
             .transact(

@@ -2,7 +2,6 @@ package dev.verdigris.bench.torture;
 
 /// Counts of the operations that victims acknowledged.
 ///
-///
 /// @param localTransactions local transactions
 /// @param bulks local transactions that wrote 10,000 rows
 /// @param merged remote versions

@@ -28,7 +28,6 @@ public final class Torture {
 
   /// The test settings.
   ///
-  ///
   /// @param kills the number of kills
   /// @param seed the seed for the kill times and the workload; progress before each kill still
   ///     depends on the machine
@@ -42,7 +41,6 @@ public final class Torture {
   }
 
   /// The result of a successful run.
-  ///
   ///
   /// @param acknowledged the operations that were acknowledged and recovered
   /// @param idle the number of victims killed during startup, before they acknowledged anything
@@ -64,7 +62,6 @@ public final class Torture {
   }
 
   /// Runs the test.
-  ///
   ///
   /// @param progress receives one line per kill
   /// @throws IllegalStateException if data was lost or corrupted; the database is kept, and the

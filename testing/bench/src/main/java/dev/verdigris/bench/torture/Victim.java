@@ -31,7 +31,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The process that is killed. It writes, merges and changes the schema as fast as it can, and
 /// prints one line to standard output after each acknowledged operation:
 ///
-///
 /// - `own ID VERSION ROWS`: a local transaction and its version
 /// - `merged FIRST LAST`: versions of this round's peer
 /// - `columns N`: a schema in which `hot` has N non-key columns

@@ -12,7 +12,6 @@ import java.util.random.RandomGenerator;
 
 /// The environment shared by the broadcast models: the network, virtual time and delivery state.
 ///
-///
 /// @param seen for each transaction, the nodes that have received it
 /// @param crashed the crashed nodes
 public record BaselineHarness(
@@ -59,7 +58,6 @@ public record BaselineHarness(
   }
 
   /// Records the arrival of a copy.
-  ///
   ///
   /// @return whether it is the node's first copy
   boolean arrived(int node, int message) {

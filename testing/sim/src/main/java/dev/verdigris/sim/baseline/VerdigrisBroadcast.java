@@ -51,7 +51,6 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
 
   /// Returns a node's latency zone, creating one if necessary.
   ///
-  ///
   /// @param zoneLeaders the first node of each zone found so far
   private int zone(int node, List<Integer> zoneLeaders) {
     for (int i = 0; i < zoneLeaders.size(); i++) {
@@ -64,7 +63,6 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
   }
 
   /// Gives all nodes of a zone the same cluster map.
-  ///
   ///
   /// @param first the node whose round-trip times the whole zone uses
   private void shareMap(int zone, int first) {

@@ -36,7 +36,6 @@ public final class InvariantChecker {
 
   /// Creates the checker.
   ///
-  ///
   /// @param checkEverySend whether to track and check every send of every chunk
   public InvariantChecker(String node, boolean checkEverySend) {
     this.node = node;

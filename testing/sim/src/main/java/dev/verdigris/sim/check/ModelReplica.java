@@ -20,7 +20,6 @@ import java.util.TreeMap;
 public final class ModelReplica {
   /// The winning value of a column.
   ///
-  ///
   /// @param origin the transaction that wrote the value
   public record Cell(long columnVersion, SqlValue value, Origin origin) {}
 

@@ -17,7 +17,6 @@ public final class ReplicaCheck {
 
   /// Checks the invariants that hold at all times.
   ///
-  ///
   /// @throws dev.verdigris.model.InvariantViolationError if one is violated
   public static void checkAlways(ReplicaState node, ModelReplica model) {
     for (Map.Entry<RowKey, ModelReplica.Row> entry : model.rows().entrySet()) {
@@ -26,7 +25,8 @@ public final class ReplicaCheck {
     for (RowKey key : node.rows().keySet()) {
       ModelReplica.@Nullable Row row = model.rows().get(key);
       if (row == null) {
-        throw new InvariantViolationError(node.node() + " shows a row that was never written: " + key);
+        throw new InvariantViolationError(
+            node.node() + " shows a row that was never written: " + key);
       }
       LazyAssert.check(
           row.writers().stream().anyMatch(node::holds),
@@ -79,7 +79,6 @@ public final class ReplicaCheck {
   }
 
   /// Checks the invariants that hold after convergence.
-  ///
   ///
   /// @throws dev.verdigris.model.InvariantViolationError if one is violated
   public static void checkConverged(ReplicaState node, ModelReplica model) {

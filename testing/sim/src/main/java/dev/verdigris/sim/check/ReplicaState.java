@@ -7,7 +7,6 @@ import java.util.SortedMap;
 
 /// A node's version vector and rows, read at the same moment.
 ///
-///
 /// @param node the node's name, for messages
 /// @param versionVector the node's version vector
 /// @param rows the values of the non-key columns of each visible row

@@ -20,7 +20,6 @@ public final class GeoLatency implements LatencyModel {
 
   /// One region.
   ///
-  ///
   /// @param code the code of the nearest airport
   /// @param weight its number of servers, in arbitrary units
   record Region(String code, double latitude, double longitude, int weight) {

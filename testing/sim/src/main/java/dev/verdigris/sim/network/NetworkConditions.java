@@ -4,7 +4,6 @@ import java.time.Duration;
 
 /// The current network impairments, which apply to every link.
 ///
-///
 /// @param loss the fraction of packets lost, from 0 to 1; streams retransmit them, which adds
 ///     latency
 /// @param duplication the fraction of datagrams that arrive twice

@@ -74,8 +74,8 @@ public final class SimNetwork {
     return packets;
   }
 
-  /// Drops all traffic from one host to another until [#restore] is called. Cuts are counted, and each
-  /// must be undone.
+  /// Drops all traffic from one host to another until [#restore] is called. Cuts are counted, and
+  /// each must be undone.
   public void cut(int from, int to) {
     int[] ofHost = cuts[from];
     if (ofHost == null) {
@@ -157,7 +157,6 @@ public final class SimNetwork {
 
   /// Sends a datagram, which may be lost, duplicated or reordered.
   ///
-  ///
   /// @param afterNanos the delay before it leaves the sender
   public void datagram(int from, int to, long afterNanos, Runnable deliver) {
     packets++;
@@ -172,7 +171,6 @@ public final class SimNetwork {
 
   /// Sends a reliable one-way message. Packet loss delays it, and it is lost only if its connection
   /// breaks.
-  ///
   ///
   /// @param afterNanos the delay before it leaves the sender
   public void oneWay(int from, int to, long afterNanos, Runnable deliver) {
@@ -200,7 +198,6 @@ public final class SimNetwork {
   }
 
   /// Opens an ordered bidirectional stream.
-  ///
   ///
   /// @param receiver receives the messages that arrive at the opener's end
   /// @return the opener's end; [SimStream.End#other] returns the opposite end

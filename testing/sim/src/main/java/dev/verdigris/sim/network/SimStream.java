@@ -23,7 +23,6 @@ public final class SimStream {
 
     /// Called last, when the stream closes.
     ///
-    ///
     /// @param end [SyncEnd#DONE] if the other side closed its half normally, otherwise
     ///     [SyncEnd#BROKEN]
     void closed(SyncEnd end);

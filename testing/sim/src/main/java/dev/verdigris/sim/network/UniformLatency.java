@@ -4,7 +4,6 @@ import java.time.Duration;
 
 /// Models the same latency between all hosts.
 ///
-///
 /// @param oneWay the minimum one-way latency
 /// @param jitterMax see [LatencyModel#jitterMax]
 public record UniformLatency(int hosts, Duration oneWay, double jitterMax) implements LatencyModel {

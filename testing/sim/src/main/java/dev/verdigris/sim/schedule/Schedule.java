@@ -45,7 +45,6 @@ public final class Schedule {
 
   /// Schedules an action at an absolute time.
   ///
-  ///
   /// @param nanos the time since the simulation started, which must not be in the past
   public Entry at(long nanos, Runnable action) {
     if (nanos < nowNanos) {
@@ -59,7 +58,6 @@ public final class Schedule {
 
   /// Runs the next action if it is due by `endNanos`, and otherwise advances the clock to that
   /// time.
-  ///
   ///
   /// @return whether an action ran
   public boolean step(long endNanos) {

@@ -4,7 +4,6 @@ import java.util.Arrays;
 
 /// The distribution of a measured quantity.
 ///
-///
 /// @param sorted all values in ascending order
 public record Distribution(double[] sorted) {
   public static final Distribution NONE = new Distribution(new double[0]);
@@ -20,7 +19,6 @@ public record Distribution(double[] sorted) {
   }
 
   /// Returns the nearest-rank quantile, or NaN if there are no values.
-  ///
   ///
   /// @param share the quantile, from 0 to 1
   public double at(double share) {

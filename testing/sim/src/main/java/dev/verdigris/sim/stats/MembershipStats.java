@@ -28,14 +28,12 @@ public final class MembershipStats {
 
   /// Records a suspicion.
   ///
-  ///
   /// @param alive whether the suspected process is still running
   public void suspected(boolean alive) {
     falseSuspicions += alive ? 1 : 0;
   }
 
   /// Records that a node declared a member down.
-  ///
   ///
   /// @param alive whether the member's process is still running
   /// @param healthy whether the member's host is free of CPU starvation
@@ -55,7 +53,6 @@ public final class MembershipStats {
   }
 
   /// Failure detection statistics.
-  ///
   ///
   /// @param firstDetection the seconds from a crash until the first node declared it down
   /// @param detection the seconds from a crash until each node declared it down

@@ -2,7 +2,6 @@ package dev.verdigris.sim.stats;
 
 /// The current or maximum queue lengths of a node.
 ///
-///
 /// @param pending changesets waiting to be sent
 /// @param pendingBytes their estimated size
 /// @param waiting changesets waiting to be applied

@@ -43,7 +43,6 @@ final class EtcdCluster implements Cluster {
 
   /// One etcd node.
   ///
-  ///
   /// @param port the client port
   /// @param peerPort the port for traffic between nodes
   record Node(String name, ServerProcess process, Path config, Path data, int port, int peerPort) {
@@ -62,7 +61,6 @@ final class EtcdCluster implements Cluster {
     }
 
     /// Writes the node's configuration file.
-    ///
     ///
     /// @param state `new` to create a cluster, `existing` to join one
     void configure(String state, List<Node> all) throws IOException {
@@ -172,7 +170,7 @@ final class EtcdCluster implements Cluster {
   @Override
   public String writeGuarantee() {
     return "acknowledges a write once two of three nodes have it (Raft). unsafe-no-fsync disables"
-               + " fsync; serializable reads are served locally. Clients share a connection";
+        + " fsync; serializable reads are served locally. Clients share a connection";
   }
 
   @Override

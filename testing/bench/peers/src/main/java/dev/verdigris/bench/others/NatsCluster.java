@@ -49,7 +49,6 @@ final class NatsCluster implements Cluster {
 
   /// One NATS node.
   ///
-  ///
   /// @param port the client port
   /// @param monitor the HTTP monitoring port
   record Node(String name, ServerProcess process, Path data, int port, int monitor) {
@@ -162,8 +161,8 @@ final class NatsCluster implements Cluster {
   @Override
   public String writeGuarantee() {
     return "acknowledges a write once two of three nodes have it (Raft) and calls fsync every two"
-               + " minutes, both by default; any node serves reads. No multi-row transactions."
-               + " Clients share a connection";
+        + " minutes, both by default; any node serves reads. No multi-row transactions."
+        + " Clients share a connection";
   }
 
   @Override

@@ -62,7 +62,6 @@ final class PostgresCluster implements Cluster {
 
   /// Initializes and starts the cluster.
   ///
-  ///
   /// @param asUser the command prefix that switches to an unprivileged user
   static PostgresCluster start(
       String version, PostgresBinaries programs, List<String> asUser, List<Node> nodes)
@@ -147,8 +146,8 @@ final class PostgresCluster implements Cluster {
   @Override
   public String writeGuarantee() {
     return "acknowledges a write once the primary has committed; two replicas stream from it."
-               + " synchronous_commit = off does not wait for fsync. Replicas deliver no"
-               + " notifications, so events come from LISTEN on the primary";
+        + " synchronous_commit = off does not wait for fsync. Replicas deliver no"
+        + " notifications, so events come from LISTEN on the primary";
   }
 
   @Override

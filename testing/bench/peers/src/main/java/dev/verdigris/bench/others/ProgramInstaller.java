@@ -22,7 +22,6 @@ final class ProgramInstaller {
 
   /// Builds an executable with Go.
   ///
-  ///
   /// @param module a module whose root package is a command, such as `example.org/server/v2`
   /// @param version the module version, including the `v` prefix
   /// @return the executable, or empty if Go is not installed
@@ -65,7 +64,6 @@ final class ProgramInstaller {
   }
 
   /// Installs a conda-forge package with `micromamba`.
-  ///
   ///
   /// @return the directory of its executables, or empty if `micromamba` is not installed
   /// @throws NotInstalled if the installation fails
