@@ -15,7 +15,7 @@
   <description>Users, roles and credentials.</description>
 
   <dependencies>
-    <!-- A client of SCRAM, as Java programs have it. -->
+    <!-- The SCRAM client that Java programs use. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>

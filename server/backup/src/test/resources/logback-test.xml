@@ -1,4 +1,4 @@
 <configuration>
-  <!-- For S3Proxy, which would tell of every byte. -->
+  <!-- S3Proxy would otherwise log every byte. -->
   <root level="WARN"/>
 </configuration>

@@ -18,8 +18,8 @@ public final class DataChecks {
 
   private DataChecks() {}
 
-  /// @param checkStore the `checkStore` field of the response to `"Stats"`
-  /// @param checkSchema the response to `{"Schema":"State"}`
+  /// @param store the `store` field of the response to `"Stats"`
+  /// @param schema the response to `{"Schema":"State"}`
   /// @param queries the response to `{"Subs":"List"}`
   public static List<Finding> examine(
       AdminResponse store, AdminResponse schema, List<AdminResponse> queries) {

@@ -144,7 +144,7 @@ class HostChecksTest {
   void reportsPostgresListenerWithoutUsers() {
     assertFound(
         examine(NOW, VALID_CONFIG + "gossip.plaintext = true\n" + "api.pg.addr = '127.0.0.1:5432'"),
-        "lets nobody in");
+        "rejects every login");
   }
 
   @Test

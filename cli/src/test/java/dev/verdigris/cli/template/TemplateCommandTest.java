@@ -176,7 +176,7 @@ class TemplateCommandTest {
         .isEqualTo(1);
 
     assertThat(output()).isEqualTo("good");
-    assertThat(cli.err()).contains("there is no " + directory + "/nothing");
+    assertThat(cli.err()).contains("no such file: " + directory + "/nothing");
   }
 
   @Test
@@ -200,7 +200,7 @@ class TemplateCommandTest {
         .execute("exec", "--api-addr=" + api, "INSERT INTO apps (name, port) VALUES ('live', 1)");
 
     awaitOutput("[{\"port\":1}]");
-    assertThat(cli.err()).contains("there is no " + directory + "/missing; retrying in 1 s");
+    assertThat(cli.err()).contains("no such file: " + directory + "/missing; retrying in 1 s");
     command.interrupt();
     assertThat(command.join(Duration.ofSeconds(30))).isTrue();
   }

@@ -28,7 +28,7 @@ final class Body extends InputStream {
   private boolean hasEnded;
   private boolean isReleased;
 
-  /// @param parseLength the length in bytes if the framing is `CONTENT_LENGTH`
+  /// @param length the length in bytes if the framing is `CONTENT_LENGTH`
   /// @param release called once when the body is closed, with whether it was read to its end
   Body(ConnectionInput in, Framing framing, long length, Consumer<Boolean> release) {
     this.in = in;

@@ -120,7 +120,7 @@ final class MembershipUpdater {
     }
   }
 
-  /// Handles [TimerKey.RemoveMember] by removing the member if it is still down.
+  /// Handles `TimerKey.RemoveMember` by removing the member if it is still down.
   void expire(ActorId actor) {
     members.removeIfDown(actor);
     if (members.find(actor) == null) {

@@ -254,7 +254,7 @@ public final class Swim {
     return atAddress.isEmpty() || atAddress.stream().anyMatch(Member::isExpected);
   }
 
-  /// Returns this node's latency zone; see [MemberUpdate#zone].
+  /// Returns this node's latency zone; see [dev.verdigris.protocol.MemberUpdate#zone].
   public int zone() {
     return self.zone();
   }

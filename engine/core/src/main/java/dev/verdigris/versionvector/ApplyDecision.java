@@ -20,15 +20,14 @@ public sealed interface ApplyDecision {
   record AlreadyStored() implements ApplyDecision {}
 
   /// A decision that requires a write.
-  ///
-  /// @param before the actor's versions when the decision was made; the decision is invalid if they
-  ///     have changed since
-  /// @param after the actor's versions once the changeset is stored
   sealed interface ToStore extends ApplyDecision {
     ActorId actor();
 
+    /// Returns the actor's versions when the decision was made. The decision is invalid if they
+    /// have changed since.
     ActorVersions before();
 
+    /// Returns the actor's versions once the changeset is stored.
     ActorVersions after();
   }
 

@@ -533,7 +533,7 @@ public final class Engine implements AutoCloseable {
     return true;
   }
 
-  /// See [ReplicatedTable#initialCausalLength].
+  /// See [dev.verdigris.crr.tables.ReplicatedTable#initialCausalLength].
   public long initialCausalLength() {
     return tables.initialCausalLength();
   }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A context is valid until its actor ends. After a restart as a new actor, [NodeHooks] receive a
 /// new one. All methods are thread-safe. Those that declare [InterruptedException] wait for the
-/// event loop; queries throw [NodeStoppingException] once it has stopped.
+/// event loop; queries throw [dev.verdigris.node.lifecycle.NodeStoppingException] once it has
+/// stopped.
 public interface NodeContext {
   ActorId actor();
 

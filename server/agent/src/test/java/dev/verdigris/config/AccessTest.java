@@ -174,7 +174,7 @@ class AccessTest {
     assertThat(parse(listener).warnings())
         .singleElement()
         .asString()
-        .contains("\"127.0.0.1:5470\" lets nobody in", "trust = true");
+        .contains("\"127.0.0.1:5470\" rejects every login", "trust = true");
     assertThat(parse(listener + "trust = true").warnings()).isEmpty();
     assertThat(parse(listener + APP + "passwords = '" + OLD.text() + "'").warnings()).isEmpty();
   }
@@ -186,7 +186,7 @@ class AccessTest {
     assertThat(parse("", open).warnings())
         .singleElement()
         .asString()
-        .startsWith("whoever reaches api.bind_addr (environment VERDIGRIS__API__ADDR)");
+        .startsWith("any client that can reach api.bind_addr (environment VERDIGRIS__API__ADDR)");
     assertThat(parse("api.authz.bearer = 'a'", open).warnings()).isEmpty();
     assertThat(parse(APP + "tokens = '" + TokenHash.of("t").text() + "'", open).warnings())
         .isEmpty();

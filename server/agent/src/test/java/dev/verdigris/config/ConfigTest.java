@@ -151,7 +151,8 @@ class ConfigTest {
     assertThat(config.gossip().compression()).isTrue();
     assertThat(config.warnings())
         .allMatch(
-            warning -> warning.contains(" has no effect: ") || warning.contains("lets nobody in"));
+            warning ->
+                warning.contains(" has no effect: ") || warning.contains("rejects every login"));
   }
 
   @Test

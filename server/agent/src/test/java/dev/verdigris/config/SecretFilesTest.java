@@ -84,7 +84,7 @@ class SecretFilesTest {
     assertThatThrownBy(() -> parseWith("authz.bearer-file = 'absent'", Map.of()))
         .hasMessageContaining("absent does not exist");
     assertThatThrownBy(() -> parseWith("bearer_token_file = 'token'", Map.of()))
-        .hasMessageContaining("the API would be open to all");
+        .hasMessageContaining("the API would be unauthenticated");
     assertThatThrownBy(() -> parseWith("authz.bearer = 'a'\nauthz.bearer-file = 'b'", Map.of()))
         .hasMessageContaining("is set twice");
   }

@@ -15,7 +15,7 @@ public interface BackupTarget {
   ///
   /// @param stop see [Backup#run]
   /// @return see [Backup#run]
-  /// @throws BackupRefused if the backup is not possible
+  /// @throws dev.verdigris.node.storage.BackupRejectedException if the backup is not possible
   List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException;
 
   void remove(String name) throws IOException;

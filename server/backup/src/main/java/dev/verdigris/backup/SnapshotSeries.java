@@ -45,7 +45,7 @@ public final class SnapshotSeries {
             Instant::from);
   }
 
-  /// @throws BackupRefused if the backup is not possible
+  /// @throws dev.verdigris.node.storage.BackupRejectedException if the backup is not possible
   public CreatedSnapshot add(Instant now, BooleanSupplier stop) throws IOException {
     String name = prefix + TIME.format(now) + ".db";
     return new CreatedSnapshot(name, target.add(database, name, stop));

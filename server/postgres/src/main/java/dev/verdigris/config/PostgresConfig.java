@@ -7,27 +7,27 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where programs can speak PostgreSQL's protocol.
+/// The listeners for the PostgreSQL protocol.
 ///
-/// @param listeners in the order of the file; empty if there are none
+/// @param listeners in file order; empty if there are none
 public record PostgresConfig(List<Listener> listeners) {
   public static final int CONNECTIONS_MAX = 100;
   public static final Duration IDLE_TRANSACTION = Duration.ofSeconds(30);
   public static final int MESSAGE_MAX_MIB = 64;
 
-  /// What the only database of a node is called.
+  /// The name of a node's only database.
   public static final String DATABASE = "verdigris";
 
   private static final String ANY = "*";
 
-  /// @param bindAddr port 0 takes a free one
-  /// @param readonly whether nobody may write here, whatever their role
-  /// @param trust whether nobody has to prove who they are; only on a loopback address
-  /// @param databases names by which clients may ask for the database; [#serves]
-  /// @param tls null if there is none
-  /// @param connectionsMax how many clients there can be at once
-  /// @param idleTransaction for how long a client may leave a transaction open without using it
-  /// @param messageMaxBytes the greatest message that a client may send
+  /// @param bindAddr port 0 selects a free port
+  /// @param readonly whether writes are rejected, regardless of the user's role
+  /// @param trust whether clients log in without a credential; allowed only on a loopback address
+  /// @param databases the database names that clients may request; see [#serves]
+  /// @param tls null if TLS is disabled
+  /// @param connectionsMax the maximum number of authenticated sessions
+  /// @param idleTransaction how long a client may leave an open transaction idle
+  /// @param messageMaxBytes the largest message that a client may send
   public record Listener(
       InetSocketAddress bindAddr,
       boolean readonly,
@@ -41,16 +41,16 @@ public record PostgresConfig(List<Listener> listeners) {
       databases = List.copyOf(databases);
     }
 
-    /// Whether a client may ask for a database of this name.
+    /// Returns whether a client may request a database with this name.
     public boolean serves(String database) {
       return databases.contains(database) || databases.contains(ANY);
     }
   }
 
-  /// @param own what clients see
-  /// @param caFile the authority that signs clients' certificates; null if none are asked for
-  /// @param crlFiles lists of those that it has revoked
-  /// @param verifyClient whether each client must have one, and must use TLS
+  /// @param own the certificate and key presented to clients
+  /// @param caFile the CA that signs client certificates; null if none are requested
+  /// @param crlFiles that CA's certificate revocation lists
+  /// @param verifyClient whether every client must use TLS and present a certificate
   public record Tls(
       KeyFiles own, @Nullable Path caFile, List<Path> crlFiles, boolean verifyClient) {
     public Tls {

@@ -132,7 +132,7 @@ final class ConstraintParser {
         || tokens.is(TokenKind.NOT) && tokens.kind(1) == TokenKind.DEFERRABLE;
   }
 
-  /// @param tableConstraints whether this is a table constraint; only there does SQLite accept (and
+  /// @param ofTable whether this is a table constraint; only there does SQLite accept (and
   ///     ignore) `ON CONFLICT`
   Constraint.Check check(boolean ofTable) {
     int start = tokens.start();

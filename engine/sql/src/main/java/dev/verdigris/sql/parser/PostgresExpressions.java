@@ -314,7 +314,7 @@ final class PostgresExpressions {
     return call(operator, start, left, expressions.expression(OTHER_OPERATOR_PRECEDENCE + 1));
   }
 
-  /// `a[1]` or `a[1:2]`
+  /// `a[1]`
   private Expression element(Expression array, int start) {
     tokens.consume();
     Expression first = expressions.expression();

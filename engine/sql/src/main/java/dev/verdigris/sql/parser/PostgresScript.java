@@ -20,8 +20,8 @@ public final class PostgresScript {
   private final Tokens tokens;
   private final CommandParser parser;
 
-  /// @throws MalformedSql if the text is longer than [#CHARS_MAX] or has more than
-  ///     [#TOKENS_MAX] tokens
+  /// @throws dev.verdigris.sql.MalformedSqlException if the text is longer than [#CHARS_MAX] or has
+  ///     more than [#TOKENS_MAX] tokens
   public PostgresScript(String sql) {
     this.sql = sql;
     this.tokens = new Tokens(sql, true);
@@ -40,7 +40,8 @@ public final class PostgresScript {
 
   /// Parses the next statement into a tree.
   ///
-  /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
+  /// @throws dev.verdigris.sql.MalformedSqlException if it is invalid; the remaining statements
+  ///     cannot then be parsed
   public Command command() {
     tokens.beginStatement();
     Command command = parser.command();
@@ -50,7 +51,7 @@ public final class PostgresScript {
 
   /// Parses a statement that is embedded in another, so more tokens may follow.
   ///
-  /// @throws MalformedSql if it is invalid
+  /// @throws dev.verdigris.sql.MalformedSqlException if it is invalid
   public Command embeddedCommand() {
     tokens.beginStatement();
     return parser.embeddedCommand();
@@ -58,7 +59,7 @@ public final class PostgresScript {
 
   /// Parses `(1, 'a')` as a query that returns this row.
   ///
-  /// @throws MalformedSql if it is invalid
+  /// @throws dev.verdigris.sql.MalformedSqlException if it is invalid
   public Select row() {
     tokens.beginStatement();
     return parser.row();
@@ -131,14 +132,14 @@ public final class PostgresScript {
     return tokens.accept(words);
   }
 
-  /// @throws MalformedSql if the next token is not `word`
+  /// @throws dev.verdigris.sql.MalformedSqlException if the next token is not `word`
   public void expect(String word) {
     tokens.expect(word);
   }
 
   /// Consumes an identifier and returns it, in lowercase unless it is quoted.
   ///
-  /// @throws MalformedSql if the next token is not an identifier
+  /// @throws dev.verdigris.sql.MalformedSqlException if the next token is not an identifier
   public String name() {
     boolean quoted = tokens.is(TokenKind.QUOTED) || tokens.is(TokenKind.TEXT);
     Name name = tokens.label();
@@ -147,7 +148,7 @@ public final class PostgresScript {
 
   /// Consumes a word, an optionally signed number or a string, which is returned without quotes.
   ///
-  /// @throws MalformedSql if the next token is none of these
+  /// @throws dev.verdigris.sql.MalformedSqlException if the next token is none of these
   public String value() {
     return switch (tokens.kind()) {
       case INTEGER, REAL, PLUS, MINUS -> tokens.signedNumber();
@@ -158,7 +159,7 @@ public final class PostgresScript {
 
   /// Consumes a type name. Array types end with `[]`.
   ///
-  /// @throws MalformedSql if no type follows
+  /// @throws dev.verdigris.sql.MalformedSqlException if no type follows
   public String type() {
     return PostgresTypes.read(tokens, false);
   }
@@ -177,7 +178,7 @@ public final class PostgresScript {
 
   /// Advances to the next statement.
   ///
-  /// @throws MalformedSql if the current statement has unconsumed tokens
+  /// @throws dev.verdigris.sql.MalformedSqlException if the current statement has unconsumed tokens
   public void end() {
     tokens.endStatement();
     tokens.skipSemicolons();

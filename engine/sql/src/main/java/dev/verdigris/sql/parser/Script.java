@@ -9,7 +9,7 @@ public final class Script {
   private final Tokens tokens;
   private final CommandParser parser;
 
-  /// @throws MalformedSql if the text is longer than [Sql#CHARS_MAX]
+  /// @throws dev.verdigris.sql.MalformedSqlException if the text is longer than [Sql#CHARS_MAX]
   public Script(String sql) {
     this.tokens = new Tokens(sql);
     this.parser = new CommandParser(tokens);
@@ -36,7 +36,8 @@ public final class Script {
 
   /// Parses the next statement.
   ///
-  /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
+  /// @throws dev.verdigris.sql.MalformedSqlException if it is invalid; the remaining statements
+  ///     cannot then be parsed
   public Command next() {
     Command command = parser.command();
     tokens.skipSemicolons();

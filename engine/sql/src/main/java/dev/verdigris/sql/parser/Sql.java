@@ -28,7 +28,8 @@ public final class Sql {
 
   /// Parses one statement.
   ///
-  /// @throws MalformedSql if the input is not exactly one valid statement
+  /// @throws dev.verdigris.sql.MalformedSqlException if the input is not exactly one valid
+  ///     statement
   public static Command parse(String sql) {
     var script = new Script(sql);
     Command command = script.next();
@@ -38,7 +39,7 @@ public final class Sql {
 
   /// Parses one query.
   ///
-  /// @throws MalformedSql if the input is not exactly one valid query
+  /// @throws dev.verdigris.sql.MalformedSqlException if the input is not exactly one valid query
   public static Select parseSelect(String sql) {
     var tokens = new Tokens(sql);
     tokens.skipSemicolons();
@@ -51,7 +52,8 @@ public final class Sql {
 
   /// Parses one expression.
   ///
-  /// @throws MalformedSql if the input is not exactly one valid expression
+  /// @throws dev.verdigris.sql.MalformedSqlException if the input is not exactly one valid
+  ///     expression
   public static Expression parseExpression(String sql) {
     var tokens = new Tokens(sql);
     Expression expression = new SelectParser(tokens).expressions().expression();

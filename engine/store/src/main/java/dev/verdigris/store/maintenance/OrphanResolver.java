@@ -18,7 +18,7 @@ public final class OrphanResolver {
   /// others receive its change.
   private static final Duration MAX_JITTER = Duration.ofMinutes(4);
 
-  /// The interval between two checks. It exceeds [Connections#IDLE_TIMEOUT], so that the writer can
+  /// The interval between two checks. It exceeds `Connections.IDLE_TIMEOUT`, so that the writer can
   /// become idle in between.
   private static final long CHECK_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 

@@ -63,7 +63,7 @@ public final class ReadService implements AutoCloseable {
     internalPool.setCacheSize(cacheKib);
   }
 
-  /// See [QueryExecutor#query].
+  /// See [dev.verdigris.store.QueryExecutor#query].
   public <T extends @Nullable Object, X extends Exception> T query(
       Deadline deadline, QueryWork<T, X> work) throws X {
     return clientPool.call(
@@ -93,7 +93,7 @@ public final class ReadService implements AutoCloseable {
     }
   }
 
-  /// See [ClientSql#tryQueryInline].
+  /// See [dev.verdigris.store.ClientSql#tryQueryInline].
   public <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X {
     return inlinePool.read(work);
   }
@@ -103,7 +103,7 @@ public final class ReadService implements AutoCloseable {
     return internalPool.<T, RuntimeException>call(Deadline.NONE, work);
   }
 
-  /// See [Replication#read].
+  /// See [dev.verdigris.store.Replication#read].
   public void readChanges(List<Need> needs, ChunkSink sink) {
     for (Need need : needs) {
       ChangesReader.Cursor cursor = ChangesReader.Cursor.START;
@@ -116,12 +116,12 @@ public final class ReadService implements AutoCloseable {
     }
   }
 
-  /// See [ChangeSource#openReader].
+  /// See [dev.verdigris.store.ChangeSource#openReader].
   public Connection openConnection() {
     return Connections.reader(file, cacheKib);
   }
 
-  /// See [ClientSql#openClientReader].
+  /// See [dev.verdigris.store.ClientSql#openClientReader].
   public ClientReader openClientReader(String name, BooleanSupplier shouldInterrupt) {
     ReaderActivity activity = register(name);
     try {

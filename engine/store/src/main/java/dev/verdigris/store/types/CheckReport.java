@@ -4,7 +4,7 @@ import java.util.List;
 
 /// The result of a database check.
 ///
-/// @param findings the problems found, at most [Findings#SHOWN_MAX]
+/// @param findings the problems found, at most `Findings.SHOWN_MAX`
 /// @param notShown the number of further problems
 /// @param tables the number of replicated tables
 /// @param clocks the number of clock rows, including tombstones

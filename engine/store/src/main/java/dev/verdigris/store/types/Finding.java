@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param part the area in which it was found
 /// @param table the unquoted name of the affected replicated table, or null
-/// @param key the affected row's key as SQL literals, truncated to [Findings#KEY_CHARS_MAX]
+/// @param key the affected row's key as SQL literals, truncated to `Findings.KEY_CHARS_MAX`
 ///     characters, or null
 /// @param site the affected actor's ID in hexadecimal (its ordinal if the ID is unknown), or null
 /// @param version the affected version of that actor, or null

@@ -2,7 +2,7 @@ package dev.verdigris.store.types;
 
 import dev.verdigris.model.SqlValue;
 
-/// A [Conflict] in the form shown to users. Multi-column keys and values are joined into one
+/// A `Conflict` in the form shown to users. Multi-column keys and values are joined into one
 /// string.
 ///
 /// @param kind `unique` or `reference`

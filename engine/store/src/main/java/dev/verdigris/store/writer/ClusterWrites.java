@@ -33,7 +33,7 @@ public final class ClusterWrites {
     this.disk = disk;
   }
 
-  /// See [Replication#apply].
+  /// See [dev.verdigris.store.Replication#apply].
   public void merge(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
     writer.addRemote(
         new Writer.ExclusiveJob() {
@@ -71,7 +71,7 @@ public final class ClusterWrites {
         });
   }
 
-  /// See [SchemaAdministration#applySchema(Deadline, List, Permission)].
+  /// See [dev.verdigris.store.SchemaAdministration#applySchema(Deadline, List, Permission)].
   public SchemaResult applySchemaFiles(
       Deadline deadline, List<SchemaText> texts, Permission permission) {
     return writer.callLocal(
@@ -85,7 +85,7 @@ public final class ClusterWrites {
         });
   }
 
-  /// See [SchemaAdministration#setDdlMode].
+  /// See [dev.verdigris.store.SchemaAdministration#setDdlMode].
   public SchemaResult setDdlMode(Deadline deadline, Ddl mode) {
     return writer.callLocal(
         deadline,
@@ -123,8 +123,8 @@ public final class ClusterWrites {
     commits.publish(result.commit());
   }
 
-  /// See [Replication#raiseInitialCausalLength]. Each step is a separate job, so that other writes
-  /// can interleave.
+  /// See [dev.verdigris.store.Replication#raiseInitialCausalLength]. Each step is a separate job,
+  /// so that other writes can interleave.
   public long raiseInitialCausalLength(long causalLength) {
     long initialCausalLength =
         writer.callLocal(

@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One SQLite transaction in which an [InteractiveTransaction] runs its steps. It hands each step
-/// from the client's thread to the writer thread.
+/// One SQLite transaction in which an [dev.verdigris.store.InteractiveTransaction] runs its steps.
+/// It hands each step from the client's thread to the writer thread.
 final class WriterLease {
   /// How long the writer waits for the next step while other jobs are queued. A program on the same
   /// network responds within this time.

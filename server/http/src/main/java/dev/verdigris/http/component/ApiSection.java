@@ -35,7 +35,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
     return List.of(BIND_ADDR, ENDPOINT_NAME, BEARER_TOKEN);
   }
 
-  /// A secret whose key is misspelled would leave the API open to all.
+  /// Rejects a misspelled token key, which would leave the API unauthenticated.
   @Override
   public void check(Values values) {
     for (Setting unknown : values.misspellings(BEARER_TOKEN, "api.authorization", "api.authz")) {
@@ -44,8 +44,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
           unknown.name()
               + " ("
               + unknown.origin()
-              + ") is no key,"
-              + " and the API would be open to all: write "
+              + ") is not a known key, so the API would be unauthenticated: write "
               + BEARER_TOKEN.path());
     }
     boolean isLocal =
@@ -55,12 +54,12 @@ public final class ApiSection implements ComponentType<ApiSettings> {
         && !values.isSet(BEARER_TOKEN)
         && !AccessKeys.anyUserHas(AccessKeys.TOKENS, values)) {
       values.warn(
-          "whoever reaches "
+          "any client that can reach "
               + BIND_ADDR.path()
               + " ("
               + values.origin(BIND_ADDR)
-              + ") may read and write all data, as nobody has a token: make one with"
-              + " `verdigris access token`, or listen at 127.0.0.1 only");
+              + ") can read and write all data, because no token is configured: create one with"
+              + " `verdigris access token`, or listen on 127.0.0.1 only");
     }
   }
 

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the store whether it can write, and the node how it does among the others.
+/// Combines the store's health with the node's replication and membership status.
 record NodeHealthProvider(ComponentContext context) implements HealthStatus.Source {
-  /// Of those that are behind us, so many are named.
+  /// The maximum number of lagging peers in a health response.
   private static final int PEERS_MAX = 100;
 
   @Override
@@ -33,21 +33,21 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
           stats.swim().alive(),
           node.replicationDelayP99(),
           stats.intake().waiting(),
-          worst(peers));
+          mostBehind(peers));
     } catch (NodeStoppingException _) {
       return null;
     }
   }
 
-  private static List<HealthStatus.Peer> worst(List<PeerBehind> peers) {
+  private static List<HealthStatus.Peer> mostBehind(List<PeerBehind> peers) {
     return peers.stream()
-        .flatMap(NodeHealthProvider::named)
+        .flatMap(NodeHealthProvider::toPeerIfBehind)
         .sorted(Comparator.comparingLong(HealthStatus.Peer::versions).reversed())
         .limit(PEERS_MAX)
         .toList();
   }
 
-  private static Stream<HealthStatus.Peer> named(PeerBehind peer) {
+  private static Stream<HealthStatus.Peer> toPeerIfBehind(PeerBehind peer) {
     PeerLag.Behind behind = peer.behind();
     return behind == null || behind.versions() == 0
         ? Stream.of()

@@ -237,7 +237,7 @@ public final class SqlFailureException extends RuntimeException {
     return new SqlFailureException(Kind.SQL, message, location, failure);
   }
 
-  /// Like [#statements(SqliteException, String, String)], but for a read-only statement.
+  /// Like [#of(SqliteException, String, String)], but for a read-only statement.
   public static SqlFailureException ofQuery(
       SqliteException failure, String sql, @Nullable String denial) {
     return failure.code() == ResultCode.TOOBIG

@@ -33,7 +33,7 @@ final class PostgresComponent implements Component<PostgresConfig> {
   public void reload(PostgresConfig next) throws ReloadFailedException {
     PostgresListeners started = listeners;
     if (started != null) {
-      started.use(next);
+      started.reconfigure(next);
     }
   }
 

@@ -26,19 +26,18 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The addresses of `[api.pg]`, with their certificates, which are taken up when they are renewed
-/// on disk.
+/// The listeners of `[api.pg]`. Reloads their certificates when the files change.
 final class PostgresListeners implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(PostgresListeners.class);
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  private record Renewed(Tls files, ServerTls tls, FileWatcher changes) {}
+  private record WatchedCertificate(Tls files, ServerTls tls, FileWatcher changes) {}
 
   private final PostgresServer server;
-  private volatile List<Renewed> certificates;
+  private volatile List<WatchedCertificate> certificates;
   private @Nullable Thread thread;
 
-  private PostgresListeners(PostgresServer server, List<Renewed> certificates) {
+  private PostgresListeners(PostgresServer server, List<WatchedCertificate> certificates) {
     this.server = server;
     this.certificates = certificates;
   }
@@ -46,51 +45,50 @@ final class PostgresListeners implements AutoCloseable {
   /// @param config has at least one listener
   static PostgresListeners start(PostgresConfig config, ComponentContext context)
       throws IOException, TlsException {
-    var certificates = new ArrayList<Renewed>();
+    var certificates = new ArrayList<WatchedCertificate>();
     var server =
         PostgresServer.start(
-            rules(config, certificates),
+            listenerConfigs(config, certificates),
             context.node().store(),
             context.identities(),
             context.spillDirectory(),
             new ObserverAdapter(context.clientObserver()));
-    LOG.log(Level.INFO, "clients of PostgreSQL can connect addresses={0}", server.addresses());
+    LOG.log(Level.INFO, "serving the PostgreSQL protocol addresses={0}", server.addresses());
     var listeners = new PostgresListeners(server, List.copyOf(certificates));
     listeners.watch();
     return listeners;
   }
 
-  /// Where they are.
+  /// Returns the listening addresses, with their actual ports.
   List<InetSocketAddress> addresses() {
     return server.addresses();
   }
 
-  /// Has clients that connect from now on follow other rules, at the addresses there are.
-  void use(PostgresConfig config) throws ReloadFailedException {
+  /// Applies new settings to future connections. The listening addresses do not change.
+  void reconfigure(PostgresConfig config) throws ReloadFailedException {
 
     try {
-      var next = new ArrayList<Renewed>();
-      server.reconfigure(rules(config, next));
+      var next = new ArrayList<WatchedCertificate>();
+      server.reconfigure(listenerConfigs(config, next));
       certificates = List.copyOf(next);
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
-          "the certificates of api.pg cannot be used, what held there before"
-              + " still does: "
+          "the certificates of api.pg cannot be used, so the previous settings remain in effect: "
               + problem.getMessage(),
           problem);
     }
   }
 
-  /// @param certificates is given those of all listeners
-  private static List<ListenerConfig> rules(PostgresConfig config, List<Renewed> certificates)
-      throws TlsException {
-    var rules = new ArrayList<ListenerConfig>();
+  /// @param certificates receives the certificates of all listeners
+  private static List<ListenerConfig> listenerConfigs(
+      PostgresConfig config, List<WatchedCertificate> certificates) throws TlsException {
+    var configs = new ArrayList<ListenerConfig>();
     for (PostgresConfig.Listener listener : config.listeners()) {
-      Renewed tls = listener.tls() == null ? null : certificate(listener.tls());
+      WatchedCertificate tls = listener.tls() == null ? null : loadCertificate(listener.tls());
       if (tls != null) {
         certificates.add(tls);
       }
-      rules.add(
+      configs.add(
           new ListenerConfig(
               listener.bindAddr(),
               listener.readonly(),
@@ -101,10 +99,10 @@ final class PostgresListeners implements AutoCloseable {
               listener.idleTransaction(),
               listener.messageMaxBytes()));
     }
-    return rules;
+    return configs;
   }
 
-  private static Renewed certificate(Tls files) throws TlsException {
+  private static WatchedCertificate loadCertificate(Tls files) throws TlsException {
     var changes =
         new FileWatcher(
             Stream.of(
@@ -113,17 +111,22 @@ final class PostgresListeners implements AutoCloseable {
                     files.crlFiles().stream())
                 .flatMap(each -> each)
                 .toList());
-    Credentials own = Credentials.load(files.own());
+    Credentials credentials = Credentials.load(files.own());
     try {
-      var tls = new ServerTls(own.key(), own.chain(), clients(files), files.verifyClient());
-      return new Renewed(files, tls, changes);
-    } catch (GeneralSecurityException unfit) {
-      throw new IllegalArgumentException("api.pg.tls cannot be used: " + unfit, unfit);
+      var tls =
+          new ServerTls(
+              credentials.key(),
+              credentials.chain(),
+              clientTrustManager(files),
+              files.verifyClient());
+      return new WatchedCertificate(files, tls, changes);
+    } catch (GeneralSecurityException invalid) {
+      throw new IllegalArgumentException("api.pg.tls cannot be used: " + invalid, invalid);
     }
   }
 
-  /// Who checks their certificates; null if none are asked for.
-  private static @Nullable LoggingTrustManager clients(Tls files) throws TlsException {
+  /// Returns the trust manager for client certificates, or null if none are requested.
+  private static @Nullable LoggingTrustManager clientTrustManager(Tls files) throws TlsException {
     if (files.caFile() == null) {
       return null;
     }
@@ -140,45 +143,42 @@ final class PostgresListeners implements AutoCloseable {
                   Instant remindAt = Instant.MIN;
                   try {
                     while (true) {
-                      Thread.sleep(BETWEEN_LOOKS);
-                      certificates.forEach(PostgresListeners::look);
+                      Thread.sleep(POLL_INTERVAL);
+                      certificates.forEach(PostgresListeners::reloadIfChanged);
                       if (Instant.now().isAfter(remindAt)) {
-                        certificates.forEach(PostgresListeners::remind);
+                        certificates.forEach(PostgresListeners::warnOfExpiredCrls);
                         remindAt = Instant.now().plus(Certificates.WARNING_INTERVAL);
                       }
                     }
                   } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt(); // closed
+                    Thread.currentThread().interrupt(); // the listeners were closed
                   }
                 });
   }
 
-  private static void remind(Renewed each) {
+  private static void warnOfExpiredCrls(WatchedCertificate each) {
     try {
       CertificateExpiryWarner.logWarnings(Revocations.load(each.files().crlFiles()), Instant.now());
     } catch (TlsException problem) {
       LOG.log(
           Level.WARNING,
-          "a revocation list of api.pg cannot be read, what it said" + " before counts: {0}",
+          "cannot read a revocation list of api.pg, keeping the previous one reason={0}",
           problem.getMessage());
     }
   }
 
-  private static void look(Renewed each) {
+  private static void reloadIfChanged(WatchedCertificate each) {
     if (!each.changes().pollForChange()) {
       return;
     }
     try {
-      Credentials own = Credentials.load(each.files().own());
-      each.tls().reload(own.key(), own.chain(), clients(each.files()));
-      LOG.log(
-          Level.INFO,
-          "the certificates of api.pg have changed on disk, new connections" + " use them");
+      Credentials credentials = Credentials.load(each.files().own());
+      each.tls().reload(credentials.key(), credentials.chain(), clientTrustManager(each.files()));
+      LOG.log(Level.INFO, "reloaded the certificates of api.pg");
     } catch (TlsException | GeneralSecurityException problem) {
       LOG.log(
           Level.WARNING,
-          "the certificates of api.pg have changed on disk and cannot be"
-              + " used, the former stay in use: {0}",
+          "cannot reload the certificates of api.pg, keeping the previous ones reason={0}",
           problem.getMessage());
     }
   }

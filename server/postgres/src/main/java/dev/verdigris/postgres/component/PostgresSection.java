@@ -47,7 +47,7 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
   private static final Key<Boolean> VERIFY_CLIENT =
       key("tls.verify_client", Types.FLAG).orElse(false);
 
-  /// One that may be written in a single table as well as in a list of them.
+  /// Returns a key that is valid both in a single `[api.pg]` table and in a list of them.
   private static <T> Key<T> key(String name, Type<T> type) {
     return Key.of(TABLE + ".*." + name, type).withAliases(TABLE + "." + name).reloadable();
   }
@@ -111,16 +111,15 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
           BIND_ADDR,
           name,
           listener
-              + " would let in everyone who reaches it: trust"
-              + " = true is only for a loopback address, such as 127.0.0.1. Remove it, and"
-              + " make users: `verdigris access password`");
+              + " would accept any client without a password: trust = true is allowed only on a"
+              + " loopback address, such as 127.0.0.1. Remove it, and create users with `verdigris"
+              + " access password`");
     }
     if (!isLocal && !hasTls(values, name)) {
       values.warn(
           listener
-              + " has no TLS, and its address is not a loopback one: what goes"
-              + " over the network can be read and changed on the way. Name a certificate"
-              + " in "
+              + " has no TLS and is not on a loopback address, so its traffic can be read and"
+              + " modified. Configure a certificate in "
               + TABLE
               + ".tls");
     }
@@ -131,11 +130,9 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
     if (!values.get(TRUST, name) && !anyUserCanLogIn) {
       values.warn(
           listener
-              + " lets nobody in, as there is no user with a password: make one"
-              + " with `verdigris access password`"
-              + (isLocal
-                  ? ", or write trust = true below its address to let in everyone on this host"
-                  : ""));
+              + " rejects every login, because no user has a password: create one with `verdigris"
+              + " access password`"
+              + (isLocal ? ", or set trust = true to accept all clients on this host" : ""));
     }
   }
 

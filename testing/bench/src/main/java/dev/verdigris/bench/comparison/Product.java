@@ -10,7 +10,7 @@ public interface Product {
   /// Starts three nodes and waits until they accept writes.
   ///
   /// @param sandbox owns the product's processes and files
-  /// @throws NotInstalled if the product is missing and cannot be installed
+  /// @throws NotInstalledException if the product is missing and cannot be installed
   Cluster start(ProductSandbox sandbox)
       throws IOException, InterruptedException, NotInstalledException;
 }

@@ -25,7 +25,7 @@ final class ProgramInstaller {
   /// @param module a module whose root package is a command, such as `example.org/server/v2`
   /// @param version the module version, including the `v` prefix
   /// @return the executable, or empty if Go is not installed
-  /// @throws NotInstalled if the build fails
+  /// @throws NotInstalledException if the build fails
   static Optional<Path> byGo(ProductSandbox sandbox, String program, String module, String version)
       throws IOException, InterruptedException, NotInstalledException {
     Path directory = sandbox.programs().resolve(program + "-" + version);
@@ -66,7 +66,7 @@ final class ProgramInstaller {
   /// Installs a conda-forge package with `micromamba`.
   ///
   /// @return the directory of its executables, or empty if `micromamba` is not installed
-  /// @throws NotInstalled if the installation fails
+  /// @throws NotInstalledException if the installation fails
   static Optional<Path> byConda(ProductSandbox sandbox, String name)
       throws IOException, InterruptedException, NotInstalledException {
     Path directory = sandbox.programs().resolve("conda-" + name);
