@@ -109,7 +109,7 @@ final class ActorGate implements NodeHooks {
     } finally {
       lock.unlock();
     }
-    resources.add("operations of the application", this::drain);
+    resources.add("application calls in progress", this::drain);
   }
 
   /// Keeps a port that the operating system chose, because other nodes may bootstrap from it.

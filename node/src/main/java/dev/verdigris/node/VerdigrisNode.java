@@ -75,7 +75,7 @@ public final class VerdigrisNode implements AutoCloseable {
         (actor, deadline) ->
             actor
                 .store()
-                .transactAlone(
+                .transactUngrouped(
                     deadline,
                     session -> {
                       var transaction = new Transaction(session);

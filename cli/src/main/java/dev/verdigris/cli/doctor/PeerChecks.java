@@ -121,7 +121,7 @@ public final class PeerChecks {
               "the clock of this host is wrong: "
                   + (clocks.flag("ours_unset")
                       ? "it was never set"
-                      : "most other nodes agree on another time"),
+                      : "it differs from the clocks of most other nodes"),
               "synchronize the clock with NTP (`timedatectl`); writes made with the wrong clock may"
                   + " win over newer values"));
     } else if (clocks.number("ahead") + clocks.number("behind") > 0) {

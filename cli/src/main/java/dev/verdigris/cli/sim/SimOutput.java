@@ -96,13 +96,13 @@ final class SimOutput {
     }
     row(
         text,
-        "false suspicions, false deaths",
+        "falsely suspected, declared down",
         "%d, %d".formatted(report.members().falseSuspicions(), report.members().falseDowns()));
     if (report.config().faultConfig().starved() > 0) {
       row(
           text,
-          "false deaths of healthy nodes",
-          "%d, verdicts: %d"
+          "healthy nodes declared down",
+          "%d, of which first-hand: %d"
               .formatted(
                   report.members().falseDownsOfHealthy(),
                   report.members().falseVerdictsOnHealthy()));

@@ -58,16 +58,16 @@ final class Fanout {
     var byDistance = new ArrayList<>(candidates);
     byDistance.removeIf(peer -> peer.rttMin() == null);
     byDistance.sort(NEAREST_FIRST);
-    var picked = new ArrayList<>(byDistance.subList(0, Math.min(near, byDistance.size())));
+    var selected = new ArrayList<>(byDistance.subList(0, Math.min(near, byDistance.size())));
     for (Peer peer : candidates) {
-      if (picked.size() == size) {
+      if (selected.size() == size) {
         break;
       }
-      if (!picked.contains(peer)) {
-        picked.add(peer);
+      if (!selected.contains(peer)) {
+        selected.add(peer);
       }
     }
-    picked.sort(NEAREST_FIRST);
-    return new Targets(picked, false);
+    selected.sort(NEAREST_FIRST);
+    return new Targets(selected, false);
   }
 }

@@ -76,12 +76,12 @@ final class ApplyQueue {
       return false;
     }
     bytes -= oldest.bytes();
-    uncover(oldest);
+    untrack(oldest);
     return true;
   }
 
   /// Removes the oldest changesets up to the batch limits, but at least one. They remain covered
-  /// until [#uncover] is called.
+  /// until [#untrack] is called.
   List<Item> takeBatch(IntakeConfig limits) {
     var batch = new ArrayList<Item>();
     int changes = 0;
@@ -111,7 +111,7 @@ final class ApplyQueue {
 
   /// Stops tracking an item. If it was applied, the version vector now covers it; otherwise it can
   /// be received again.
-  void uncover(Item item) {
+  void untrack(Item item) {
     if (item.changeset() instanceof Changeset.Full full) {
       SeqRange seqs = full.seqs();
       covered.computeIfPresent(

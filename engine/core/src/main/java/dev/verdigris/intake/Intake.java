@@ -166,7 +166,7 @@ public final class Intake {
     batchesFailed += failed ? 1 : 0;
     var credits = new TreeMap<SyncId, Integer>();
     for (ApplyQueue.Item item : applying) {
-      queue.uncover(item);
+      queue.untrack(item);
       if (item.session() != null) {
         unapplied.computeIfPresent(item.session(), (_, count) -> count == 1 ? null : count - 1);
         credits.merge(

@@ -39,7 +39,7 @@ public sealed interface Changeset {
     }
 
     /// Returns whether this chunk covers the whole transaction.
-    public boolean isWhole() {
+    public boolean coversWholeTransaction() {
       return seqs.first().value() == 0 && seqs.last().equals(lastSeq);
     }
 

@@ -69,7 +69,7 @@ public final class PendingVersionVector {
               chunk, progress, before, Transitions.withPartialVersion(before, version, progress));
     }
     ActorVersions after = Transitions.withCompleteVersion(before, version);
-    return chunk.isWhole()
+    return chunk.coversWholeTransaction()
         ? new ApplyDecision.Merge(chunk, known != null, before, after)
         : new ApplyDecision.Complete(chunk, before, after);
   }

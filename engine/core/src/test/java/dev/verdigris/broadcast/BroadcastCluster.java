@@ -1,6 +1,6 @@
 package dev.verdigris.broadcast;
 
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
@@ -179,7 +179,7 @@ class BroadcastCluster {
       if (down) {
         return;
       }
-      Changeset.Full chunk = whole(actor, ++version);
+      Changeset.Full chunk = completeVersion(actor, ++version);
       int message = written.size();
       written.add(new WriteRecord(now, index, hosts.size()));
       localWrites.put(RumorId.of(chunk), message);

@@ -2,7 +2,7 @@ package dev.verdigris.broadcast;
 
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
@@ -72,7 +72,7 @@ class BroadcastTest {
   }
 
   private static Message.Rumor rumor(long version, int hops) {
-    return new Message.Rumor(whole(actor(1), version), new RelayInstruction.Hops(hops));
+    return new Message.Rumor(completeVersion(actor(1), version), new RelayInstruction.Hops(hops));
   }
 
   private static BroadcastConfig config() {
@@ -126,7 +126,7 @@ class BroadcastTest {
   @Test
   void writerPushesToAllPeersWithoutRelaysInSmallCluster() {
     Broadcast broadcast = broadcast(config());
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers(3));
     assertThat(receivers()).containsExactly(1L, 2L, 3L);
     assertThat(rumors()).allMatch(rumor -> rumor.instruction().equals(RelayInstruction.NONE));
@@ -137,11 +137,11 @@ class BroadcastTest {
   @Test
   void modeChangeAppliesToLaterChangesets() {
     Broadcast broadcast = broadcast(BroadcastConfig.DEFAULT);
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers(40));
     assertThat(rumors()).noneMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Hops);
     broadcast.setMode(BroadcastConfig.Mode.GOSSIP);
-    broadcast.originate(whole(SELF, 2), now);
+    broadcast.originate(completeVersion(SELF, 2), now);
     flush(broadcast, peers(40));
     assertThat(rumors())
         .isNotEmpty()
@@ -187,7 +187,7 @@ class BroadcastTest {
   @Test
   void targetsIncludeNearestPeers() {
     Broadcast broadcast = broadcast(config());
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers(40));
     List<Long> inOrder = sends().stream().map(send -> send.to().low()).toList();
     assertThat(inOrder).hasSize(6).contains(1L, 2L);
@@ -196,7 +196,7 @@ class BroadcastTest {
   @Test
   void resendsGoToNewPeersWithBackoffUpToLimit() {
     Broadcast broadcast = broadcast(config());
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     var recipients = new TreeSet<Long>();
     var at = new ArrayList<Duration>();
     do {
@@ -214,7 +214,7 @@ class BroadcastTest {
   void changesetsForOnePeerAreBatchedPerStep() {
     Broadcast broadcast = broadcast(config());
     for (int version = 1; version <= 5; version++) {
-      broadcast.originate(whole(SELF, version), now);
+      broadcast.originate(completeVersion(SELF, version), now);
     }
     flush(broadcast, peers(2));
     assertThat(sends()).hasSize(2);
@@ -259,13 +259,13 @@ class BroadcastTest {
 
   @Test
   void backlogSendsLeastSentChangesetFirst() {
-    long size = whole(SELF, 1).estimatedBytes();
+    long size = completeVersion(SELF, 1).estimatedBytes();
     Broadcast broadcast = broadcast(config(size, 1, 1_000));
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers(40));
     // Version 1 is due again once the token bucket has refilled; version 2 has never been sent.
     now = now.plus(Duration.ofSeconds(20));
-    broadcast.originate(whole(SELF, 2), now);
+    broadcast.originate(completeVersion(SELF, 2), now);
     flush(broadcast, peers(40));
     assertThat(rumors()).extracting(rumor -> rumor.changeset().version().value()).containsOnly(2L);
   }
@@ -273,10 +273,10 @@ class BroadcastTest {
   @Test
   void fullBacklogDropsMostSentChangesetAndReportsIt() {
     Broadcast broadcast = broadcast(config(1L << 20, 1L << 20, 2));
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers(40));
-    broadcast.originate(whole(SELF, 2), now);
-    broadcast.originate(whole(SELF, 3), now);
+    broadcast.originate(completeVersion(SELF, 2), now);
+    broadcast.originate(completeVersion(SELF, 3), now);
     flush(broadcast, peers(40));
     assertThat(effects)
         .contains(new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.BROADCAST, 1)));
@@ -294,12 +294,12 @@ class BroadcastTest {
   void busyLinkBatchesWhileIdleLinkSendsImmediately() {
     Broadcast broadcast = broadcast(config());
     List<Peer> peers = peersAt(Duration.ofMillis(160), 3);
-    broadcast.originate(whole(SELF, 1), now);
+    broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers);
     assertThat(sends()).as("an idle link").hasSize(3);
     for (int version = 2; version <= 4; version++) {
       now = now.plus(Duration.ofMillis(2));
-      broadcast.originate(whole(SELF, version), now);
+      broadcast.originate(completeVersion(SELF, version), now);
       flush(broadcast, peers);
       assertThat(sends()).as("a busy link").isEmpty();
     }

@@ -2,7 +2,7 @@ package dev.verdigris.broadcast;
 
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
@@ -221,7 +221,9 @@ class PlumtreeTest {
     peers.add(peer(4, 4));
     Broadcast broadcast = broadcast();
     broadcast.relay(
-        new Message.Rumor(whole(NEAR.actor(), 1), RelayInstruction.NONE), NEAR.actor(), now);
+        new Message.Rumor(completeVersion(NEAR.actor(), 1), RelayInstruction.NONE),
+        NEAR.actor(),
+        now);
     now = now.plus(Duration.ofMillis(249));
     assertThat(flush(broadcast)).isEmpty();
     now = now.plus(Duration.ofMillis(1));
@@ -231,7 +233,7 @@ class PlumtreeTest {
   @Test
   void advertisedRumorIsRequestedAfterGracePeriod() {
     Broadcast broadcast = broadcast();
-    RumorId id = RumorId.of(whole(actor(9), 1));
+    RumorId id = RumorId.of(completeVersion(actor(9), 1));
     broadcast.onAdvertised(id, FAR.actor(), now);
     broadcast.onAdvertised(id, NEAR.actor(), now);
     assertThat(flush(broadcast)).as("no request during the grace period").isEmpty();
@@ -243,7 +245,7 @@ class PlumtreeTest {
   @Test
   void receivedRumorIsNotRequested() {
     Broadcast broadcast = broadcast();
-    Changeset.Full chunk = whole(actor(9), 1);
+    Changeset.Full chunk = completeVersion(actor(9), 1);
     broadcast.onAdvertised(RumorId.of(chunk), NEAR.actor(), now);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     assertThat(requested(drain(broadcast))).isEmpty();
@@ -252,7 +254,7 @@ class PlumtreeTest {
   @Test
   void requestsStopAtLimit() {
     Broadcast broadcast = broadcast();
-    broadcast.onAdvertised(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
+    broadcast.onAdvertised(RumorId.of(completeVersion(actor(9), 1)), NEAR.actor(), now);
     assertThat(requested(drain(broadcast))).hasSize(TreeConfig.DEFAULT.requestsMax());
     assertThat(broadcast.stats().missing()).isZero();
   }
@@ -261,11 +263,11 @@ class PlumtreeTest {
   void advertisementFloodIsLimitedPerPeer() {
     Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
     for (int version = 1; version <= 1_000; version++) {
-      broadcast.onAdvertised(RumorId.of(whole(actor(9), version)), NEAR.actor(), now);
+      broadcast.onAdvertised(RumorId.of(completeVersion(actor(9), version)), NEAR.actor(), now);
     }
     assertThat(broadcast.stats().missing()).isEqualTo(20);
     assertThat(broadcast.stats().missingRejected()).isEqualTo(980);
-    broadcast.onAdvertised(RumorId.of(whole(actor(8), 1)), FAR.actor(), now);
+    broadcast.onAdvertised(RumorId.of(completeVersion(actor(8), 1)), FAR.actor(), now);
     assertThat(broadcast.stats().missing()).isEqualTo(21);
     assertThat(requested(drain(broadcast))).hasSizeLessThanOrEqualTo(21 * 6);
     assertThat(broadcast.stats().missing()).isZero();
@@ -274,11 +276,11 @@ class PlumtreeTest {
   @Test
   void repeatedRequestsFromOnePeerGetTwoCopies() {
     Broadcast broadcast = broadcast();
-    Changeset.Full chunk = whole(actor(9), 1);
+    Changeset.Full chunk = completeVersion(actor(9), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     for (int i = 0; i < 100; i++) {
       broadcast.onRequested(RumorId.of(chunk), NEAR.actor(), now);
-      broadcast.onRequested(RumorId.of(whole(actor(9), 2)), NEAR.actor(), now);
+      broadcast.onRequested(RumorId.of(completeVersion(actor(9), 2)), NEAR.actor(), now);
     }
     assertThat(rumors(drain(broadcast)))
         .hasSize(RecentChangesetCache.RESPONSES_PER_PEER_MAX)
@@ -292,7 +294,7 @@ class PlumtreeTest {
       peers.add(peer(i, 4));
     }
     Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
-    Changeset.Full chunk = whole(actor(99), 1);
+    Changeset.Full chunk = completeVersion(actor(99), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     peers.forEach(peer -> broadcast.onRequested(RumorId.of(chunk), peer.actor(), now));
     assertThat(rumors(drain(broadcast))).hasSize(10);
@@ -303,10 +305,12 @@ class PlumtreeTest {
     Broadcast broadcast = broadcast(smallLimits(5, 10, 30, 20));
     for (int version = 1; version <= 50; version++) {
       broadcast.relay(
-          new Message.Rumor(whole(actor(9), version), RelayInstruction.NONE), FAR.actor(), now);
+          new Message.Rumor(completeVersion(actor(9), version), RelayInstruction.NONE),
+          FAR.actor(),
+          now);
     }
     assertThat(broadcast.stats().cached()).isEqualTo(5);
-    broadcast.onRequested(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
+    broadcast.onRequested(RumorId.of(completeVersion(actor(9), 1)), NEAR.actor(), now);
     assertThat(rumors(drain(broadcast))).isEmpty();
     assertThat(broadcast.stats().rejected()).isEqualTo(1);
   }
@@ -314,7 +318,8 @@ class PlumtreeTest {
   @Test
   void cacheEntriesExpireWhileIdle() {
     Broadcast broadcast = broadcast();
-    broadcast.relay(new Message.Rumor(whole(actor(9), 1), RelayInstruction.NONE), FAR.actor(), now);
+    broadcast.relay(
+        new Message.Rumor(completeVersion(actor(9), 1), RelayInstruction.NONE), FAR.actor(), now);
     drain(broadcast);
     assertThat(broadcast.stats().cached()).isEqualTo(1);
     now = now.plus(BroadcastLimits.DEFAULT.cacheTtl()).plus(Duration.ofSeconds(1));
@@ -325,10 +330,10 @@ class PlumtreeTest {
   @Test
   void ignoresAdvertisementsAndRequestsFromNonMembers() {
     Broadcast broadcast = broadcast();
-    Changeset.Full chunk = whole(actor(9), 1);
+    Changeset.Full chunk = completeVersion(actor(9), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     broadcast.onRequested(RumorId.of(chunk), actor(77), now);
-    broadcast.onAdvertised(RumorId.of(whole(actor(9), 2)), actor(77), now);
+    broadcast.onAdvertised(RumorId.of(completeVersion(actor(9), 2)), actor(77), now);
     assertThat(drain(broadcast))
         .allMatch(push -> push.rumors().isEmpty() && push.requested().isEmpty());
   }
@@ -356,7 +361,7 @@ class PlumtreeTest {
     broadcast.originate(chunk(SELF, 1, 0, 99, 99), now);
     flush(broadcast); // The rate limit is now exhausted for hours.
     broadcast.originate(chunk(SELF, 2, 0, 99, 99), now);
-    RumorId missing = RumorId.of(whole(actor(9), 1));
+    RumorId missing = RumorId.of(completeVersion(actor(9), 1));
     broadcast.onAdvertised(missing, NEAR.actor(), now);
     flush(broadcast);
     now = now.plus(Duration.ofMillis(200));
@@ -388,7 +393,7 @@ class PlumtreeTest {
       long b = ClusterMap.positionOf(actor(random.nextInt(121)), random.nextInt(6));
       broadcast.relay(
           new Message.Rumor(
-              whole(actor(500), 1),
+              completeVersion(actor(500), 1),
               new RelayInstruction.Slice(Math.min(a, b), Math.max(a, b), random.nextInt(17))),
           actor(1),
           now);
@@ -462,7 +467,7 @@ class PlumtreeTest {
   /// advertised to this node.
   private long advertisementCount(Duration delay) {
     Broadcast broadcast = broadcast();
-    var rumor = new Message.Rumor(whole(actor(99), 1), RelayInstruction.NONE);
+    var rumor = new Message.Rumor(completeVersion(actor(99), 1), RelayInstruction.NONE);
     broadcast.onAdvertised(RumorId.of(rumor.changeset()), NEAR.actor(), now);
     now = now.plus(delay);
     flush(broadcast);
@@ -512,7 +517,7 @@ class PlumtreeTest {
             unzonedRoster,
             new SplittableRandom(1));
     for (int version = 1; version <= RecentChangesetCache.SMALL_CLUSTER_CAPACITY + 1; version++) {
-      broadcast.originate(whole(SELF, version), now);
+      broadcast.originate(completeVersion(SELF, version), now);
     }
 
     assertThat(broadcast.stats().cached()).isEqualTo(RecentChangesetCache.SMALL_CLUSTER_CAPACITY);
@@ -534,9 +539,9 @@ class PlumtreeTest {
   private long cachedAfter(int versions, int requestInterval) {
     Broadcast broadcast = broadcast();
     for (int version = 1; version <= versions; version++) {
-      broadcast.originate(whole(SELF, version), now);
+      broadcast.originate(completeVersion(SELF, version), now);
       if (version % requestInterval == 0) {
-        broadcast.onRequested(RumorId.of(whole(SELF, version)), NEAR.actor(), now);
+        broadcast.onRequested(RumorId.of(completeVersion(SELF, version)), NEAR.actor(), now);
       }
     }
     return broadcast.stats().cached();

@@ -3,7 +3,7 @@ package dev.verdigris.intake;
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 import static dev.verdigris.protocol.Effect.GrantSyncCredit.costOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,14 +68,14 @@ class IntakeTest {
   @Test
   void appliesImmediatelyWhenIdleAndBatchesWhenBusy() {
     Intake intake = intake(100, 100);
-    intake.offerPushed(whole(A, 1));
-    assertThat(flush(intake)).containsExactly(whole(A, 1));
-    intake.offerPushed(whole(A, 2));
-    intake.offerPushed(whole(A, 3));
+    intake.offerPushed(completeVersion(A, 1));
+    assertThat(flush(intake)).containsExactly(completeVersion(A, 1));
+    intake.offerPushed(completeVersion(A, 2));
+    intake.offerPushed(completeVersion(A, 3));
     assertThat(flush(intake)).isEmpty();
-    store(List.of(whole(A, 1)));
+    store(List.of(completeVersion(A, 1)));
     intake.onBatchFinished(false);
-    assertThat(flush(intake)).containsExactly(whole(A, 2), whole(A, 3));
+    assertThat(flush(intake)).containsExactly(completeVersion(A, 2), completeVersion(A, 3));
   }
 
   @Test
@@ -93,12 +93,12 @@ class IntakeTest {
   @Test
   void queuedOrStoredChangesetIsDuplicate() {
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
-    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
     store(flush(intake));
-    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
     intake.onBatchFinished(false);
-    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.stats().duplicates()).isEqualTo(3);
   }
 
@@ -106,22 +106,23 @@ class IntakeTest {
   void actorLimitRejectsNewActorsButNotKnownOnes() {
     Intake intake = intake(100, 100);
     for (int i = 0; i < ACTORS_STORED_MAX; i++) {
-      assertThat(intake.offerPushed(whole(new ActorId(7, i), 1)))
+      assertThat(intake.offerPushed(completeVersion(new ActorId(7, i), 1)))
           .isNotEqualTo(PushResult.DUPLICATE);
       store(flush(intake));
       intake.onBatchFinished(false);
     }
     var oneTooMany = new ActorId(7, ACTORS_STORED_MAX);
-    assertThat(intake.offerPushed(whole(oneTooMany, 1))).isEqualTo(PushResult.DUPLICATE);
-    assertThat(intake.offerSynced(SESSION, whole(oneTooMany, 1))).isFalse();
+    assertThat(intake.offerPushed(completeVersion(oneTooMany, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(intake.offerSynced(SESSION, completeVersion(oneTooMany, 1))).isFalse();
     assertThat(intake.stats().actorsRejected()).isEqualTo(2);
-    assertThat(intake.offerPushed(whole(new ActorId(7, 3), 2))).isNotEqualTo(PushResult.DUPLICATE);
+    assertThat(intake.offerPushed(completeVersion(new ActorId(7, 3), 2)))
+        .isNotEqualTo(PushResult.DUPLICATE);
   }
 
   @Test
   void localVersionsFromPeersAreIgnored() {
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(whole(SELF, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(intake.offerPushed(completeVersion(SELF, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.offerSynced(SESSION, cleared(SELF, 1, 3))).isFalse();
     assertThat(flush(intake)).isEmpty();
   }
@@ -131,11 +132,11 @@ class IntakeTest {
   @Test
   void failedChangesetIsAppliedAgainButNotRelayedAgain() {
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
     for (int i = 0; i < 50; i++) {
-      assertThat(flush(intake)).containsExactly(whole(A, 1));
+      assertThat(flush(intake)).containsExactly(completeVersion(A, 1));
       intake.onBatchFinished(true);
-      assertThat(intake.offerPushed(whole(A, 1))).isEqualTo(PushResult.REQUEUED);
+      assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.REQUEUED);
     }
     assertThat(intake.stats().batchesFailed()).isEqualTo(50);
   }
@@ -147,7 +148,8 @@ class IntakeTest {
       Intake intake = intake(1 + random.nextInt(6), 1 + random.nextInt(6));
       var firsts = new TreeMap<String, Integer>();
       for (int step = 0; step < 600; step++) {
-        Changeset.Full piece = whole(actor(1 + random.nextInt(8)), 1 + random.nextInt(40));
+        Changeset.Full piece =
+            completeVersion(actor(1 + random.nextInt(8)), 1 + random.nextInt(40));
         switch (random.nextInt(6)) {
           case 0 -> intake.onBatchFinished(true);
           case 1 -> intake.offerSynced(SESSION, piece);
@@ -166,44 +168,45 @@ class IntakeTest {
   @Test
   void fullQueueDropsOldestBroadcastAndAcceptsItAgain() {
     Intake intake = intake(2, 100);
-    intake.offerPushed(whole(A, 1));
+    intake.offerPushed(completeVersion(A, 1));
     flush(intake);
-    intake.offerPushed(whole(A, 2));
-    intake.offerPushed(whole(actor(2), 2));
-    intake.offerPushed(whole(A, 4));
+    intake.offerPushed(completeVersion(A, 2));
+    intake.offerPushed(completeVersion(actor(2), 2));
+    intake.offerPushed(completeVersion(A, 4));
     assertThat(flush(intake)).isEmpty();
     assertThat(effects)
         .containsExactly(new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.INTAKE, 1)));
     intake.onBatchFinished(false);
-    assertThat(flush(intake)).containsExactly(whole(actor(2), 2), whole(A, 4));
-    assertThat(intake.offerPushed(whole(A, 2))).isEqualTo(PushResult.REQUEUED);
-    assertThat(intake.offerPushed(whole(actor(2), 2))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(flush(intake)).containsExactly(completeVersion(actor(2), 2), completeVersion(A, 4));
+    assertThat(intake.offerPushed(completeVersion(A, 2))).isEqualTo(PushResult.REQUEUED);
+    assertThat(intake.offerPushed(completeVersion(actor(2), 2))).isEqualTo(PushResult.DUPLICATE);
   }
 
   @Test
   void syncedChangesetsAreNeverDropped() {
     Intake intake = intake(2, 100);
-    intake.offerPushed(whole(A, 1));
+    intake.offerPushed(completeVersion(A, 1));
     flush(intake);
-    intake.offerPushed(whole(A, 2));
+    intake.offerPushed(completeVersion(A, 2));
     for (int version = 3; version <= 9; version++) {
-      assertThat(intake.offerSynced(SESSION, whole(A, version))).isTrue();
+      assertThat(intake.offerSynced(SESSION, completeVersion(A, version))).isTrue();
     }
     assertThat(intake.hasPendingFrom(SESSION)).isTrue();
     intake.onBatchFinished(false);
-    assertThat(flush(intake)).hasSize(7).doesNotContain(whole(A, 2));
+    assertThat(flush(intake)).hasSize(7).doesNotContain(completeVersion(A, 2));
     assertThat(intake.onBatchFinished(false))
-        .containsExactlyEntriesOf(new TreeMap<>(Map.of(SESSION, 7 * costOf(whole(A, 3)))));
+        .containsExactlyEntriesOf(
+            new TreeMap<>(Map.of(SESSION, 7 * costOf(completeVersion(A, 3)))));
     assertThat(intake.hasPendingFrom(SESSION)).isFalse();
   }
 
   @Test
   void failedBatchStillReturnsSyncCredit() {
     Intake intake = intake(10, 10);
-    intake.offerSynced(SESSION, whole(A, 1));
+    intake.offerSynced(SESSION, completeVersion(A, 1));
     flush(intake);
-    assertThat(intake.onBatchFinished(true)).containsEntry(SESSION, costOf(whole(A, 1)));
-    assertThat(intake.offerSynced(SESSION, whole(A, 1))).isTrue();
+    assertThat(intake.onBatchFinished(true)).containsEntry(SESSION, costOf(completeVersion(A, 1)));
+    assertThat(intake.offerSynced(SESSION, completeVersion(A, 1))).isTrue();
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.verdigris.intake;
 
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.Changeset;
@@ -19,7 +19,7 @@ class SeenSetTest {
     assertThat(seenSet.add(chunk(actor(1), 5, 5, 9, 9))).isTrue();
     assertThat(seenSet.add(chunk(actor(1), 5, 0, 4, 9))).isFalse();
     assertThat(seenSet.add(chunk(actor(1), 5, 2, 7, 9))).isFalse();
-    assertThat(seenSet.add(whole(actor(2), 5))).isTrue();
+    assertThat(seenSet.add(completeVersion(actor(2), 5))).isTrue();
   }
 
   /// Covers many versions and actors, repeated in random order, with capacity for only a few.

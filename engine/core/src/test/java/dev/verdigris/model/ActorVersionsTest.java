@@ -3,7 +3,7 @@ package dev.verdigris.model;
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -37,9 +37,9 @@ class ActorVersionsTest {
   void containsChunkIfAllItsSeqsAreStored() {
     assertThat(VERSIONS.contains(chunk(A, 7, 2, 4, 9))).isTrue();
     assertThat(VERSIONS.contains(chunk(A, 7, 2, 5, 9))).isFalse();
-    assertThat(VERSIONS.contains(whole(A, 3))).isFalse();
-    assertThat(VERSIONS.contains(whole(A, 10))).isTrue();
-    assertThat(VERSIONS.contains(whole(A, 11))).isFalse();
+    assertThat(VERSIONS.contains(completeVersion(A, 3))).isFalse();
+    assertThat(VERSIONS.contains(completeVersion(A, 10))).isTrue();
+    assertThat(VERSIONS.contains(completeVersion(A, 11))).isFalse();
   }
 
   @Test

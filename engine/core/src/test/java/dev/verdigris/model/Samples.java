@@ -30,7 +30,7 @@ public final class Samples {
   }
 
   /// Returns a whole transaction with one row.
-  public static Changeset.Full whole(ActorId actor, long version) {
+  public static Changeset.Full completeVersion(ActorId actor, long version) {
     return chunk(actor, version, 0, 0, 0);
   }
 

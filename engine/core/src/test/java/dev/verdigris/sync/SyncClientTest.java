@@ -275,7 +275,7 @@ class SyncClientTest {
 
   @Test
   void lostHistoryIsReportedOnceWhenPeerProvesLaterVersion() {
-    for (Changeset evidence : List.of(Samples.whole(SELF, 5), cleared(SELF, 5, 5))) {
+    for (Changeset evidence : List.of(Samples.completeVersion(SELF, 5), cleared(SELF, 5, 5))) {
       var fresh = new SyncClientTest();
       fresh.store(SELF, upTo(3));
       fresh.flush(PEERS);
@@ -298,7 +298,7 @@ class SyncClientTest {
     flush(PEERS);
     receiveClaimAboutSelf(FIRST, upTo(2));
     assertThat(requested()).containsExactly(evidenceRequest(1));
-    Changeset.Full old = Samples.whole(SELF, 1);
+    Changeset.Full old = Samples.completeVersion(SELF, 1);
     var writtenSinceStart =
         new Changeset.Full(
             SELF, old.version(), old.changes(), old.seqs(), old.lastSeq(), START_TIME);
@@ -325,7 +325,9 @@ class SyncClientTest {
 
   private static List<Need> pieces(int from, int to) {
     long size = SyncConfig.DEFAULT.versionsPerRequest();
-    return IntStream.range(from, to).mapToObj(i -> whole(i * size + 1, (i + 1) * size)).toList();
+    return IntStream.range(from, to)
+        .mapToObj(i -> versionRangeNeed(i * size + 1, (i + 1) * size))
+        .toList();
   }
 
   /// One round trip fetches the state, and one more serves all the pipelined requests.
@@ -399,7 +401,7 @@ class SyncClientTest {
     assertThat(client.completedAt()).containsOnlyKeys(actor(2));
   }
 
-  private static Need whole(long first, long last) {
+  private static Need versionRangeNeed(long first, long last) {
     return new Need.Whole(A, VersionRange.of(first, last));
   }
 
@@ -407,8 +409,8 @@ class SyncClientTest {
   void sessionEndsWhenAllRequestsAreDone() {
     flush(PEERS);
     state(FIRST, 10);
-    assertThat(requested()).containsExactly(whole(1, 10));
-    assertThat(receiveChangeset(FIRST, Samples.whole(A, 3))).isTrue();
+    assertThat(requested()).containsExactly(versionRangeNeed(1, 10));
+    assertThat(receiveChangeset(FIRST, Samples.completeVersion(A, 3))).isTrue();
     receive(FIRST, new SyncMessage.RequestDone());
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.DONE));
   }
@@ -422,7 +424,7 @@ class SyncClientTest {
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.MALFORMED));
     flush(PEERS);
     state(SECOND, 10);
-    assertThat(receiveChangeset(SECOND, Samples.whole(actor(3), 1))).isFalse();
+    assertThat(receiveChangeset(SECOND, Samples.completeVersion(actor(3), 1))).isFalse();
     assertThat(client.stats().malformed()).isEqualTo(2);
     assertThat(client.stats().clientOpen()).isZero();
   }
@@ -430,7 +432,7 @@ class SyncClientTest {
   @Test
   void changesBeforeAnyRequestAndASecondStateAreMalformed() {
     flush(PEERS);
-    assertThat(receiveChangeset(FIRST, Samples.whole(A, 1))).isFalse();
+    assertThat(receiveChangeset(FIRST, Samples.completeVersion(A, 1))).isFalse();
     state(SECOND, 10);
     state(SECOND, 10);
     assertThat(effects).contains(new Effect.CloseSync(SECOND, SyncEnd.MALFORMED));
@@ -487,7 +489,7 @@ class SyncClientTest {
     Moment requestedAt = now;
     do {
       now = now.plus(SyncConfig.DEFAULT.silenceTimeout().dividedBy(2));
-      assertThat(receiveChangeset(FIRST, Samples.whole(A, 1))).isTrue();
+      assertThat(receiveChangeset(FIRST, Samples.completeVersion(A, 1))).isTrue();
       client.checkTimeout(FIRST, true, (_, _) -> true, now, effects::add);
       assertThat(now.since(requestedAt)).isLessThanOrEqualTo(SyncConfig.DEFAULT.serveTimeout());
     } while (client.peerOf(FIRST) != null);
@@ -519,7 +521,7 @@ class SyncClientTest {
   void nodeFarBehindStartsNextRoundOnceChangesAreApplied() {
     flush(List.of(PEERS.getFirst()));
     state(FIRST, 200);
-    receiveChangeset(FIRST, Samples.whole(A, 1));
+    receiveChangeset(FIRST, Samples.completeVersion(A, 1));
     client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
     effects.clear();
     client.flush(false, () -> PEERS, _ -> true, now, effects::add);
@@ -534,7 +536,7 @@ class SyncClientTest {
   void sessionWithoutProgressWaitsForRegularRound() {
     flush(List.of(PEERS.getFirst()));
     state(FIRST, 200);
-    assertThat(receiveChangeset(FIRST, Samples.whole(A, 1))).isTrue();
+    assertThat(receiveChangeset(FIRST, Samples.completeVersion(A, 1))).isTrue();
     client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
     view.update(SELF, upTo(1));
     flush(PEERS);
@@ -552,7 +554,7 @@ class SyncClientTest {
     client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
     client.flush(false, () -> PEERS, _ -> false, now, effects::add);
     state(SECOND, 10);
-    assertThat(requested()).containsExactly(whole(1, 10));
+    assertThat(requested()).containsExactly(versionRangeNeed(1, 10));
   }
 
   @Test
@@ -562,18 +564,18 @@ class SyncClientTest {
     client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
     client.flush(false, () -> PEERS, SECOND::equals, now, effects::add);
     state(SECOND, 10);
-    assertThat(requested()).containsExactly(whole(1, 10));
+    assertThat(requested()).containsExactly(versionRangeNeed(1, 10));
   }
 
   @Test
   void closedSessionKeepsRangesAndSlotUntilItsChangesAreApplied() {
     flush(PEERS);
     state(FIRST, 10);
-    receiveChangeset(FIRST, Samples.whole(A, 1));
+    receiveChangeset(FIRST, Samples.completeVersion(A, 1));
     client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
     client.flush(false, () -> PEERS, FIRST::equals, now, effects::add);
     state(SECOND, 20);
-    assertThat(requested()).containsExactly(whole(11, 20));
+    assertThat(requested()).containsExactly(versionRangeNeed(11, 20));
     now = now.plus(SyncConfig.DEFAULT.gapGrace());
     effects.clear();
     client.onRoundTimer(List.of(peer(3, 1), peer(4, 1), peer(5, 1)), false, now, effects::add);

@@ -89,7 +89,7 @@ class SyncServerTest {
     server.onMessage(id(number), new SyncMessage.Request(List.of(needs)), NOW, effects::add);
   }
 
-  private static Need whole(long first, long last) {
+  private static Need versionRangeNeed(long first, long last) {
     return new Need.Whole(SELF, VersionRange.of(first, last));
   }
 
@@ -192,7 +192,7 @@ class SyncServerTest {
         1_000,
         NOW,
         effects::add);
-    request(1, whole(1, 3));
+    request(1, versionRangeNeed(1, 3));
     wantSnapshot(1);
     assertThat(effects).isEmpty();
     server.onServed(id(1), NOW, effects::add);
@@ -239,12 +239,13 @@ class SyncServerTest {
   @Test
   void requestsAreServedSequentially() {
     accept(1);
-    request(1, whole(1, 3));
-    assertThat(effects).containsExactly(new Effect.ServeChanges(id(1), List.of(whole(1, 3))));
-    request(1, whole(4, 5));
+    request(1, versionRangeNeed(1, 3));
+    assertThat(effects)
+        .containsExactly(new Effect.ServeChanges(id(1), List.of(versionRangeNeed(1, 3))));
+    request(1, versionRangeNeed(4, 5));
     assertThat(effects).isEmpty();
     server.onServed(id(1), NOW, effects::add);
-    assertThat(effects).contains(new Effect.ServeChanges(id(1), List.of(whole(4, 5))));
+    assertThat(effects).contains(new Effect.ServeChanges(id(1), List.of(versionRangeNeed(4, 5))));
   }
 
   @Test
@@ -259,10 +260,11 @@ class SyncServerTest {
   @Test
   void servesOnlyStoredVersions() {
     accept(1);
-    request(1, whole(8, 1_000), new Need.Whole(PEER, VersionRange.of(1, 5)));
-    assertThat(effects).containsExactly(new Effect.ServeChanges(id(1), List.of(whole(8, 10))));
+    request(1, versionRangeNeed(8, 1_000), new Need.Whole(PEER, VersionRange.of(1, 5)));
+    assertThat(effects)
+        .containsExactly(new Effect.ServeChanges(id(1), List.of(versionRangeNeed(8, 10))));
     server.onServed(id(1), NOW, effects::add);
-    request(1, whole(11, 1_000));
+    request(1, versionRangeNeed(11, 1_000));
     assertThat(sentMessages()).containsExactly(new SyncMessage.RequestDone());
   }
 
@@ -279,15 +281,15 @@ class SyncServerTest {
   void exceedingRequestLimitsClosesSession() {
     accept(1);
     for (int i = 0; i <= SyncServer.REQUESTS_WAITING_MAX; i++) {
-      request(1, whole(1, 1));
+      request(1, versionRangeNeed(1, 1));
     }
     assertThat(server.openSessionCount()).isOne();
-    request(1, whole(1, 1));
+    request(1, versionRangeNeed(1, 1));
     assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.MALFORMED));
     accept(2);
     request(
         2,
-        Collections.nCopies(SyncServer.NEEDS_PER_REQUEST_MAX + 1, whole(1, 1))
+        Collections.nCopies(SyncServer.NEEDS_PER_REQUEST_MAX + 1, versionRangeNeed(1, 1))
             .toArray(Need[]::new));
     assertThat(effects).contains(new Effect.CloseSync(id(2), SyncEnd.MALFORMED));
   }
@@ -295,7 +297,7 @@ class SyncServerTest {
   @Test
   void idleTimeoutAppliesOnlyBetweenResponses() {
     accept(1);
-    request(1, whole(1, 3));
+    request(1, versionRangeNeed(1, 3));
     effects.clear();
     server.checkTimeout(id(1), NOW.plus(SyncConfig.DEFAULT.idleTimeout()), effects::add);
     assertThat(effects).singleElement().isInstanceOf(Effect.StartTimer.class);

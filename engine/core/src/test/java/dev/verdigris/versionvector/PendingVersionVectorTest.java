@@ -3,7 +3,7 @@ package dev.verdigris.versionvector;
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
-import static dev.verdigris.model.Samples.whole;
+import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +38,7 @@ class PendingVersionVectorTest {
 
   @Test
   void skippedVersionsBecomeGaps() {
-    store(whole(A, 2), whole(A, 6));
+    store(completeVersion(A, 2), completeVersion(A, 6));
     assertThat(versionVector.get(A).head()).isEqualTo(new DbVersion(6));
     assertThat(versionVector.get(A).gaps().ranges())
         .containsExactly(new RangeSet.Range(1, 1), new RangeSet.Range(3, 5));
@@ -47,7 +47,7 @@ class PendingVersionVectorTest {
   @Test
   void unrecordedDecisionClaimsNothing() {
     var pending = versionVector.beginTransaction();
-    assertThat(pending.decide(whole(A, 1))).isInstanceOf(ApplyDecision.Merge.class);
+    assertThat(pending.decide(completeVersion(A, 1))).isInstanceOf(ApplyDecision.Merge.class);
     versionVector.publish(pending);
     assertThat(versionVector.get(A)).isEqualTo(ActorVersions.EMPTY);
   }
@@ -55,8 +55,8 @@ class PendingVersionVectorTest {
   @Test
   void rolledBackTransactionClaimsNothing() {
     var rolledBack = versionVector.beginTransaction();
-    rolledBack.recordStored(decide(rolledBack, ApplyDecision.Merge.class, whole(A, 1)));
-    store(whole(A, 2));
+    rolledBack.recordStored(decide(rolledBack, ApplyDecision.Merge.class, completeVersion(A, 1)));
+    store(completeVersion(A, 2));
     assertThat(versionVector.get(A).contains(new DbVersion(1))).isFalse();
     assertThatThrownBy(() -> versionVector.publish(rolledBack))
         .isInstanceOf(InvariantViolationError.class);
@@ -106,7 +106,7 @@ class PendingVersionVectorTest {
 
   @Test
   void clearDecisionListsOnlyIncompleteVersions() {
-    store(whole(A, 2), chunk(A, 4, 0, 1, 2));
+    store(completeVersion(A, 2), chunk(A, 4, 0, 1, 2));
     var decision =
         decide(versionVector.beginTransaction(), ApplyDecision.Clear.class, cleared(A, 1, 6));
     assertThat(decision.versions().ranges())
@@ -129,7 +129,7 @@ class PendingVersionVectorTest {
 
   @Test
   void viewRejectsDecreasingHead() {
-    store(whole(A, 1), whole(A, 2));
+    store(completeVersion(A, 1), completeVersion(A, 2));
     var view = new VersionVectorView(versionVector.snapshot());
     assertThatThrownBy(() -> view.update(A, ActorVersions.EMPTY))
         .isInstanceOf(InvariantViolationError.class);

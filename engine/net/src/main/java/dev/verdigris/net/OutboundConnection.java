@@ -87,7 +87,9 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 () ->
                     fail(
                         new Unreachable(
-                            Reason.NO_ANSWER, "no greeting within " + context.times().connect())),
+                            Reason.NO_ANSWER,
+                            "the peer did not accept the connection within "
+                                + context.times().connect())),
                 context.times().connect().toNanos(),
                 TimeUnit.NANOSECONDS);
     QuicChannel.newBootstrap(socket)

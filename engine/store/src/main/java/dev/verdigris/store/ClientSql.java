@@ -19,7 +19,7 @@ public interface ClientSql extends QueryExecutor {
   /// Transactions that are queued at the same time share a group commit, and none of these calls
   /// returns before that commit. They are isolated from each other's failures, but `work` is run
   /// again if another member aborts the shared SQLite transaction. It must therefore have no side
-  /// effects outside its session, and must not block. Use [#transactAlone] for other work.
+  /// effects outside its session, and must not block. Use [#transactUngrouped] for other work.
   ///
   /// @throws StoreException if the transaction could not be started; the database is unchanged
   <T extends @Nullable Object, X extends Exception> LocalResult<T> transact(
@@ -32,7 +32,7 @@ public interface ClientSql extends QueryExecutor {
 
   /// Like [#transact], but runs `work` at most once and outside any group commit, for example
   /// because it waits for a client between statements. All other writes wait meanwhile.
-  <T extends @Nullable Object, X extends Exception> LocalResult<T> transactAlone(
+  <T extends @Nullable Object, X extends Exception> LocalResult<T> transactUngrouped(
       Deadline deadline, LocalWork<T, X> work) throws X;
 
   /// The outcome of a finished transaction.

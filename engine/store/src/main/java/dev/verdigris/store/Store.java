@@ -164,7 +164,7 @@ public final class Store
   }
 
   @Override
-  public <T extends @Nullable Object, X extends Exception> LocalResult<T> transactAlone(
+  public <T extends @Nullable Object, X extends Exception> LocalResult<T> transactUngrouped(
       Deadline deadline, LocalWork<T, X> work) throws X {
     return writer.runAndAwait(new LocalTransaction<>(deadline, work, false));
   }

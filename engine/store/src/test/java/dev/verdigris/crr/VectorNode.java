@@ -49,7 +49,7 @@ final class VectorNode implements AutoCloseable {
   private final VersionVector versionVector;
   private Sites sites;
   private Merger merger;
-  private int impact;
+  private int rowsImpacted;
 
   /// Creates a node.
   ///
@@ -165,7 +165,7 @@ final class VectorNode implements AutoCloseable {
   ///     row and version are merged as a group
   /// @return the number of groups or individual changes that changed a row
   int merge(List<Object> changes, boolean atomic) {
-    impact = 0;
+    rowsImpacted = 0;
     resetCaches();
     connection.exec("BEGIN IMMEDIATE");
     var group = new ArrayList<Recorded>();
@@ -183,7 +183,7 @@ final class VectorNode implements AutoCloseable {
     if (failed) {
       engine.onRollback();
     }
-    return impact;
+    return rowsImpacted;
   }
 
   /// Discards cached tables and sites, which may have been altered or rolled back.
@@ -209,7 +209,7 @@ final class VectorNode implements AutoCloseable {
           changes,
           (_, _) -> rows[0]++);
       connection.exec("RELEASE change");
-      impact += rows[0];
+      rowsImpacted += rows[0];
       return true;
     } catch (UnmergeableException | SqliteException e) {
       connection.exec("ROLLBACK TO change; RELEASE change");

@@ -89,7 +89,7 @@ class WriterTest {
     try (Store store = open()) {
       awaitLending(store);
       var other = new CompletableFuture<Thread>();
-      store.transactAlone(
+      store.transactUngrouped(
           Deadline.NONE,
           _ -> {
             store.transactAsync(

@@ -122,7 +122,7 @@ public final class Inbox {
       }
       flushCommitBatch();
       Collections.addAll(inputs, items);
-      wakeUp = isUrgent || awaitsApplied ? takeWake() : () -> {};
+      wakeUp = isUrgent || awaitsApplied ? takeWakeUpAction() : () -> {};
     } finally {
       lock.unlock();
     }
@@ -155,7 +155,7 @@ public final class Inbox {
       }
       versionsAfterBatch = localVersions;
       if (!batching || openBatch.size() >= COMMIT_BATCH_MAX) {
-        wakeUp = takeWake();
+        wakeUp = takeWakeUpAction();
       }
     } finally {
       lock.unlock();
@@ -185,7 +185,7 @@ public final class Inbox {
         dropped++;
       }
       messages.add(new Item.ForNode(message));
-      wakeUp = takeWake();
+      wakeUp = takeWakeUpAction();
     } finally {
       lock.unlock();
     }
@@ -249,14 +249,14 @@ public final class Inbox {
       closed = true;
       inputTaken.signalAll();
       producedTaken.signalAll();
-      wakeUp = takeWake();
+      wakeUp = takeWakeUpAction();
     } finally {
       lock.unlock();
     }
     wakeUp.run();
   }
 
-  private Runnable takeWake() {
+  private Runnable takeWakeUpAction() {
     Runnable wakeUp = wake == null ? () -> {} : wake;
     wake = null;
     return wakeUp;

@@ -429,7 +429,7 @@ public final class SyncSessions implements AutoCloseable {
         long sentSince = System.nanoTime();
         stream.write(sent, WRITE_TIMEOUT);
         workingSince = System.nanoTime();
-        if (changeset instanceof Changeset.Full full && !full.isWhole()) {
+        if (changeset instanceof Changeset.Full full && !full.coversWholeTransaction()) {
           chunkSize.recordWriteTime(workingSince - sentSince);
         }
       } catch (IOException failure) {

@@ -161,7 +161,7 @@ final class ActorRuntime implements NodeContext {
       throw new NodeException(String.valueOf(problem.getMessage()), problem);
     } catch (SqliteException problem) { // from the database of the live queries
       throw new NodeException(
-          "cannot write beside the database, in "
+          "cannot write to the live query directory "
               + settings.storage().liveQueryDirectory()
               + ": "
               + problem.getMessage(),

@@ -99,7 +99,7 @@ class LocalChangePublisherTest {
       publisher.republishLastChunk(commit.version());
       Changeset.Full chunk = ((Input.LocalChunkRead) input()).chunk();
       assertThat(chunk.seqs().last()).isEqualTo(chunk.lastSeq());
-      assertThat(chunk.isWhole()).isFalse();
+      assertThat(chunk.coversWholeTransaction()).isFalse();
       publisher.close();
     }
   }

@@ -83,7 +83,7 @@ class HalfClosedTest {
         Thread.ofVirtual()
             .start(
                 () ->
-                    node.store.transactAlone(
+                    node.store.transactUngrouped(
                         Deadline.NONE,
                         _ -> {
                           isBusy.countDown();

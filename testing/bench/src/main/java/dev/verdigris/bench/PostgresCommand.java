@@ -43,13 +43,13 @@ final class PostgresCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     CommandLine command = spec.commandLine();
-    Duration turn = Duration.ofSeconds(seconds);
+    Duration roundDuration = Duration.ofSeconds(seconds);
     PrintWriter out = command.getOut();
     if (!idleTransactionOnly) {
-      out.println(PostgresBench.run(turn, rounds, Output.progress(command)));
+      out.println(PostgresBench.run(roundDuration, rounds, Output.progress(command)));
       out.flush();
     }
-    out.print(IdleTransaction.run(turn, rounds, Output.progress(command)).table());
+    out.print(IdleTransaction.run(roundDuration, rounds, Output.progress(command)).table());
     out.flush();
     return 0;
   }

@@ -199,9 +199,9 @@ public record FleetConfig(
     require(faultConfig.flapping() < nodes, "flapping");
   }
 
-  private static void require(boolean condition, String what) {
+  private static void require(boolean condition, String setting) {
     if (!condition) {
-      throw new IllegalArgumentException(what + " is out of range");
+      throw new IllegalArgumentException(setting + " is out of range");
     }
   }
 

@@ -102,7 +102,8 @@ final class FleetObserver implements SimObserver {
           Origin origin = origin(actor);
           for (int i = origin.firstOpen; i < origin.messages.size(); i++) {
             int message = origin.messages.get(i);
-            boolean finished = !deliveries.isMeasured(message) || deliveries.isEverywhere(message);
+            boolean finished =
+                !deliveries.isMeasured(message) || deliveries.isCommittedOnAllNodes(message);
             if (finished && i == origin.firstOpen) {
               origin.firstOpen++;
             } else if (!finished && actorVersions.contains(new DbVersion(i + 1L))) {

@@ -102,7 +102,7 @@ final class ModelStore implements HostStore {
   private ActorVersions with(ActorVersions before, Changeset changeset) {
     boolean next =
         changeset instanceof Changeset.Full full
-            && full.isWhole()
+            && full.coversWholeTransaction()
             && before.isComplete()
             && full.version().value() == before.head().value() + 1;
     ActorVersions after =
@@ -113,11 +113,11 @@ final class ModelStore implements HostStore {
   private static ActorVersions applyTo(ActorVersions before, Changeset changeset) {
     var actorVersions =
         new VersionVector(new TreeMap<>(Collections.singletonMap(changeset.actor(), before)));
-    PendingVersionVector draft = actorVersions.beginTransaction();
-    if (draft.decide(changeset) instanceof ApplyDecision.ToStore placement) {
-      draft.recordStored(placement);
+    PendingVersionVector pendingVersionVector = actorVersions.beginTransaction();
+    if (pendingVersionVector.decide(changeset) instanceof ApplyDecision.ToStore placement) {
+      pendingVersionVector.recordStored(placement);
     }
-    return draft.get(changeset.actor());
+    return pendingVersionVector.get(changeset.actor());
   }
 
   @Override
@@ -161,8 +161,8 @@ final class ModelStore implements HostStore {
     return seqs.intersects(chunk.first().value(), chunk.last().value());
   }
 
-  private static boolean covers(RangeSet held, SeqRange chunk) {
-    return held.containsAll(chunk.first().value(), chunk.last().value());
+  private static boolean covers(RangeSet received, SeqRange chunk) {
+    return received.containsAll(chunk.first().value(), chunk.last().value());
   }
 
   @Override

@@ -254,7 +254,7 @@ final class Bugs {
   }
 
   private static Changeset claimOnly(Changeset changeset) {
-    return changeset instanceof Changeset.Full full && full.isWhole()
+    return changeset instanceof Changeset.Full full && full.coversWholeTransaction()
         ? new Changeset.Cleared(full.actor(), VersionRange.single(full.version()))
         : changeset;
   }

@@ -68,13 +68,13 @@ final class DeltaJoinQuery {
     include(touched, last);
   }
 
-  /// @param decisive the sources of the outermost block that determine which rows the written row
+  /// @param outerDependencies the sources of the outermost block that determine which rows the written row
   ///     affects
   /// @param routingColumns see [TableDependency#routed]
-  TableDependency toDependency(Set<String> decisive, List<Expression> routingColumns) {
+  TableDependency toDependency(Set<String> outerDependencies, List<Expression> routingColumns) {
     QueryBlock top = blocks.getFirst();
     var anchors = new LinkedHashSet<FromItem>();
-    decisive.forEach(alias -> anchors(top, alias, anchors, new HashSet<>()));
+    outerDependencies.forEach(alias -> anchors(top, alias, anchors, new HashSet<>()));
     anchors.forEach(item -> included.put(item.alias(), item));
     acceptAll();
     Set<String> connected = connected();

@@ -28,7 +28,7 @@ final class SubqueryAnalyzer {
 
   /// The sources of the outermost block that the subquery's result depends on; null outside a
   /// subquery.
-  private final @Nullable Set<String> decisive;
+  private final @Nullable Set<String> outerDependencies;
 
   /// @param routingColumns columns of the block
   SubqueryAnalyzer(
@@ -44,7 +44,7 @@ final class SubqueryAnalyzer {
       List<Expression> routingColumns,
       List<QueryBlock> blocks,
       List<Expression> links,
-      @Nullable Set<String> decisive,
+      @Nullable Set<String> outerDependencies,
       Consumer<TableDependency> found) {
     this.query = query;
     this.routingColumns = routingColumns;
@@ -52,7 +52,7 @@ final class SubqueryAnalyzer {
     this.found = found;
     this.blocks = blocks;
     this.links = links;
-    this.decisive = decisive;
+    this.outerDependencies = outerDependencies;
   }
 
   /// Analyzes the conditions of the innermost block.
@@ -90,7 +90,7 @@ final class SubqueryAnalyzer {
   /// @param onlyTrue whether the context treats false and NULL alike
   private void enter(
       Expression enclosing, Select select, @Nullable Expression operand, boolean onlyTrue) {
-    Set<String> deciding = decisive;
+    Set<String> deciding = outerDependencies;
     if (deciding == null) {
       deciding = new LinkedHashSet<>(Terms.sources(enclosing));
       deciding.retainAll(blocks.getFirst().aliases());

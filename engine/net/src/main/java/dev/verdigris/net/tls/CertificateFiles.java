@@ -92,9 +92,9 @@ public final class CertificateFiles {
             + PemText.of(content).describe());
   }
 
-  private static boolean contains(Path file, Content what) {
+  private static boolean contains(Path file, Content expected) {
     try {
-      return switch (what) {
+      return switch (expected) {
         case CERTIFICATES -> !readCertificates(file).isEmpty();
         case REVOCATIONS -> !Revocations.load(List.of(file)).lists().isEmpty();
         case KEY -> keyIn(file) != null;

@@ -287,9 +287,9 @@ final class Tokens {
     }
   }
 
-  private MalformedSqlException tooDeep(String what, int max) {
+  private MalformedSqlException tooDeep(String construct, int max) {
     return new MalformedSqlException(
-        Code.TOO_LARGE, what + " too deep (maximum " + max + ")", start());
+        Code.TOO_LARGE, construct + " too deep (maximum " + max + ")", start());
   }
 
   /// Creates the syntax error for an unexpected next token.

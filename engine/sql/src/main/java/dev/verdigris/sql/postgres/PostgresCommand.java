@@ -65,7 +65,7 @@ public sealed interface PostgresCommand {
   record Reset(@Nullable String name) implements PostgresCommand {}
 
   /// `DISCARD ALL`, `PLANS`, `SEQUENCES` or `TEMP`.
-  record Discard(String what) implements PostgresCommand {}
+  record Discard(String target) implements PostgresCommand {}
 
   /// @param types the parameter types as written; empty if unspecified
   record Prepare(String name, List<String> types, PostgresCommand statement)

@@ -20,54 +20,55 @@ class DepthTest {
   private static final int STACK_BYTES = 1 << 20;
 
   /// A nesting pattern: `before` is repeated in front of `1`, and `after` is repeated after it.
-  record Nest(String before, String after) {
-    String deep(int times) {
+  record NestingPattern(String before, String after) {
+    String nestedSql(int times) {
       return "SELECT " + before.repeat(times) + "1" + after.repeat(times);
     }
   }
 
-  static List<Nest> nests() {
+  static List<NestingPattern> nests() {
     return List.of(
-        new Nest("(", ")"),
-        new Nest("- ", ""),
-        new Nest("NOT ", ""),
-        new Nest("", " + 1"),
-        new Nest("1 + (", ")"),
-        new Nest("abs(", ")"),
-        new Nest("(SELECT ", ")"),
-        new Nest("* FROM (SELECT ", ")"),
-        new Nest("CASE 1 WHEN 1 THEN ", " END"),
-        new Nest("1 IN (", ")"),
-        new Nest("EXISTS (SELECT ", ")"),
-        new Nest("", " COLLATE nocase"),
-        new Nest("", " IS NULL"),
-        new Nest("", " IN (1)"),
-        new Nest("* FROM (WITH x AS (SELECT 1) SELECT ", ")"),
-        new Nest("CAST(", " AS INT)"),
-        new Nest("1 LIKE ", " ESCAPE 1"),
-        new Nest("1 BETWEEN 2 AND (", ")"),
-        new Nest("1 -> (1, ", ")"),
-        new Nest("sum(1) OVER (ORDER BY ", ")"));
+        new NestingPattern("(", ")"),
+        new NestingPattern("- ", ""),
+        new NestingPattern("NOT ", ""),
+        new NestingPattern("", " + 1"),
+        new NestingPattern("1 + (", ")"),
+        new NestingPattern("abs(", ")"),
+        new NestingPattern("(SELECT ", ")"),
+        new NestingPattern("* FROM (SELECT ", ")"),
+        new NestingPattern("CASE 1 WHEN 1 THEN ", " END"),
+        new NestingPattern("1 IN (", ")"),
+        new NestingPattern("EXISTS (SELECT ", ")"),
+        new NestingPattern("", " COLLATE nocase"),
+        new NestingPattern("", " IS NULL"),
+        new NestingPattern("", " IN (1)"),
+        new NestingPattern("* FROM (WITH x AS (SELECT 1) SELECT ", ")"),
+        new NestingPattern("CAST(", " AS INT)"),
+        new NestingPattern("1 LIKE ", " ESCAPE 1"),
+        new NestingPattern("1 BETWEEN 2 AND (", ")"),
+        new NestingPattern("1 -> (1, ", ")"),
+        new NestingPattern("sum(1) OVER (ORDER BY ", ")"));
   }
 
   @ParameterizedTest
   @MethodSource("nests")
-  void rejectsExcessiveNesting(Nest nest) {
+  void rejectsExcessiveNesting(NestingPattern pattern) {
     for (int times : List.of(Sql.DEPTH_MAX + 1, 20 * Sql.DEPTH_MAX)) {
       var failure =
-          catchThrowableOfType(MalformedSqlException.class, () -> Sql.parse(nest.deep(times)));
+          catchThrowableOfType(
+              MalformedSqlException.class, () -> Sql.parse(pattern.nestedSql(times)));
       assertThat(failure.code()).isEqualTo(MalformedSqlException.Code.TOO_LARGE);
     }
   }
 
   @ParameterizedTest
   @MethodSource("nests")
-  void deepestAcceptedTreeDoesNotOverflowStack(Nest nest) throws InterruptedException {
+  void deepestAcceptedTreeDoesNotOverflowStack(NestingPattern pattern) throws InterruptedException {
     int times = Sql.DEPTH_MAX;
-    while (!parses(nest.deep(times))) {
+    while (!parses(pattern.nestedSql(times))) {
       times -= 10;
     }
-    String sql = nest.deep(times);
+    String sql = pattern.nestedSql(times);
     inSmallStack(
         () -> {
           Select select = Sql.parseSelect(sql);

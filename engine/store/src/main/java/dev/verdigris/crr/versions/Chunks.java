@@ -60,7 +60,7 @@ public final class Chunks {
         chunks.clear();
       }
       if (next instanceof Changeset.Full chunk
-          && !chunk.isWhole()
+          && !chunk.coversWholeTransaction()
           && (!chunks.isEmpty() || chunk.seqs().first().value() == 0)) {
         chunks.add(chunk);
         if (chunk.seqs().last().equals(chunk.lastSeq())) {

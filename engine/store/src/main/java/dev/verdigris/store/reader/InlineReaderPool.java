@@ -73,7 +73,7 @@ final class InlineReaderPool implements AutoCloseable {
       Slot slot, QueryWork<T, X> work) throws X {
     ReaderPool.Reader reader = slot.reader;
     if (reader == null) {
-      reader = ReaderPool.Reader.open("brief-reader", file, CACHE_KIB);
+      reader = ReaderPool.Reader.open("inline-reader", file, CACHE_KIB);
       reader.connection().stopWhen(slot::shouldStop);
       slot.reader = reader;
     }

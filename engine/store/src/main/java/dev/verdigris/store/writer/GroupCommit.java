@@ -79,7 +79,7 @@ public final class GroupCommit {
   public void run(LocalTransaction<?, ?> first, Supplier<@Nullable LocalTransaction<?, ?>> more) {
     LocalTransaction<?, ?> postponed = run(first, more, Long.MAX_VALUE);
     if (postponed != null) {
-      runAlone(postponed);
+      runUngrouped(postponed);
     }
   }
 
@@ -99,13 +99,13 @@ public final class GroupCommit {
     var succeeded = new ArrayList<LocalTransaction<?, ?>>();
     LocalTransaction<?, ?> postponed = null;
     try {
-      boolean dissolved;
+      boolean mustRunSeparately;
       try (LocalWrites.Group group = replica.localWrites().newGroup()) {
         postponed = runMembers(group, first, more, firstNanosMax, succeeded);
-        dissolved = group.isAborted() || !commit(group, succeeded);
+        mustRunSeparately = group.isAborted() || !commit(group, succeeded);
       }
-      if (dissolved) {
-        succeeded.forEach(this::runAlone);
+      if (mustRunSeparately) {
+        succeeded.forEach(this::runUngrouped);
       } else {
         completeMembers(succeeded);
       }
@@ -145,7 +145,7 @@ public final class GroupCommit {
   }
 
   /// Reruns a transaction that has already started, so its caller is still waiting.
-  private void runAlone(LocalTransaction<?, ?> transaction) {
+  private void runUngrouped(LocalTransaction<?, ?> transaction) {
     run(transaction, () -> null);
   }
 

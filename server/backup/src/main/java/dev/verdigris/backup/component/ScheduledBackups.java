@@ -226,8 +226,8 @@ final class ScheduledBackups implements AutoCloseable {
 
   /// Returns the age of the latest backup, or null if none is known.
   @Nullable Duration age() {
-    Instant made = status.succeededAt();
-    return made == null ? null : Duration.between(made, clock.instant());
+    Instant succeededAt = status.succeededAt();
+    return succeededAt == null ? null : Duration.between(succeededAt, clock.instant());
   }
 
   /// Returns the values that `verdigris cluster stats` shows.

@@ -214,7 +214,7 @@ public final class Spool implements LineSink, AutoCloseable {
             return EMPTY_LINE;
           }
         } else if (changed.awaitNanos(FLUSH_DELAY_NANOS) <= 0 && filled > 0 && hasNoChunk()) {
-          return takeFilling();
+          return takeCurrentBuffer();
         }
       }
       throw new ClientDisconnectedException("disconnected while a result was being sent");
@@ -230,7 +230,7 @@ public final class Spool implements LineSink, AutoCloseable {
     return chunks.isEmpty() && (file == null || file.isEmpty());
   }
 
-  private byte[] takeFilling() {
+  private byte[] takeCurrentBuffer() {
     byte[] bytes = copyOf(filling, filled);
     filled = 0;
     return bytes;

@@ -142,7 +142,8 @@ final class ResponseStream {
           stalledSince = now;
         } else if (now - stalledSince >= timeout.toNanos()) {
           abort();
-          throw new ClientDisconnectedException("read nothing for " + timeout.toSeconds() + " s");
+          throw new ClientDisconnectedException(
+              "the client read no data for " + timeout.toSeconds() + " s");
         }
       }
       if (disconnected) {

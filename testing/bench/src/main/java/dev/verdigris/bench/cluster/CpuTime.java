@@ -18,11 +18,12 @@ record CpuTime(Duration nodes, Duration bench) {
   /// Returns the CPU time per transaction since `before`.
   List<Measurement> since(CpuTime before, int transactions) {
     return List.of(
-        each("CPU of all nodes per transaction", nodes.minus(before.nodes), transactions),
-        each("CPU of the bench per transaction", bench.minus(before.bench), transactions));
+        perTransaction("CPU of all nodes per transaction", nodes.minus(before.nodes), transactions),
+        perTransaction(
+            "CPU of the bench per transaction", bench.minus(before.bench), transactions));
   }
 
-  private static Measurement each(String what, Duration spent, int transactions) {
-    return Measurement.of(what, spent.toNanos() / 1e3 / transactions, "us");
+  private static Measurement perTransaction(String label, Duration cpuTime, int transactions) {
+    return Measurement.of(label, cpuTime.toNanos() / 1e3 / transactions, "us");
   }
 }

@@ -107,8 +107,8 @@ public final class ServerProcess implements AutoCloseable {
 
   /// Returns an exception that includes the tail of the log.
   ///
-  /// @param what the failure, phrased to follow the program name
-  public IllegalStateException failed(String what) {
+  /// @param problem the failure, phrased to follow the program name
+  public IllegalStateException failed(String problem) {
     String output;
     try {
       output = Files.readString(log, StandardCharsets.ISO_8859_1);
@@ -118,7 +118,7 @@ public final class ServerProcess implements AutoCloseable {
     return new IllegalStateException(
         command.getFirst()
             + " "
-            + what
+            + problem
             + "; tail of "
             + log
             + ":\n"

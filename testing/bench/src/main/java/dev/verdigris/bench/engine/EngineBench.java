@@ -93,11 +93,12 @@ public final class EngineBench {
     try (var databases = new DatabaseFactory(directory, new Scale(settings.scale()))) {
       for (Benchmark benchmark : BENCHMARKS) {
         if (settings.isSelected(benchmark.name())) {
-          boolean brief = settings.benchmarks().isEmpty() && benchmark.goal().equals(Goal.NONE);
-          if (!brief) {
+          boolean isSingleRun =
+              settings.benchmarks().isEmpty() && benchmark.goal().equals(Goal.NONE);
+          if (!isSingleRun) {
             warmUp(benchmark, databases);
           }
-          Result result = run(benchmark, databases, brief ? 1 : settings.rounds());
+          Result result = run(benchmark, databases, isSingleRun ? 1 : settings.rounds());
           results.add(result);
           progress.accept(EngineReport.line(result));
         }

@@ -64,7 +64,7 @@ final class Mix extends MergeBenchmark {
 
   @Override
   public String description() {
-    String what =
+    String description =
         switch (kind) {
           case INSERT -> "inserts";
           case UPDATE -> "updates of 3 cells";
@@ -78,7 +78,7 @@ final class Mix extends MergeBenchmark {
         + tables.size()
         + (tables.size() == 1 ? " table" : " tables")
         + " of 1 M rows: "
-        + what;
+        + description;
   }
 
   @Override

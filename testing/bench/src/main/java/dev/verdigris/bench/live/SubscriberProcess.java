@@ -61,16 +61,16 @@ final class SubscriberProcess implements AutoCloseable {
     }
   }
 
-  private static void skipRows(InputStream answer) throws IOException {
+  private static void skipRows(InputStream response) throws IOException {
     int matched = 0;
     while (matched < END_OF_ROWS.length) {
-      int next = answer.read();
+      int next = response.read();
       if (next < 0) {
         throw new IOException("the node closed the connection before sending the initial rows");
       }
       matched = next == END_OF_ROWS[matched] ? matched + 1 : next == END_OF_ROWS[0] ? 1 : 0;
     }
-    answer.skipNBytes(answer.available());
+    response.skipNBytes(response.available());
   }
 
   @Override

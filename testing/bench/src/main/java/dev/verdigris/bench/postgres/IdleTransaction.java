@@ -108,7 +108,7 @@ public final class IdleTransaction {
     }
   }
 
-  private static Latencies all(List<long[]> turns) {
-    return new Latencies(turns.stream().flatMapToLong(LongStream::of).toArray());
+  private static Latencies all(List<long[]> rounds) {
+    return new Latencies(rounds.stream().flatMapToLong(LongStream::of).toArray());
   }
 }

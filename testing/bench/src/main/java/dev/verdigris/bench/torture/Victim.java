@@ -95,8 +95,8 @@ public final class Victim {
     Thread.ofPlatform().start(() -> runCheckpoints(new Random(seed - 3)));
   }
 
-  private void report(String kind, String what) {
-    out.println(kind + what);
+  private void report(String kind, String detail) {
+    out.println(kind + detail);
     if (reportedKinds.add(kind) && kindsLeft.decrementAndGet() == 0) {
       out.println("begun");
     }

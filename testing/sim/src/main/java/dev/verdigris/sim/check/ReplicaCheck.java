@@ -29,7 +29,7 @@ public final class ReplicaCheck {
             node.node() + " shows a row that was never written: " + key);
       }
       LazyAssert.check(
-          row.writers().stream().anyMatch(node::holds),
+          row.writers().stream().anyMatch(node::hasApplied),
           () ->
               node.node()
                   + " shows "
@@ -43,7 +43,7 @@ public final class ReplicaCheck {
     @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
     if (!row.isAlive() || row.cells().isEmpty()) {
       LazyAssert.check(
-          !node.holds(row.causalLengthOrigin()) || (shown != null) == row.isAlive(),
+          !node.hasApplied(row.causalLengthOrigin()) || (shown != null) == row.isAlive(),
           () ->
               node.node()
                   + " has applied "
@@ -57,7 +57,7 @@ public final class ReplicaCheck {
     row.cells()
         .forEach(
             (column, cell) -> {
-              if (node.holds(cell.origin())) {
+              if (node.hasApplied(cell.origin())) {
                 LazyAssert.check(
                     shown != null && sameValue(cell.value(), shown.get(column)),
                     () ->

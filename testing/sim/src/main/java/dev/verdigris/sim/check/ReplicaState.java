@@ -14,7 +14,7 @@ public record ReplicaState(
     String node,
     SortedMap<ActorId, ActorVersions> versionVector,
     SortedMap<RowKey, SortedMap<String, SqlValue>> rows) {
-  boolean holds(Origin origin) {
+  boolean hasApplied(Origin origin) {
     ActorVersions actorVersions = versionVector.get(origin.actor());
     return actorVersions != null && actorVersions.contains(origin.version());
   }

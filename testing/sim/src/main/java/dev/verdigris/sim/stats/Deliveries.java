@@ -64,7 +64,7 @@ public final class Deliveries {
   }
 
   /// Returns whether every node has committed the transaction.
-  public boolean isEverywhere(int message) {
+  public boolean isCommittedOnAllNodes(int message) {
     return open[message] == 0;
   }
 

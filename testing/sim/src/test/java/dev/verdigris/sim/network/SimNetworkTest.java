@@ -191,8 +191,8 @@ class SimNetworkTest {
     return message.toString();
   }
 
-  private int count(String what) {
-    return (int) arrived.stream().filter(what::equals).count();
+  private int count(String payload) {
+    return (int) arrived.stream().filter(payload::equals).count();
   }
 
   private void run(Duration duration) {
