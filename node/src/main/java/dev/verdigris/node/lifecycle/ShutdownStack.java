@@ -18,11 +18,14 @@ public final class ShutdownStack implements AutoCloseable {
     return resource;
   }
 
+  /// Closes every resource. A pending interrupt is cleared meanwhile and restored afterwards,
+  /// because it would cut a graceful shutdown short and close any file channel that is used.
   @Override
   public void close() {
     boolean interrupted = false;
     while (!entries.isEmpty()) {
       Entry entry = entries.pop();
+      interrupted |= Thread.interrupted();
       try {
         entry.resource().close();
       } catch (InterruptedException _) {
