@@ -19,6 +19,10 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSchema;
 import dev.verdigris.config.ConfigSource;
+import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.runtime.NodeHooks;
+import dev.verdigris.node.runtime.NodeSupervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -27,6 +31,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Shows that one class and one list entry are all that a new component needs.
+/// Shows that one class and one list entry are all that a new component needs, and checks the
+/// configuration that components start with.
 @Timeout(120)
 class ComponentTest {
   private static final AdminRequest READ_TANK = AdminRequest.named("Tank", "Read");
@@ -179,5 +186,38 @@ class ComponentTest {
       assertThatThrownBy(() -> send(BasicCommand.HEALTH)).hasMessageContaining("the tank is empty");
     }
     assertThat(tank.events).containsExactly("start 7", "reload 0", "stop");
+  }
+
+  /// Starts the components as a restart does, but without the reload that follows, and logs in to
+  /// the PostgreSQL listener without a password.
+  private void logInBeforeReload(String initialRules, String latestRules) throws Exception {
+    String listener = "api.pg.bind_addr = '127.0.0.1:0'\n";
+    Config initial = read(listener + initialRules);
+    Config latest = read(listener + latestRules);
+    try (NodeSupervisor node =
+            NodeSupervisor.start(NodeSettingsMapper.of(initial), NodeHooks.NONE);
+        var resources = new ShutdownStack()) {
+      ComponentSet components = ComponentSet.create(node.current(), initial, latest, resources);
+      components.start(resources);
+      int port = components.addresses(PostgresConfig.class).getFirst().getPort();
+      DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/verdigris", "anna", "x")
+          .close();
+    }
+  }
+
+  @Test
+  void postgresListenerRestartsWithTheLatestRules() {
+    assertThatThrownBy(() -> logInBeforeReload("api.pg.trust = true", "api.pg.trust = false"))
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).startsWith("28"));
+  }
+
+  @Test
+  void postgresListenerRestartsWithItsInitialRulesIfTheLatestCertificateIsUnusable()
+      throws Exception {
+    Path invalid = Files.writeString(directory.resolve("invalid.pem"), "not a certificate");
+    logInBeforeReload(
+        "api.pg.trust = true",
+        "api.pg.tls = { cert_file = '%1$s', key_file = '%1$s' }".formatted(invalid));
   }
 }

@@ -21,11 +21,40 @@ final class PostgresComponent implements Component<PostgresConfig> {
     this.config = config;
   }
 
+  /// Listens on the initial addresses with the latest rules, so that a restart as a new actor does
+  /// not briefly accept clients that a reload has locked out.
   @Override
   public void start() throws IOException, TlsException {
-    if (!config.listeners().isEmpty()) {
+    if (config.listeners().isEmpty()) {
+      return;
+    }
+    PostgresConfig latest = withRulesOf(context.latestConfig(PostgresConfig.class));
+    try {
+      listeners = PostgresListeners.start(latest, context);
+    } catch (TlsException | IllegalArgumentException unusable) {
+      if (latest.equals(config)) {
+        throw unusable;
+      }
+      // Unusable certificates in a reloaded configuration must not stop the node. The reload that
+      // follows every restart reports them.
       listeners = PostgresListeners.start(config, context);
     }
+  }
+
+  /// Returns the initial listeners, each replaced by the one in `latest` that has its address.
+  private PostgresConfig withRulesOf(PostgresConfig latest) {
+    if (latest.equals(config)) {
+      return config; // several listeners can have the same address if its port is 0
+    }
+    return new PostgresConfig(
+        config.listeners().stream()
+            .map(
+                initial ->
+                    latest.listeners().stream()
+                        .filter(next -> next.bindAddr().equals(initial.bindAddr()))
+                        .findFirst()
+                        .orElse(initial))
+            .toList());
   }
 
   /// Applies new rules to the existing listeners. Adding or removing a listener requires a restart.
