@@ -40,7 +40,7 @@ public interface BiStream extends AutoCloseable {
   void reject(MalformedFrameException cause);
 
   /// Resets the stream unless [#finish] was called, in which case the peer has
-  /// [TransportTimes#idle] to finish too. Never blocks.
+  /// [TransportTimes#idleTimeout] to finish too. Never blocks.
   @Override
   void close();
 }

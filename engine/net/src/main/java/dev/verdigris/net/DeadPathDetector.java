@@ -30,11 +30,12 @@ final class DeadPathDetector {
   private boolean probed;
 
   DeadPathDetector(TransportTimes times) {
-    idleNanos = times.idle().toNanos();
-    silenceNanos = times.silence().toNanos();
-    unusedNanos = times.unused().toNanos();
+    idleNanos = times.idleTimeout().toNanos();
+    silenceNanos = times.ackTimeout().toNanos();
+    unusedNanos = times.keepAliveLimit().toNanos();
     // Frequent enough for both timeouts, however they are configured.
-    intervalNanos = Math.min(times.sample().toNanos(), Math.min(silenceNanos, idleNanos) / 5);
+    intervalNanos =
+        Math.min(times.sampleInterval().toNanos(), Math.min(silenceNanos, idleNanos) / 5);
   }
 
   /// Returns the time between two checks.

@@ -76,7 +76,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
                 ctx.close();
               }
             },
-            context.times().connect().toNanos(),
+            context.times().connectTimeout().toNanos(),
             TimeUnit.NANOSECONDS);
   }
 

@@ -101,11 +101,12 @@ final class InboundConnections {
       closing.add(CloseCode.closeNow(connection, CloseCode.SHUTTING_DOWN, "shutting down"));
     }
     threads.shutdownNow();
-    long deadline = System.nanoTime() + context.times().drain().toNanos();
+    long deadline = System.nanoTime() + context.times().drainTimeout().toNanos();
     for (var each : closing) { // otherwise the socket closes before the peers are notified
       each.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
-    if (!threads.awaitTermination(context.times().drain().toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!threads.awaitTermination(
+        context.times().drainTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
       context.log().warn("stream handlers still running at shutdown count=" + openBiStreams.get());
     }
   }

@@ -16,7 +16,7 @@ final class MtuBlackHoleDetector {
   private long lostPackets;
 
   MtuBlackHoleDetector(TransportTimes times) {
-    windowNanos = times.silence().toNanos();
+    windowNanos = times.ackTimeout().toNanos();
   }
 
   /// Evaluates the connection's cumulative counters.
@@ -24,7 +24,7 @@ final class MtuBlackHoleDetector {
   /// @param totalResentBytes the retransmitted bytes, some of which may be counted twice
   /// @param mtuBytes the discovered MTU
   /// @return whether 75 % of the recently sent bytes were lost
-  boolean isTooLarge(
+  boolean isMtuTooLarge(
       long totalSentBytes,
       long totalResentBytes,
       long totalLostPackets,

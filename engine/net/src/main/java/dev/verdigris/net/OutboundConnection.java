@@ -71,7 +71,9 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     this.mtu = new MtuBlackHoleDetector(context.times());
     this.recyclePolicy =
         new ConnectionRecyclePolicy(
-            context.limits().streamsPerConnection(), context.times().silence(), System.nanoTime());
+            context.limits().streamsPerConnection(),
+            context.times().ackTimeout(),
+            System.nanoTime());
     this.datagramBytesMax = context.config().datagramBytesMax();
   }
 
@@ -89,8 +91,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                         new Unreachable(
                             Reason.NO_ANSWER,
                             "the peer did not accept the connection within "
-                                + context.times().connect())),
-                context.times().connect().toNanos(),
+                                + context.times().connectTimeout())),
+                context.times().connectTimeout().toNanos(),
                 TimeUnit.NANOSECONDS);
     QuicChannel.newBootstrap(socket)
         .attr(REMOTE, peer.address())
@@ -370,7 +372,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       datagramBytesMax = (int) stats.pmtu() - TransportConfig.DATAGRAM_OVERHEAD_BYTES;
     }
     long now = System.nanoTime();
-    if (mtu.isTooLarge(
+    if (mtu.isMtuTooLarge(
         stats.sentBytes(), stats.streamRetransBytes(), stats.lost(), stats.pmtu(), now)) {
       context
           .log()
@@ -390,7 +392,9 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       }
       case DEAD -> {
         context.counters().connectionsSilent.increment();
-        fail(new Unreachable(Reason.SILENT, "no acknowledgement for " + context.times().silence()));
+        fail(
+            new Unreachable(
+                Reason.SILENT, "no acknowledgement for " + context.times().ackTimeout()));
       }
     }
   }

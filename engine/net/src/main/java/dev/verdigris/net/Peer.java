@@ -137,7 +137,7 @@ final class Peer {
         () -> {
           closing = done;
           loop.schedule(
-              this::finishClose, context.times().drain().toMillis(), TimeUnit.MILLISECONDS);
+              this::finishClose, context.times().drainTimeout().toMillis(), TimeUnit.MILLISECONDS);
           closeWhenDrained();
         });
     return done;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// the library has been seen to lose separate FIN events.
 ///
 /// The library releases a stream only after the peer's FIN was read. So a stream that is closed
-/// after [#finish] waits for the peer's FIN, for at most [TransportTimes#idle].
+/// after [#finish] waits for the peer's FIN, for at most [TransportTimes#idleTimeout].
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStream {
   private static final byte[] END = {};
@@ -255,7 +255,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     Future<?> end =
         stream
             .eventLoop()
-            .schedule(this::reset, context.times().idle().toNanos(), TimeUnit.NANOSECONDS);
+            .schedule(this::reset, context.times().idleTimeout().toNanos(), TimeUnit.NANOSECONDS);
     stream.closeFuture().addListener(_ -> end.cancel(false));
   }
 

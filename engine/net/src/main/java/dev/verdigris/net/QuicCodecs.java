@@ -59,7 +59,7 @@ final class QuicCodecs {
   private static <B extends QuicCodecBuilder<B>> B common(B builder, TransportConfig config) {
     boolean discover = config.maxMtuBytes() == 0;
     return builder
-        .maxIdleTimeout(config.times().idle().toMillis(), TimeUnit.MILLISECONDS)
+        .maxIdleTimeout(config.times().idleTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .maxSendUdpPayloadSize(
             discover ? TransportConfig.MTU_BYTES_DISCOVERED_MAX : config.maxMtuBytes())
         .maxRecvUdpPayloadSize(config.receivedBytesMax())

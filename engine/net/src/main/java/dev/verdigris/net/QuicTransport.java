@@ -56,7 +56,7 @@ public final class QuicTransport implements AutoCloseable {
     this.inbound = inbound;
     this.listeners = listeners;
     this.clients = clients;
-    var unused = context.times().unused();
+    var unused = context.times().keepAliveLimit();
     loops
         .next()
         .scheduleWithFixedDelay(
@@ -213,7 +213,7 @@ public final class QuicTransport implements AutoCloseable {
 
   /// Shuts down gracefully: rejects new data, waits for sent data to arrive, notifies every peer,
   /// ends the bidirectional streams and closes the sockets. Blocks for at most about three times
-  /// [TransportTimes#drain].
+  /// [TransportTimes#drainTimeout].
   @Override
   public void close() {
     if (closed) {
@@ -224,10 +224,10 @@ public final class QuicTransport implements AutoCloseable {
       var closing = new ArrayList<Future<Void>>();
       peers.values().forEach(peer -> closing.add(peer.close()));
       for (var each : closing) {
-        each.await(2 * context.times().drain().toMillis());
+        each.await(2 * context.times().drainTimeout().toMillis());
       }
       inbound.close();
-      listeners.close(context.times().drain());
+      listeners.close(context.times().drainTimeout());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // close the rest without waiting
     }

@@ -4,27 +4,28 @@ import java.time.Duration;
 
 /// The transport's timeouts and intervals. All are positive.
 ///
-/// @param connect the time allowed from the start of a dial to the peer's first byte
-/// @param idle a connection without traffic is closed after this time; a keep-alive is sent after
-///     half of it
-/// @param silence how long packets may stay unacknowledged before the connection is considered
+/// @param connectTimeout the time allowed from the start of a dial to the peer's first byte
+/// @param idleTimeout a connection without traffic is closed after this time; a keep-alive is sent
+///     after half of it
+/// @param ackTimeout how long packets may stay unacknowledged before the connection is considered
 ///     dead. A shorter time detects a crashed peer sooner, and a longer one survives longer network
-///     outages. Below `idle`
-/// @param sample how often the round-trip time, path MTU and silence are checked; well below
-///     `silence`
-/// @param unused a connection on which nothing was sent for this time is no longer kept alive
+///     outages. Below `idleTimeout`
+/// @param sampleInterval how often the round-trip time, path MTU and unacknowledged packets are
+///     checked; well below `ackTimeout`
+/// @param keepAliveLimit a connection on which nothing was sent for this time is no longer kept
+///     alive
 /// @param backoffMin the delay after the first failed dial; it doubles after each further failure
 /// @param backoffMax the upper limit of that delay
-/// @param drain how long closing waits for sent data to arrive
+/// @param drainTimeout how long closing waits for sent data to arrive
 public record TransportTimes(
-    Duration connect,
-    Duration idle,
-    Duration silence,
-    Duration sample,
-    Duration unused,
+    Duration connectTimeout,
+    Duration idleTimeout,
+    Duration ackTimeout,
+    Duration sampleInterval,
+    Duration keepAliveLimit,
     Duration backoffMin,
     Duration backoffMax,
-    Duration drain) {
+    Duration drainTimeout) {
   /// Suitable for wide-area clusters.
   public static final TransportTimes DEFAULT =
       new TransportTimes(
@@ -39,20 +40,37 @@ public record TransportTimes(
 
   public TransportTimes {
     for (Duration each :
-        new Duration[] {connect, idle, silence, sample, unused, backoffMin, backoffMax, drain}) {
+        new Duration[] {
+          connectTimeout,
+          idleTimeout,
+          ackTimeout,
+          sampleInterval,
+          keepAliveLimit,
+          backoffMin,
+          backoffMax,
+          drainTimeout
+        }) {
       if (!each.isPositive()) {
         throw new IllegalArgumentException("not a positive duration: " + each);
       }
     }
     if (backoffMin.compareTo(backoffMax) > 0) {
-      throw new IllegalArgumentException("backoffMin " + backoffMin + " above " + backoffMax);
+      throw new IllegalArgumentException(
+          "backoffMin " + backoffMin + " exceeds backoffMax " + backoffMax);
     }
   }
 
-  /// Returns a copy with another idle timeout. `silence` is reduced to it if necessary.
+  /// Returns a copy with another idle timeout. `ackTimeout` is reduced to it if necessary.
   public TransportTimes withIdle(Duration newIdle) {
-    var newSilence = silence.compareTo(newIdle) < 0 ? silence : newIdle;
+    var newAckTimeout = ackTimeout.compareTo(newIdle) < 0 ? ackTimeout : newIdle;
     return new TransportTimes(
-        connect, newIdle, newSilence, sample, unused, backoffMin, backoffMax, drain);
+        connectTimeout,
+        newIdle,
+        newAckTimeout,
+        sampleInterval,
+        keepAliveLimit,
+        backoffMin,
+        backoffMax,
+        drainTimeout);
   }
 }

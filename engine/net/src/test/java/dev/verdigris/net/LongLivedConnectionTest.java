@@ -225,14 +225,14 @@ class LongLivedConnectionTest {
   private static TransportTimes shortIdleTimeout() {
     TransportTimes base = Nodes.LONG_TIMEOUTS;
     return new TransportTimes(
-        base.connect(),
+        base.connectTimeout(),
         Duration.ofSeconds(5),
         Duration.ofSeconds(5),
-        base.sample(),
-        base.unused(),
+        base.sampleInterval(),
+        base.keepAliveLimit(),
         base.backoffMin(),
         base.backoffMax(),
-        base.drain());
+        base.drainTimeout());
   }
 
   private void send(QuicTransport from, QuicTransport to, int messages) {
@@ -264,14 +264,14 @@ class LongLivedConnectionTest {
     TransportTimes base = Nodes.LONG_TIMEOUTS;
     var times =
         new TransportTimes(
-            base.connect(),
-            base.idle(),
-            base.silence(),
+            base.connectTimeout(),
+            base.idleTimeout(),
+            base.ackTimeout(),
             Duration.ofMillis(20),
-            base.unused(),
+            base.keepAliveLimit(),
             base.backoffMin(),
             base.backoffMax(),
-            base.drain());
+            base.drainTimeout());
     return nodes.start(
         TransportConfig.at(Nodes.anyPort()).withTimes(times).withLimits(limits),
         Nodes.MUTUAL_TLS,

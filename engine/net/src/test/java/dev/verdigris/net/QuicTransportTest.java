@@ -108,7 +108,7 @@ class QuicTransportTest {
 
       // Detecting the dead connection by its timeout would take longer than this.
       await()
-          .atMost(Nodes.LONG_TIMEOUTS.silence().dividedBy(2))
+          .atMost(Nodes.LONG_TIMEOUTS.ackTimeout().dividedBy(2))
           .untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("to the new one"));
     }
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Iterates over the cr-sqlite clocks of a table, key by key.
 final class ClockCursor implements AutoCloseable {
-  /// The column name under which cr-sqlite stores a row record.
+  /// The column name under which cr-sqlite stores a sentinel.
   private static final String SENTINEL = "-1";
 
   private final Statement rows;

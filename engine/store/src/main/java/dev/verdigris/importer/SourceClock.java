@@ -21,9 +21,9 @@ final class SourceClock {
   private final long[] seqs;
   private final Timestamp[] timestamps;
   private long causalLength = 1;
-  private @Nullable Stamp record;
-  private long recordSeq;
-  private Timestamp recordTimestamp = Timestamp.ZERO;
+  private @Nullable Stamp sentinel;
+  private long sentinelSeq;
+  private Timestamp sentinelTimestamp = Timestamp.ZERO;
 
   SourceClock(int columns) {
     cells = new Cell[columns];
@@ -31,14 +31,14 @@ final class SourceClock {
     timestamps = new Timestamp[columns];
   }
 
-  /// Sets the row record.
+  /// Sets the sentinel.
   ///
   /// @param stamp null if its version was not applied
   void setSentinel(long length, @Nullable Stamp stamp, long seq, Timestamp timestamp) {
     causalLength = Math.max(length, 1);
-    record = stamp;
-    recordSeq = Math.max(seq, 0);
-    recordTimestamp = timestamp;
+    sentinel = stamp;
+    sentinelSeq = Math.max(seq, 0);
+    sentinelTimestamp = timestamp;
   }
 
   void setCell(int column, long columnVersion, Stamp stamp, long seq, Timestamp timestamp) {
@@ -55,16 +55,16 @@ final class SourceClock {
   void merge(SourceClock other) {
     if (other.causalLength > causalLength) {
       causalLength = other.causalLength;
-      record = null;
+      sentinel = null;
       Arrays.fill(cells, null);
     }
     if (other.causalLength < causalLength) {
       return;
     }
-    if (other.record != null && (record == null || other.record.isAfter(record))) {
-      record = other.record;
-      recordSeq = other.recordSeq;
-      recordTimestamp = other.recordTimestamp;
+    if (other.sentinel != null && (sentinel == null || other.sentinel.isAfter(sentinel))) {
+      sentinel = other.sentinel;
+      sentinelSeq = other.sentinelSeq;
+      sentinelTimestamp = other.sentinelTimestamp;
     }
     for (int column = 0; column < cells.length; column++) {
       Cell current = cells[column];
@@ -96,21 +96,23 @@ final class SourceClock {
     return causalLength % 2 == 1;
   }
 
-  /// Returns whether the row record or any cell identifies a writer.
+  /// Returns whether the sentinel or any cell identifies a writer.
   boolean hasWriter() {
-    return record != null || isAlive() && !Arrays.stream(cells).allMatch(cell -> cell == null);
+    return sentinel != null || isAlive() && !Arrays.stream(cells).allMatch(cell -> cell == null);
   }
 
   RowClock toRowClock() {
     return new RowClock(
-        causalLength, record, Arrays.asList(isAlive() ? cells : new @Nullable Cell[cells.length]));
+        causalLength,
+        sentinel,
+        Arrays.asList(isAlive() ? cells : new @Nullable Cell[cells.length]));
   }
 
   /// Adds a log entry for every sequence number that cr-sqlite assigned to the row, so that
   /// sequence numbers mean the same on all imported nodes.
   void addLogEntries(PackedKey key, MetadataImporter.Rows target) {
-    if (record != null) {
-      target.addLogEntry(key, record, new Seq(recordSeq), recordTimestamp);
+    if (sentinel != null) {
+      target.addLogEntry(key, sentinel, new Seq(sentinelSeq), sentinelTimestamp);
     }
     for (int column = 0; isAlive() && column < cells.length; column++) {
       Cell cell = cells[column];

@@ -189,7 +189,7 @@ public final class LocalWriteReplayer {
     if (!isUnreplicated(clock.site(), clock.version())) {
       return false;
     }
-    boolean proven = !hasUnsharedRemoteWrites || clock.hasRecord();
+    boolean proven = !hasUnsharedRemoteWrites || clock.hasSentinel();
     for (int column = 0; column < clock.cells().columns() && !proven; column++) {
       proven = clock.cells().columnVersion(column) == 1;
     }

@@ -37,7 +37,7 @@ class CrsqliteVectorsTest {
               "0277-crafted-changes",
               "0280-crafted-changes",
               "0284-crafted-changes"),
-          "the causal length wins if a row record's column version contradicts it",
+          "the causal length wins if a sentinel's column version contradicts it",
           Set.of(
               "0501-inconsistent-records",
               "0503-inconsistent-records",

@@ -40,7 +40,7 @@ class LaggingImportTest {
 
   @TempDir private Path directory;
 
-  /// One cr-sqlite change. Column `-1` is the row record.
+  /// One cr-sqlite change. Column `-1` is the sentinel.
   private record SourceChange(
       long row, String column, long value, long writes, long length, long seq) {}
 
@@ -131,7 +131,7 @@ class LaggingImportTest {
     long length = cells.values().stream().mapToLong(cell -> cell.change().length()).max().orElse(0);
     if (change.length() > length) {
       cells.clear();
-      if (change.length() > 1) { // a cell with a higher causal length implies a row record
+      if (change.length() > 1) { // a cell with a higher causal length implies a sentinel
         cells.put(
             "-1",
             new Clock(

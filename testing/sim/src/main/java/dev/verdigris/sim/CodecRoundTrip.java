@@ -13,23 +13,23 @@ import dev.verdigris.wire.SyncCodec;
 final class CodecRoundTrip {
   private CodecRoundTrip() {}
 
-  static Message pass(Message message) {
+  static Message roundTrip(Message message) {
     try {
-      return same(message, MessageCodec.decode(MessageCodec.encode(message)));
+      return requireUnchanged(message, MessageCodec.decode(MessageCodec.encode(message)));
     } catch (MalformedMessageException e) {
       throw new InvariantViolationError("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
-  static SyncMessage pass(SyncMessage message) {
+  static SyncMessage roundTrip(SyncMessage message) {
     try {
-      return same(message, SyncCodec.decode(SyncCodec.encode(message)));
+      return requireUnchanged(message, SyncCodec.decode(SyncCodec.encode(message)));
     } catch (MalformedMessageException e) {
       throw new InvariantViolationError("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
-  private static <T> T same(T sent, Decoded<T> decoded) {
+  private static <T> T requireUnchanged(T sent, Decoded<T> decoded) {
     return switch (decoded) {
       case Decoded.Known<T>(var received, _) -> {
         LazyAssert.check(received.equals(sent), () -> "sent " + sent + ", received " + received);

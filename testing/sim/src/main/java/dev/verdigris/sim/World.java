@@ -189,11 +189,11 @@ final class World {
   }
 
   private Message roundTrip(Message message) {
-    return worldConfig.encoded() ? CodecRoundTrip.pass(message) : message;
+    return worldConfig.encoded() ? CodecRoundTrip.roundTrip(message) : message;
   }
 
   /// Returns the message as the receiver decodes it.
   SyncMessage roundTrip(SyncMessage message) {
-    return worldConfig.encoded() ? CodecRoundTrip.pass(message) : message;
+    return worldConfig.encoded() ? CodecRoundTrip.roundTrip(message) : message;
   }
 }

@@ -171,7 +171,7 @@ final class ClockCheck {
         return;
       }
       if (cl > 0) {
-        checkWriter("the row record", site, version);
+        checkWriter("the sentinel", site, version);
       }
       boolean hasCells = false;
       for (int column = 0; isAlive && column < cells.columns(); column++) {

@@ -97,7 +97,7 @@ public final class Digests {
 
   private long hash(Hash key, ClockRow clock, List<String> columns, int[] byName) {
     key.number(clock.causalLength());
-    if (clock.hasRecord()) {
+    if (clock.hasSentinel()) {
       stamp(key, clock.site(), clock.version());
     } else {
       key.number(0);

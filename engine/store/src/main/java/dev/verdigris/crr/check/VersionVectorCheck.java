@@ -64,7 +64,8 @@ final class VersionVectorCheck {
       requireKnown(Finding.Part.BOOK, site, "the version vector");
       long head = rows.columnLong(1);
       if (head < 0 || head == Long.MAX_VALUE) {
-        findings.addForSite(Finding.Part.BOOK, name(site), null, "the head is invalid: " + head);
+        findings.addForSite(
+            Finding.Part.BOOK, name(site), null, "the latest known version is invalid: " + head);
       }
       versionsOf(site).head = head;
     }
@@ -95,7 +96,7 @@ final class VersionVectorCheck {
             Finding.Part.BOOK,
             name(site),
             null,
-            gap + " does not end below the head " + versions.head);
+            gap + " does not end below the latest known version " + versions.head);
       }
       if (versions.gaps.intersects(first - 1, last)) {
         findings.addForSite(
@@ -168,7 +169,10 @@ final class VersionVectorCheck {
         (version, chunks) -> {
           if (version < 1 || version > versions.head) {
             report(
-                site, version, "the version has buffered chunks, but the head is " + versions.head);
+                site,
+                version,
+                "the version has buffered chunks, but the latest known version is "
+                    + versions.head);
           }
           if (versions.gaps.contains(Math.max(version, 0))) {
             report(site, version, "the version has buffered chunks but is in a gap");
@@ -223,7 +227,7 @@ final class VersionVectorCheck {
       return "the version vector has no entry for that site";
     }
     if (version < 1 || version > versions.head) {
-      return "the head of that site is " + versions.head;
+      return "the latest known version of that site is " + versions.head;
     }
     if (versions.gaps.contains(version)) {
       return "it is in a gap";

@@ -117,10 +117,10 @@ public final class Merger {
         tableUntil = endOfTable(from, changes.size());
       }
       if (from >= newUntil) {
-        newUntil = rows.endOfNew(changes, columnOf, from, tableUntil);
+        newUntil = rows.endOfNewRows(changes, columnOf, from, tableUntil);
         written = rows.insertClocks(site, version, changes, from, newUntil);
         if (written) {
-          rows.insertNew(changes, from, newUntil);
+          rows.insertNewRows(changes, from, newUntil);
         }
       }
       Change first = changes.get(from);

@@ -210,7 +210,10 @@ public final class RemoteWrites {
     try {
       merger.resolve(slice);
     } catch (UnmergeableException e) {
-      throw new IllegalStateException("a resolved slice failed to resolve again: " + e.reason(), e);
+      throw new IllegalStateException(
+          "cannot look up the tables and columns of changes that were already validated: "
+              + e.reason(),
+          e);
     }
   }
 

@@ -223,7 +223,7 @@ public final class TableRows implements RowMerge.TieBreak {
   /// @param columns the column ID of each change
   /// @param to the upper bound for the end
   /// @return `from` if the first row does not qualify
-  int endOfNew(List<Change> changes, int[] columns, int from, int to) {
+  int endOfNewRows(List<Change> changes, int[] columns, int from, int to) {
     int width = table.columns().size();
     if (!canBatchClocks) {
       return from;
@@ -257,7 +257,7 @@ public final class TableRows implements RowMerge.TieBreak {
     return true;
   }
 
-  /// Inserts the clocks of a [run of new rows][#endOfNew] if it is long enough and none of the rows
+  /// Inserts the clocks of a [run of new rows][#endOfNewRows] if it is long enough and none of the rows
   /// has a clock.
   ///
   /// @return whether they were inserted. If not, nothing was written
@@ -287,7 +287,7 @@ public final class TableRows implements RowMerge.TieBreak {
   }
 
   /// Inserts the rows whose clocks [#insertClocks] has written.
-  void insertNew(List<Change> changes, int from, int to) {
+  void insertNewRows(List<Change> changes, int from, int to) {
     int width = table.columns().size();
     written.clear();
     written.set(0, width);
@@ -315,7 +315,7 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
-  /// Inserts a row for [#insertNew] that conflicts with another row's unique value.
+  /// Inserts a row for [#insertNewRows] that conflicts with another row's unique value.
   private void insertConflicting(List<Change> changes, int at) {
     key = changes.get(at).key();
     row.begin(table.columns().size());
@@ -370,7 +370,7 @@ public final class TableRows implements RowMerge.TieBreak {
       found.reset();
     }
     row.beginExisting(columns, clock.causalLength());
-    if (clock.hasRecord()) {
+    if (clock.hasSentinel()) {
       row.loadSentinel(clock.site(), clock.version());
     }
     PackedCells known = clock.cells();
@@ -646,10 +646,11 @@ public final class TableRows implements RowMerge.TieBreak {
   public void copyRow(
       PackedKey rowKey, ClockRow from, int[] columns, IntFunction<SqlValue> values) {
     selectRow(rowKey, from.site(), from.version());
-    long length = from.causalLength();
+    long causalLength = from.causalLength();
     row.begin(table.columns().size());
-    if (from.hasRecord()) {
-      row.merge(from.site(), from.version(), RowMerge.ROW, SqlValue.NULL, length, length);
+    if (from.hasSentinel()) {
+      row.merge(
+          from.site(), from.version(), RowMerge.ROW, SqlValue.NULL, causalLength, causalLength);
     }
     PackedCells known = from.cells();
     for (int column = 0; column < columns.length; column++) {
@@ -661,7 +662,7 @@ public final class TableRows implements RowMerge.TieBreak {
             column,
             values.apply(source),
             known.columnVersion(source),
-            length);
+            causalLength);
       }
     }
     InvariantViolationError.check(insertClock(), "a table that is being restored must be empty");
@@ -690,9 +691,9 @@ public final class TableRows implements RowMerge.TieBreak {
   public void importClock(PackedKey rowKey, RowClock from) {
     selectRow(rowKey, Sites.OWN, 0);
     row.beginExisting(table.columns().size(), from.causalLength());
-    Stamp record = from.sentinel();
-    if (record != null) {
-      row.loadSentinel(sites.ordinal(record.site()), record.version().value());
+    Stamp sentinel = from.sentinel();
+    if (sentinel != null) {
+      row.loadSentinel(sites.ordinal(sentinel.site()), sentinel.version().value());
     }
     for (int column = 0; column < from.cells().size(); column++) {
       Cell cell = from.cells().get(column);

@@ -54,7 +54,7 @@ public final class CausalLengthUpgrade {
 
   private static boolean isWrittenOnlyLocally(ClockRow clock) {
     PackedCells cells = clock.cells();
-    boolean isLocal = !clock.hasRecord() || clock.site() == Sites.OWN;
+    boolean isLocal = !clock.hasSentinel() || clock.site() == Sites.OWN;
     for (int column = 0; column < cells.columns() && isLocal; column++) {
       isLocal = !cells.isPresent(column) || cells.site(column) == Sites.OWN;
     }

@@ -98,7 +98,7 @@ public final class Reaper {
                 seen[0]++;
                 Rule rule = rules.of(table.name());
                 if (rule != null
-                    && clock.hasRecord()
+                    && clock.hasSentinel()
                     && isBefore(clock.site(), clock.version(), rule.before())) {
                   PackedKey rowKey = key.get();
                   if (rule.filter() == null || matchesFilter(table, rowKey, rule.filter())) {

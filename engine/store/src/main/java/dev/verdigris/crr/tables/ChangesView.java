@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /// The views `crsql_changes` and `crsql_site_id`, which expose the clocks to users and tools that
 /// know cr-sqlite.
 ///
-/// `crsql_changes` has one row per cell clock and per row record, for the tables and columns in the
+/// `crsql_changes` has one row per cell clock and per sentinel, for the tables and columns in the
 /// local schema. `seq` is the row's position in its version, and is NULL once that version's log
 /// has been pruned. Querying a table scans all of its clocks, so the view suits inspection but not
 /// sync.
@@ -75,7 +75,7 @@ public final class ChangesView {
     connection.exec("DROP VIEW IF EXISTS " + Names.SITES_VIEW);
   }
 
-  /// Returns a query for a table's cells, with each row record as column -1.
+  /// Returns a query for a table's cells, with each sentinel as column -1.
   private static String cells(ReplicatedTable table) {
     var tableSql = new TableSql(table);
     String key =

@@ -34,13 +34,13 @@ public final class ClockRow {
     return storedCausalLength % 2 != 0;
   }
 
-  /// Returns whether the row record (the explicit change of the causal length) has been received.
+  /// Returns whether the sentinel (the explicit change of the causal length) has been received.
   /// If so, [#site] and [#version] identify its writer.
-  public boolean hasRecord() {
+  public boolean hasSentinel() {
     return storedCausalLength > 0;
   }
 
-  /// Returns the ordinal of the actor that wrote the row record or, without one, most of the cells.
+  /// Returns the ordinal of the actor that wrote the sentinel or, without one, most of the cells.
   public long site() {
     return site;
   }

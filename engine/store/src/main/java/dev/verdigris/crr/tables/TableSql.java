@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 ///
 /// - The [normalized][KeyNormalization] key columns. They have no type or collation, so only
 ///   identical keys are equal.
-/// - `cl`, the causal length. It is positive if the row record (the explicit change of the causal
+/// - `cl`, the causal length. It is positive if the sentinel (the explicit change of the causal
 ///   length) has been received and negative if not. NULL stands for -1.
-/// - `site` and `ver`, the writer of the row record. Cells share them unless `cells` overrides
+/// - `site` and `ver`, the writer of the sentinel. Cells share them unless `cells` overrides
 ///   them.
 /// - `cells`; see [PackedCells].
 public final class TableSql {

@@ -111,7 +111,7 @@ public final class TriggerSql {
   }
 
   /// Returns the stored causal length of a row with no previous clock. A row that has cells needs
-  /// no row record, since the cells imply its causal length.
+  /// no sentinel, since the cells imply its causal length.
   String initialStoredLength() {
     long causalLength = table.initialCausalLength();
     return table.presentColumns().isEmpty()

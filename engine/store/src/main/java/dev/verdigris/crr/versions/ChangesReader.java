@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads versions back as changesets, on any connection, including a read-only one.
 ///
-/// A version consists of the cells and row records that still carry its stamp. If none remain, it
+/// A version consists of the cells and sentinels that still carry its stamp. If none remain, it
 /// is reported as cleared. Missing versions are skipped, and for a partial version the received
 /// chunks are returned.
 ///

@@ -36,7 +36,7 @@ final class StoredRows {
     return table == other;
   }
 
-  /// Returns a version's surviving changes to a row: the row record, then the cells, all with the
+  /// Returns a version's surviving changes to a row: the sentinel, then the cells, all with the
   /// row's current causal length.
   ///
   /// @param site the ordinal of the version's actor
@@ -49,7 +49,7 @@ final class StoredRows {
       clock.read(table, row, 0);
       var changes = new ArrayList<Change>();
       long length = clock.causalLength();
-      if (clock.hasRecord() && clock.site() == site && clock.version() == version) {
+      if (clock.hasSentinel() && clock.site() == site && clock.version() == version) {
         changes.add(new Change(table.name(), key, Change.ROW, SqlValue.NULL, length, length, seq));
       }
       PackedCells cells = clock.cells();
@@ -87,7 +87,7 @@ final class StoredRows {
       row.reset();
     }
     PackedCells cells = clock.cells();
-    boolean survives = clock.hasRecord() && clock.site() == site && clock.version() == version;
+    boolean survives = clock.hasSentinel() && clock.site() == site && clock.version() == version;
     for (int column = 0; column < cells.columns() && !survives; column++) {
       survives =
           cells.isPresent(column) && cells.site(column) == site && cells.version(column) == version;

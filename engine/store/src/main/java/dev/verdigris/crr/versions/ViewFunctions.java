@@ -21,7 +21,7 @@ import java.util.function.IntToLongFunction;
 /// [normalize][KeyNormalization] keys.
 ///
 /// A cell is passed as (column, column count, initial column count, cl, site, version, cells).
-/// Column -1 is the row record. The result for a cell without a clock is NULL.
+/// Column -1 is the sentinel. The result for a cell without a clock is NULL.
 public final class ViewFunctions {
   private static final int CELL_ARGUMENTS = 7;
 
@@ -99,7 +99,7 @@ public final class ViewFunctions {
     };
   }
 
-  /// Returns the stored causal length, which is negative if there is no row record.
+  /// Returns the stored causal length, which is negative if there is no sentinel.
   private static long storedCausalLength(Arguments arguments) {
     return arguments.isNull(3) ? -1 : arguments.longAt(3);
   }
