@@ -2,7 +2,8 @@ package dev.verdigris.model;
 
 import java.util.List;
 
-/// The unit of replication: the changes of one version of an actor, or a range of cleared versions.
+/// The unit of replication: the changes of one version of an actor, or a range of cleared versions,
+/// which are versions whose changes have all been overwritten.
 public sealed interface Changeset {
   ActorId actor();
 

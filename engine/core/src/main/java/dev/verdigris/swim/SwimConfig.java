@@ -124,8 +124,8 @@ public record SwimConfig(
   /// @param period the interval between gossip rounds while updates are pending; the first round is
   ///     immediate. Default 200 ms
   /// @param fanout the number of recipients per round. Default 4
-  /// @param transmissionsSurplus each node sends an update ⌈ln n⌉ plus this many times, where n is
-  ///     the member count. Without packet loss, about one update in e^surplus fails to reach every
+  /// @param extraTransmissions each node sends an update ⌈ln n⌉ plus this many times, where n is
+  ///     the member count. Without packet loss, about one update in e^extra fails to reach every
   ///     node by gossip alone; higher values compensate for loss. Recommended: 4 to 12. Default 7
   /// @param flapAllowance how many updates about one member are gossiped without delay. One cycle
   ///     of suspected, down and up uses three. Further updates are suppressed, and only the latest
@@ -137,7 +137,7 @@ public record SwimConfig(
   public record Gossiping(
       Duration period,
       int fanout,
-      int transmissionsSurplus,
+      int extraTransmissions,
       int flapAllowance,
       Duration flapRefillPeriod,
       int unstableAbove) {
@@ -153,15 +153,15 @@ public record SwimConfig(
           period.isPositive() && flapRefillPeriod.isPositive(),
           "period and flapRefillPeriod must be positive");
       Rule.require(
-          fanout > 0 && transmissionsSurplus > 0 && flapAllowance > 0 && unstableAbove > 0,
-          "fanout, transmissionsSurplus, flapAllowance and unstableAbove must be positive");
+          fanout > 0 && extraTransmissions > 0 && flapAllowance > 0 && unstableAbove > 0,
+          "fanout, extraTransmissions, flapAllowance and unstableAbove must be positive");
     }
 
     /// Returns how many times each update is sent.
     ///
     /// @param members the number of active members, including this node
     int transmissions(int members) {
-      return transmissionsSurplus + (int) StrictMath.ceil(StrictMath.log(members));
+      return extraTransmissions + (int) StrictMath.ceil(StrictMath.log(members));
     }
   }
 

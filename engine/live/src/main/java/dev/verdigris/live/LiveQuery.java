@@ -143,13 +143,13 @@ final class LiveQuery {
 
   // Members confined to the live thread.
 
-  void admit(long givenNumber, byte[] givenColumns) {
-    number = givenNumber;
-    columns = givenColumns;
+  void admit(long newNumber, byte[] newColumns) {
+    number = newNumber;
+    columns = newColumns;
   }
 
-  void setPlan(@Nullable QueryTemplate found, List<SqlValue> literals) {
-    template = found;
+  void setPlan(@Nullable QueryTemplate newTemplate, List<SqlValue> literals) {
+    template = newTemplate;
     routingValues = literals;
   }
 

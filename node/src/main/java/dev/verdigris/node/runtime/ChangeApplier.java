@@ -79,7 +79,8 @@ final class ChangeApplier {
           Level.WARNING,
           parked.isStored()
               ? "version parked until the schema changes actor={0} version={1} reason={2}"
-              : "version rejected because too many are parked actor={0} version={1} reason={2}",
+              : "version rejected because too many others are waiting for a schema change"
+                  + " actor={0} version={1} reason={2}",
           parked.actor(),
           parked.version(),
           parked.reason());

@@ -35,8 +35,8 @@ final class RenderDebouncer {
         lastChange == NEVER
             ? NEVER
             : Math.min(
-                lastChange - now + delays.least().toNanos(),
-                firstChange - now + delays.greatest().toNanos());
+                lastChange - now + delays.min().toNanos(),
+                firstChange - now + delays.max().toNanos());
     return Math.min(settled, nextRenderAt == NEVER ? NEVER : nextRenderAt - now);
   }
 

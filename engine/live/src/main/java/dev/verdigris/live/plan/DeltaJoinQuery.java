@@ -68,8 +68,8 @@ final class DeltaJoinQuery {
     include(touched, last);
   }
 
-  /// @param outerDependencies the sources of the outermost block that determine which rows the written row
-  ///     affects
+  /// @param outerDependencies the sources of the outermost block that determine which rows the
+  ///     written row affects
   /// @param routingColumns see [TableDependency#routed]
   TableDependency toDependency(Set<String> outerDependencies, List<Expression> routingColumns) {
     QueryBlock top = blocks.getFirst();

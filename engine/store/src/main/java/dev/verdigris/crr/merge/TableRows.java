@@ -257,8 +257,8 @@ public final class TableRows implements RowMerge.TieBreak {
     return true;
   }
 
-  /// Inserts the clocks of a [run of new rows][#endOfNewRows] if it is long enough and none of the rows
-  /// has a clock.
+  /// Inserts the clocks of a [run of new rows][#endOfNewRows] if it is long enough and none of the
+  /// rows has a clock.
   ///
   /// @return whether they were inserted. If not, nothing was written
   boolean insertClocks(long site, long version, List<Change> changes, int from, int to) {

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Records which rows each version modified, so that the version can be read back.
 ///
 /// A version's log lists its rows with their sequence numbers. For a remote version, it lists only
-/// the rows in which a change won. An applied version without a log is cleared. Rows that are
-/// overwritten later stay listed, since readers check their clocks anyway.
+/// the rows in which a change won. An applied version without a log has no surviving rows and is
+/// reported to peers as empty (*cleared*). Rows that are overwritten later stay listed, since
+/// readers check their clocks anyway.
 ///
 /// Each table row holds about [#CHUNK_BYTES] of entries. An entry is a header byte, followed by:
 ///

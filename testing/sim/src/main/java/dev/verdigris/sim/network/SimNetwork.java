@@ -61,8 +61,8 @@ public final class SimNetwork {
     cuts = new int[latencyModel.hosts()][];
   }
 
-  public void setConditions(NetworkConditions now) {
-    conditions = now;
+  public void setConditions(NetworkConditions newConditions) {
+    conditions = newConditions;
   }
 
   public NetworkConditions conditions() {
@@ -77,12 +77,12 @@ public final class SimNetwork {
   /// Drops all traffic from one host to another until [#restore] is called. Cuts are counted, and
   /// each must be undone.
   public void cut(int from, int to) {
-    int[] ofHost = cuts[from];
-    if (ofHost == null) {
-      ofHost = new int[latencyModel.hosts()];
-      cuts[from] = ofHost;
+    int[] cutsFromHost = cuts[from];
+    if (cutsFromHost == null) {
+      cutsFromHost = new int[latencyModel.hosts()];
+      cuts[from] = cutsFromHost;
     }
-    if (ofHost[to]++ == 0) {
+    if (cutsFromHost[to]++ == 0) {
       schedule.after(IDLE_TIMEOUT, () -> breakStreams(from, to));
     }
   }
@@ -124,8 +124,8 @@ public final class SimNetwork {
   }
 
   public boolean isCut(int from, int to) {
-    int[] ofHost = cuts[from];
-    return ofHost != null && ofHost[to] > 0;
+    int[] cutsFromHost = cuts[from];
+    return cutsFromHost != null && cutsFromHost[to] > 0;
   }
 
   public boolean isCutEitherWay(int a, int b) {
