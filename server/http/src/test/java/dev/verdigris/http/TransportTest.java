@@ -204,7 +204,7 @@ class TransportTest {
         .isEqualTo(200);
   }
 
-  static Stream<Arguments> extractors() {
+  static Stream<Arguments> requestParsingCases() {
     return Stream.of(
         Arguments.of(13, "", null, OK, 415, "Expected request with `Content-Type"),
         Arguments.of(13, "", "text/plain", OK, 415, "Expected request with `Content-Type"),
@@ -249,7 +249,7 @@ class TransportTest {
   }
 
   @ParameterizedTest(name = "case {0}: {1} {2} {3}")
-  @MethodSource("extractors")
+  @MethodSource("requestParsingCases")
   void parsesRequestAsInConformanceCase(
       int number, String query, String contentType, String body, int status, String prefix) {
     var request =

@@ -182,10 +182,10 @@ public final class VerdigrisCluster
     return running;
   }
 
-  /// Polls until `obstacle` returns null.
-  private void await(Supplier<@Nullable String> obstacle) {
+  /// Polls until `problemCheck` returns null.
+  private void await(Supplier<@Nullable String> problemCheck) {
     long startNanos = System.nanoTime();
-    for (String problem = obstacle.get(); problem != null; problem = obstacle.get()) {
+    for (String problem = problemCheck.get(); problem != null; problem = problemCheck.get()) {
       if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) >= 0) {
         throw new AssertionError("after " + timeout.toMillis() + " ms, " + problem);
       }

@@ -342,7 +342,8 @@ final class Qualifier extends Rewriter {
   /// Assigns the next alias to a source.
   private String assignAlias(Source source) {
     if (++count > SOURCES_MAX) {
-      throw new NotIncrementalException("the query has more than " + SOURCES_MAX + " sources");
+      throw new NotIncrementalException(
+          "the query has more than " + SOURCES_MAX + " tables and subqueries in FROM");
     }
     String alias = "s" + count;
     aliases.put(source, alias);

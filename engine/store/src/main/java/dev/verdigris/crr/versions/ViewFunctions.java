@@ -105,12 +105,12 @@ public final class ViewFunctions {
   }
 
   private void cell(
-      Arguments arguments, FunctionResult result, long recordValue, IntToLongFunction cellValue) {
+      Arguments arguments, FunctionResult result, long sentinelValue, IntToLongFunction cellValue) {
     int column = (int) arguments.longAt(0);
     long length = storedCausalLength(arguments);
     if (column < 0) {
       if (length > 0) {
-        result.setLong(recordValue);
+        result.setLong(sentinelValue);
       }
       return;
     }
