@@ -37,7 +37,7 @@ public final class Inbox {
 
   /// The maximum size of queued local chunks that were read back from the database. Their reader
   /// blocks at this limit.
-  static final long PRODUCED_BYTES_MAX = 4 << 20;
+  static final long LOCAL_CHUNK_BYTES_MAX = 4 << 20;
 
   /// Work for the event loop: an input for the state machine, or a query against it.
   public sealed interface Item {
@@ -48,7 +48,7 @@ public final class Inbox {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition inputTaken = lock.newCondition();
-  private final Condition producedTaken = lock.newCondition();
+  private final Condition localChunkTaken = lock.newCondition();
   private final ArrayDeque<Item> inputs = new ArrayDeque<>();
   private final ArrayDeque<Item> messages = new ArrayDeque<>();
 
@@ -62,7 +62,7 @@ public final class Inbox {
   /// The number of committed changesets in the open batch and in all queued inputs.
   private int changesWaiting;
 
-  private long producedBytes;
+  private long localChunkBytes;
 
   /// Whether the event loop is polling for commits, so that a commit need not wake it.
   private boolean batching;
@@ -86,14 +86,14 @@ public final class Inbox {
   }
 
   /// Adds a local chunk that was read back from the database. Blocks like [#put].
-  void putProduced(Changeset.Full chunk) throws InterruptedException {
+  void putLocalChunk(Changeset.Full chunk) throws InterruptedException {
     long bytes = chunk.estimatedBytes();
     lock.lockInterruptibly();
     try {
-      while (producedBytes >= PRODUCED_BYTES_MAX && !closed) {
-        producedTaken.await();
+      while (localChunkBytes >= LOCAL_CHUNK_BYTES_MAX && !closed) {
+        localChunkTaken.await();
       }
-      producedBytes += bytes;
+      localChunkBytes += bytes;
     } finally {
       lock.unlock();
     }
@@ -221,8 +221,8 @@ public final class Inbox {
       if (next instanceof Item.ForNode(Input.Committed(_, var changes))) {
         changesWaiting -= changes.size();
       } else if (next instanceof Item.ForNode(Input.LocalChunkRead(var chunk))) {
-        producedBytes -= chunk.estimatedBytes();
-        producedTaken.signal();
+        localChunkBytes -= chunk.estimatedBytes();
+        localChunkTaken.signal();
       }
       inputTaken.signal();
       return next;
@@ -248,7 +248,7 @@ public final class Inbox {
     try {
       closed = true;
       inputTaken.signalAll();
-      producedTaken.signalAll();
+      localChunkTaken.signalAll();
       wakeUp = takeWakeUpAction();
     } finally {
       lock.unlock();

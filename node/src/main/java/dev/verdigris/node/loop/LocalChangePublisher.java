@@ -111,7 +111,7 @@ public final class LocalChangePublisher {
               if (changeset instanceof Changeset.Full chunk
                   && (!job.lastChunkOnly() || chunk.seqs().last().equals(chunk.lastSeq()))) {
                 try {
-                  inbox.putProduced(chunk);
+                  inbox.putLocalChunk(chunk);
                 } catch (InterruptedException _) {
                   Thread.currentThread().interrupt();
                   throw new StoppedException();

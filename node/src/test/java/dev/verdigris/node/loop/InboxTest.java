@@ -90,14 +90,14 @@ class InboxTest {
   }
 
   @Test
-  void putProducedBlocksAtByteLimit() throws Exception {
+  void putLocalChunkBlocksAtByteLimit() throws Exception {
     var seqs = SeqRange.upTo(Seq.ZERO);
     var cell =
         new Change(
             "t",
             PackedKey.pack(List.of(new SqlValue.Int(1))),
             "a",
-            new SqlValue.Blob(new byte[(int) Inbox.PRODUCED_BYTES_MAX]),
+            new SqlValue.Blob(new byte[(int) Inbox.LOCAL_CHUNK_BYTES_MAX]),
             1,
             1,
             Seq.ZERO);
@@ -109,11 +109,11 @@ class InboxTest {
             seqs,
             seqs.last(),
             new Timestamp(1));
-    inbox.putProduced(large);
+    inbox.putLocalChunk(large);
     var second =
         new FutureTask<>(
             () -> {
-              inbox.putProduced(version(2));
+              inbox.putLocalChunk(version(2));
               return true;
             });
     Thread waiting = Thread.ofPlatform().start(second);

@@ -114,8 +114,8 @@ final class ModelStore implements HostStore {
     var actorVersions =
         new VersionVector(new TreeMap<>(Collections.singletonMap(changeset.actor(), before)));
     PendingVersionVector pendingVersionVector = actorVersions.beginTransaction();
-    if (pendingVersionVector.decide(changeset) instanceof ApplyDecision.ToStore placement) {
-      pendingVersionVector.recordStored(placement);
+    if (pendingVersionVector.decide(changeset) instanceof ApplyDecision.ToStore decision) {
+      pendingVersionVector.recordStored(decision);
     }
     return pendingVersionVector.get(changeset.actor());
   }
