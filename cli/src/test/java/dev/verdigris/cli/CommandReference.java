@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -35,7 +36,9 @@ final class CommandReference {
         Stream.concat(
             command.positionalParameters().stream(),
             command.options().stream()
-                .filter(option -> !option.usageHelp() && !option.versionHelp())));
+                .filter(option -> !option.usageHelp() && !option.versionHelp())
+                // The order of options that are declared on methods differs between JVM runs.
+                .sorted(Comparator.comparing(option -> option.longestName()))));
     String path = command.qualifiedName().substring("verdigris ".length());
     List<String> examples = Examples.BY_COMMAND.getOrDefault(path, List.of());
     if (!examples.isEmpty()) {

@@ -36,7 +36,7 @@ class TableTextTest {
     }
     assertThatThrownBy(() -> read("Z\u00c3\u00bcrich\nZ\u00fcrich", "ISO-8859-1"))
         .isInstanceOf(InputException.class)
-        .hasMessageContaining("x line 2 holds");
+        .hasMessageContaining("x line 2 contains invalid UTF-8");
   }
 
   @Test

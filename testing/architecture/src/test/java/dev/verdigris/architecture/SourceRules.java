@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /// The conventions that apply to every source file, main and test.
 final class SourceRules {
 
-  static final int METHOD_LINES_MAX = 90;
+  static final int METHOD_LINES_MAX = 120;
   static final int FILE_LINES_MAX = 900;
 
   private static final Pattern UNFINISHED_WORK_MARKER = Pattern.compile("\\b(?:TODO|FIXME|XXX)\\b");

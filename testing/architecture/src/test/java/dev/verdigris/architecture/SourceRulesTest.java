@@ -47,17 +47,17 @@ class SourceRulesTest {
     int headLines = (int) head.lines().count();
     int open = head.chars().map(c -> c == '{' ? 1 : c == '}' ? -1 : 0).sum();
     String closing = "\n}" + "}".repeat(open);
-    String body = "\n x('}', \"{\"); // {".repeat(89 - headLines);
+    String body = "\n x('}', \"{\"); // {".repeat(119 - headLines);
     assertThat(main("class A {\n" + head + body + closing)).isEmpty();
     assertThat(main("class A {\n" + head + "\n" + body + closing))
         .singleElement()
-        .hasToString("core/src/main/java/A.java:2: 91 lines; a method has at most 90.");
+        .hasToString("core/src/main/java/A.java:2: 121 lines; a method has at most 120.");
   }
 
   @Test
   void doesNotTreatLongInitializerOrTypeAsMethod() {
-    assertThat(main("class A { int[] x = {" + "\n1,".repeat(100) + "}; }")).isEmpty();
-    assertThat(main("class A { record B(int x) {" + "\nint y;".repeat(100) + "} }")).isEmpty();
+    assertThat(main("class A { int[] x = {" + "\n1,".repeat(130) + "}; }")).isEmpty();
+    assertThat(main("class A { record B(int x) {" + "\nint y;".repeat(130) + "} }")).isEmpty();
   }
 
   @ParameterizedTest

@@ -31,7 +31,6 @@ final class WordingRules {
           new Term("their like", "similar ones"),
           new Term("held for down", "declared down"),
           new Term("reborn", "rejoined"),
-          new Term("luggage", "pending values"),
           new Term("unsteady", "non-deterministic"));
 
   private static final Pattern WORD_BOUNDARY_IN_IDENTIFIER =

@@ -65,7 +65,7 @@ final class ClientDdl {
     return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null);
   }
 
-  /// @param tryExecute receives whether foreign keys are enforced, and returns the tables that it
+  /// @param change receives whether foreign keys are enforced, and returns the tables that it
   ///     changed
   private static void runInSavepoint(
       Engine engine, ClientSqlAuthorizer authorizer, Function<Boolean, List<String>> change) {

@@ -45,8 +45,8 @@ class ModelReplicaTest {
     model.merge(wrote(A, 1, row(2)));
     model.merge(wrote(B, 1, cell("name", "late", 9, 1)));
     assertThat(theRow().isAlive()).isFalse();
-    model.merge(wrote(B, 2, row(3), cell("name", "reborn", 1, 3)));
-    assertThat(shown("name")).isEqualTo(SqlValue.of("reborn"));
+    model.merge(wrote(B, 2, row(3), cell("name", "reinserted", 1, 3)));
+    assertThat(shown("name")).isEqualTo(SqlValue.of("reinserted"));
     assertThat(theRow().writers()).hasSize(3);
   }
 

@@ -4,7 +4,7 @@ import dev.verdigris.bench.comparison.Cluster;
 import dev.verdigris.bench.comparison.ProductSandbox;
 import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -111,7 +111,7 @@ final class EtcdCluster implements Cluster {
     }
     var byLeader = new ArrayList<Node>();
     boolean hasLeader =
-        Waiting.until(
+        Polling.until(
             () -> {
               nodes.forEach(node -> node.process().requireRunning());
               byLeader.clear();

@@ -4,7 +4,7 @@ import dev.verdigris.bench.comparison.Cluster;
 import dev.verdigris.bench.comparison.ProductSandbox;
 import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
@@ -104,7 +104,7 @@ final class NatsCluster implements Cluster {
     }
     var byLeader = new ArrayList<Node>();
     boolean hasLeader =
-        Waiting.until(
+        Polling.until(
             () -> {
               nodes.forEach(node -> node.process().requireRunning());
               String leader = createBucket(nodes.getFirst());

@@ -5,7 +5,7 @@ import dev.verdigris.bench.comparison.ProductSandbox;
 import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
 import dev.verdigris.bench.postgres.PostgresBinaries;
-import dev.verdigris.cli.nodes.Waiting;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -93,7 +93,7 @@ final class PostgresCluster implements Cluster {
 
   private static void awaitReady(Node node) throws InterruptedException {
     boolean responds =
-        Waiting.until(
+        Polling.until(
             () -> {
               node.process().requireRunning();
               return node.responds();
