@@ -63,7 +63,8 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   @Override
   public void write(byte[] frame, Duration timeout) throws IOException, InterruptedException {
     if (frame.length == 0 || frame.length > context.limits().biFrameBytes()) {
-      throw new IllegalArgumentException("frame of " + frame.length + " bytes");
+      throw new IllegalArgumentException(
+          "the frame is empty or too large: " + frame.length + " bytes");
     }
     long nanos = timeout.toNanos();
     lock.lockInterruptibly();

@@ -135,7 +135,8 @@ public final class QuicTransport implements AutoCloseable {
     int bytes = 0;
     for (byte[] frame : frames) {
       if (frame.length == 0 || frame.length > context.limits().uniFrameBytes()) {
-        throw new IllegalArgumentException("frame of " + frame.length + " bytes");
+        throw new IllegalArgumentException(
+            "the frame is empty or too large: " + frame.length + " bytes");
       }
       bytes = Math.addExact(bytes, FrameReader.PREFIX_BYTES + frame.length);
     }

@@ -58,27 +58,27 @@ public final class SchemaChange {
   ///
   /// @param changed the tables that were created or dropped, or whose columns, keys or indexes
   ///     changed
-  /// @param unnamed the replicated tables that the schema omits and that were kept
+  /// @param omittedTables the replicated tables that the schema omits and that were kept
   /// @param locations where the schema defines each table
   /// @param failures the cluster tables whose definition could not be applied on this node, with
   ///     the reason
   /// @param overruled descriptions of the definitions that lost to concurrent ones
   public record Outcome(
       List<String> changed,
-      List<String> unnamed,
+      List<String> omittedTables,
       Map<String, SourceLocation> locations,
       Map<String, String> failures,
       List<String> overruled) {
     public Outcome {
       changed = List.copyOf(changed);
-      unnamed = List.copyOf(unnamed);
+      omittedTables = List.copyOf(omittedTables);
       locations = Collections.unmodifiableMap(new TreeMap<>(locations));
       failures = Collections.unmodifiableMap(new TreeMap<>(failures));
       overruled = List.copyOf(overruled);
     }
 
-    public static Outcome of(List<String> changed, List<String> unnamed) {
-      return new Outcome(changed, unnamed, Map.of(), Map.of(), List.of());
+    public static Outcome of(List<String> changed, List<String> omittedTables) {
+      return new Outcome(changed, omittedTables, Map.of(), Map.of(), List.of());
     }
   }
 
@@ -92,7 +92,7 @@ public final class SchemaChange {
     var change = new SchemaChange(engine, SchemaBuilder.build(texts));
     ForeignKeyRules.check(change.desired);
     change.desired.schema().tables().values().forEach(change::plan);
-    List<String> unnamed =
+    List<String> omittedTables =
         engine.tables().present().stream()
             .map(ReplicatedTable::name)
             .filter(table -> !Names.isInternal(table) && !others.contains(table))
@@ -100,7 +100,7 @@ public final class SchemaChange {
             .toList();
     switch (permission) {
       case ADDITIVE -> change.destructiveChanges.rejectIfAny();
-      case DESTRUCTIVE -> unnamed.forEach(change::planDrop);
+      case DESTRUCTIVE -> omittedTables.forEach(change::planDrop);
     }
     var duplicates = new DuplicateCheck(engine, change.existing.tables().keySet());
     change.execute();
@@ -110,7 +110,7 @@ public final class SchemaChange {
     duplicates.rejectNew();
     return new Outcome(
         List.copyOf(change.changed),
-        permission == Permission.DESTRUCTIVE ? List.of() : unnamed,
+        permission == Permission.DESTRUCTIVE ? List.of() : omittedTables,
         change.desired.locations(),
         Map.of(),
         List.of());

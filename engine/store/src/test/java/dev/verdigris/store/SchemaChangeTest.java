@@ -225,7 +225,7 @@ class SchemaChangeTest {
         .hasMessageContaining("verdigris reload --allow-destructive");
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2 2,y,null");
     assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name = 'fresh'")).isEqualTo("0");
-    assertThat(one.applySchema(List.of(T)).outcome().unnamed())
+    assertThat(one.applySchema(List.of(T)).outcome().omittedTables())
         .as("a table that no schema file defines")
         .containsExactly("gone");
   }

@@ -140,7 +140,7 @@ public final class SchemaReconciler {
       throw unreadableFilesError(files.unreadable());
     }
     List<String> undeclared =
-        replica.applySchema(files.texts(), Permission.ADDITIVE).outcome().unnamed();
+        replica.applySchema(files.texts(), Permission.ADDITIVE).outcome().omittedTables();
     if (ddl != Ddl.CLUSTER && !undeclared.isEmpty()) {
       throw new SchemaException(
           SchemaException.Code.DESTRUCTIVE,

@@ -76,7 +76,7 @@ class SchemaReconcilerTest {
 
     write("b.sql", "CREATE TABLE v(id INTEGER PRIMARY KEY NOT NULL)");
     var result = Objects.requireNonNull(reconciler.apply(Permission.ADDITIVE).result());
-    assertThat(result.outcome().unnamed()).containsExactly("u");
+    assertThat(result.outcome().omittedTables()).containsExactly("u");
     assertThat(reconciler.rejection()).isNull();
   }
 

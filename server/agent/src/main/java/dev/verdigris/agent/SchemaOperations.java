@@ -41,7 +41,7 @@ record SchemaOperations(
       replies.log("there are no schema files; nothing has changed");
       return;
     }
-    for (String table : result.outcome().unnamed()) {
+    for (String table : result.outcome().omittedTables()) {
       replies.log(
           "table "
               + table
