@@ -44,9 +44,9 @@ final class Statements {
   static void requireParameterCount(Statement statement, List<SqlValue> values) {
     if (values.size() != statement.parameterCount()) {
       throw new IllegalArgumentException(
-          "the statement needs "
+          "wrong number of parameters: expected "
               + statement.parameterCount()
-              + " parameters, but got "
+              + ", got "
               + values.size());
     }
   }

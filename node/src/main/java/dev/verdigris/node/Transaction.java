@@ -2,7 +2,9 @@ package dev.verdigris.node;
 
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// The statements of one transaction; see [VerdigrisNode#transaction]. It is valid only inside the
 /// callback that received it, and only on that callback's thread.
 public final class Transaction {
+  private static final System.Logger LOG = System.getLogger(VerdigrisNode.class.getName());
+
   private final LocalSession session;
+  private final Deadline deadline;
   private volatile @Nullable Thread owner = Thread.currentThread();
 
-  Transaction(LocalSession session) {
+  Transaction(LocalSession session, Deadline deadline) {
     this.session = session;
+    this.deadline = deadline;
   }
 
   /// Runs one statement and returns the number of rows that it inserted, updated or deleted.
@@ -39,6 +45,15 @@ public final class Transaction {
     return session.changes();
   }
 
+  /// SQLite checks the deadline only during long statements, so time spent in the callback needs
+  /// this check.
+  void requireTimeLeft() {
+    if (deadline.hasPassed()) {
+      throw new VerdigrisException(
+          VerdigrisException.Code.TIMEOUT, "the transaction exceeded the node's timeout", null);
+    }
+  }
+
   void invalidate() {
     owner = null;
   }
@@ -48,11 +63,16 @@ public final class Transaction {
       throw new IllegalStateException(
           "a transaction can be used only inside its callback, on the callback's thread");
     }
+    requireTimeLeft();
     try (Statement statement = session.prepare(sql)) {
       Statements.bind(statement, parameters);
       action.accept(statement);
     } catch (RuntimeException failure) {
       throw Failures.translate(failure, session.denialReason());
+    }
+    String notice = session.takeNotice();
+    if (notice != null) {
+      LOG.log(Level.WARNING, "statement notice: {0}", notice);
     }
   }
 }

@@ -60,7 +60,9 @@ public final class VerdigrisNode implements AutoCloseable {
         (actor, deadline) ->
             actor
                 .store()
-                .transact(deadline, session -> new Transaction(session).executeValues(sql, values))
+                .transact(
+                    deadline,
+                    session -> new Transaction(session, deadline).executeValues(sql, values))
                 .value());
   }
 
@@ -70,6 +72,7 @@ public final class VerdigrisNode implements AutoCloseable {
   ///
   /// `work` runs at most once, possibly on another thread. All other writes of this node, including
   /// replication, wait meanwhile, so it should not block. It must not call this node's methods.
+  /// If it exceeds the node's timeout, the transaction is rolled back.
   public <T extends @Nullable Object> T transaction(Function<Transaction, T> work) {
     return gate.call(
         (actor, deadline) ->
@@ -78,9 +81,11 @@ public final class VerdigrisNode implements AutoCloseable {
                 .transactUngrouped(
                     deadline,
                     session -> {
-                      var transaction = new Transaction(session);
+                      var transaction = new Transaction(session, deadline);
                       try {
-                        return gate.runCallback(() -> work.apply(transaction));
+                        T result = gate.runCallback(() -> work.apply(transaction));
+                        transaction.requireTimeLeft();
+                        return result;
                       } finally {
                         transaction.invalidate();
                       }

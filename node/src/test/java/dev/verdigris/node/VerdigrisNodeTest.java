@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.verdigris.node.VerdigrisException.Code;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Timeout(120)
 class VerdigrisNodeTest {
@@ -112,6 +116,23 @@ class VerdigrisNodeTest {
   }
 
   @Test
+  void warnsOfTableThatDoesNotReplicate() {
+    var logger = (Logger) LoggerFactory.getLogger(VerdigrisNode.class);
+    var appender = new ListAppender<ILoggingEvent>();
+    appender.start();
+    logger.addAppender(appender);
+    try {
+      node.execute("CREATE TABLE without_key (v)");
+    } finally {
+      logger.detachAppender(appender);
+    }
+
+    assertThat(appender.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anyMatch(line -> line.contains("without_key"));
+  }
+
+  @Test
   void rejectsMisuseOfCallbacks() {
     Transaction escaped = node.transaction(tx -> tx);
 
@@ -133,7 +154,7 @@ class VerdigrisNodeTest {
     assertFails(Code.SQL, "", () -> node.execute("DELETE FROM t; DELETE FROM t"));
     assertFails(Code.SQL, "random", () -> node.subscribe("SELECT random() FROM t"));
     assertThatThrownBy(() -> node.execute("DELETE FROM t WHERE id = ?"))
-        .hasMessageContaining("needs 1 parameters");
+        .hasMessageContaining("expected 1, got 0");
     assertThatThrownBy(() -> node.query("SELECT ?", Instant.EPOCH))
         .hasMessageContaining("java.time.Instant");
     assertThat(node.query("SELECT * FROM t")).hasSize(1);
@@ -145,6 +166,28 @@ class VerdigrisNodeTest {
         VerdigrisNode.builder(directory.resolve("b")).timeout(Duration.ofMillis(200)).start()) {
       assertFails(Code.TIMEOUT, "", () -> impatient.query(ENDLESS + " WHERE i < 0"));
     }
+  }
+
+  @Test
+  void rollsBackTransactionWhoseCallbackExceedsTheTimeout() {
+    node.close();
+    node = VerdigrisNode.builder(directory.resolve("a")).timeout(Duration.ofSeconds(2)).start();
+
+    assertFails(
+        Code.TIMEOUT,
+        "",
+        () ->
+            node.transaction(
+                tx -> {
+                  tx.execute("INSERT INTO t VALUES (1, 1)");
+                  await()
+                      .atMost(TIMEOUT)
+                      .pollInSameThread()
+                      .untilAsserted(
+                          () -> assertFails(Code.TIMEOUT, "", () -> tx.query("SELECT 1")));
+                  return true;
+                }));
+    assertThat(node.query("SELECT * FROM t")).isEmpty();
   }
 
   @Test

@@ -60,8 +60,8 @@ public final class TextFile {
 
   /// Decodes the content of a file.
   ///
-  /// @param name the file name to use in error messages @throws TextFileException if the encoding
-  ///     is not supported
+  /// @param name the file name to use in error messages
+  /// @throws TextFileException if the encoding is not supported
   public static String decode(byte[] bytes, String name) throws TextFileException {
     Charset charset = StandardCharsets.UTF_8;
     int bomLength = 0;

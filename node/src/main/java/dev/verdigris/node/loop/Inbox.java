@@ -133,8 +133,8 @@ public final class Inbox {
   /// Adds a local transaction to the open batch. Must be called in commit order. Blocks while too
   /// many are queued.
   ///
-  /// @param localVersions the local actor's versions after this transaction @param changes null if
-  ///     the changes will be read back from the database later
+  /// @param localVersions the local actor's versions after this transaction
+  /// @param changes null if the changes will be read back from the database later
   void putCommit(ActorVersions localVersions, Changeset.@Nullable Full changes)
       throws InterruptedException {
     Runnable wakeUp = () -> {};
@@ -195,10 +195,11 @@ public final class Inbox {
   /// Returns the next item without blocking.
   ///
   /// @param onAvailable if there is no item, called once, on any thread, when one arrives or the
-  ///     inbox is closed; must be fast @param batching whether to leave a partial batch of commits
-  ///     queued without calling `onAvailable`, because the caller will poll again soon @param
-  ///     awaitsApplied whether every result passed to [#putApplied] triggers `onAvailable` @return
-  ///     null if there is no item
+  ///     inbox is closed; must be fast
+  /// @param batching whether to leave a partial batch of commits queued without calling
+  ///     `onAvailable`, because the caller will poll again soon
+  /// @param awaitsApplied whether every result passed to [#putApplied] triggers `onAvailable`
+  /// @return null if there is no item
   @Nullable Item take(Runnable onAvailable, boolean batching, boolean awaitsApplied) {
     lock.lock();
     try {

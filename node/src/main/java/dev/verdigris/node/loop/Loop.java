@@ -51,9 +51,10 @@ public final class Loop {
 
   private record Alarm(Moment due, Future<?> task) {}
 
-  /// @param thread the only thread that accesses the state machine; must outlive the loop @param
-  ///     driver executes all effects except timers; must not block @param onFailure called once, on
-  ///     the loop's thread, if the loop ends for any reason other than [#close]
+  /// @param thread the only thread that accesses the state machine; must outlive the loop
+  /// @param driver executes all effects except timers; must not block
+  /// @param onFailure called once, on the loop's thread, if the loop ends for any reason other than
+  ///     [#close]
   public Loop(
       NodeStateMachine node,
       Inbox inbox,

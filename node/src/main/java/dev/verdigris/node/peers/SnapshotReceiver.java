@@ -47,8 +47,8 @@ public final class SnapshotReceiver implements AutoCloseable {
   private volatile boolean disabled;
   private volatile @Nullable SnapshotStagingArea ready;
 
-  /// @param enabled whether snapshots are requested at all @param requestRestart called once a
-  ///     snapshot is ready to be installed
+  /// @param enabled whether snapshots are requested at all
+  /// @param requestRestart called once a snapshot is ready to be installed
   public SnapshotReceiver(
       StorageSettings settings,
       SchemaReconciler schema,
@@ -144,8 +144,8 @@ public final class SnapshotReceiver implements AutoCloseable {
 
     /// Completes the download.
     ///
-    /// @param totalBytes how many bytes the peer has sent; 0 if it withdrew its offer @return
-    ///     whether the node will restart from the snapshot
+    /// @param totalBytes how many bytes the peer has sent; 0 if it withdrew its offer
+    /// @return whether the node will restart from the snapshot
     boolean finish(long totalBytes) throws IOException, InterruptedException {
       SnapshotStagingArea staged = stagingArea;
       if (totalBytes == 0 || totalBytes != bytes || staged == null || file == null) {

@@ -25,9 +25,10 @@ final class SyncThrottle {
     this.processors = processors;
   }
 
-  /// @param nanos how long the session has worked since the last call @param clientWrites the total
-  ///     number of client transactions so far @param now monotonic time in nanoseconds @return how
-  ///     long the session must pause, in nanoseconds
+  /// @param nanos how long the session has worked since the last call
+  /// @param clientWrites the total number of client transactions so far
+  /// @param now monotonic time in nanoseconds
+  /// @return how long the session must pause, in nanoseconds
   long pauseAfter(long nanos, long clientWrites, long now) {
     if (clientWrites != writes) {
       lastWriteNanos = writes < 0 ? now - CLIENT_ACTIVE_NANOS : now;

@@ -15,7 +15,7 @@ public interface MergeListener {
 
   /// Called for each changeset of the batch.
   ///
-  /// @param lag the time since its commit on the originating node @param nanos the time since the
-  ///     batch was queued for the writer
+  /// @param lag the time since its commit on the originating node
+  /// @param nanos the time since the batch was queued for the writer
   default void merged(Changeset.Full changeset, Duration lag, long nanos) {}
 }

@@ -48,8 +48,8 @@ final class RecentLag {
   }
 
   /// @param apparentLag the local time minus the change's timestamp; a negative value, caused by a
-  ///     clock that is ahead, counts as zero @return the lag, corrected for the actor's known clock
-  ///     offset
+  ///     clock that is ahead, counts as zero
+  /// @return the lag, corrected for the actor's known clock offset
   synchronized Duration add(ActorId actor, Duration apparentLag) {
     Duration lag = apparentLag.minus(clockOffsets.getOrDefault(actor, Duration.ZERO));
     histogramOf(currentSlice())[bucketOf(lag)]++;

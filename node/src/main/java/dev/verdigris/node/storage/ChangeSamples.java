@@ -21,8 +21,9 @@ public final class ChangeSamples {
 
   /// Writes `ACTOR_VERSION_CHUNK.bin` for each chunk.
   ///
-  /// @param directory created if it does not exist @param limit the maximum number of transactions;
-  ///     the most recent ones are used @return the number of files written
+  /// @param directory created if it does not exist
+  /// @param limit the maximum number of transactions; the most recent ones are used
+  /// @return the number of files written
   public static int write(Path database, Path directory, int limit) throws IOException {
     Files.createDirectories(directory);
     Map<Transaction, Integer> chunks = new HashMap<>();

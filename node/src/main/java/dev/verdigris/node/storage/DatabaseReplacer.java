@@ -30,8 +30,8 @@ public final class DatabaseReplacer {
     this.progress = progress;
   }
 
-  /// @param from the new database, which is not modified and must not be open elsewhere @param
-  ///     notes receives messages for the operator
+  /// @param from the new database, which is not modified and must not be open elsewhere
+  /// @param notes receives messages for the operator
   public void replaceWith(Path from, List<String> notes) throws IOException {
     if (!Files.exists(database) || Files.size(database) == 0) {
       installCopy(from);

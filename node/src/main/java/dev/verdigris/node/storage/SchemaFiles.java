@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /// The content of the schema files. Each configured path is a file, or a directory whose `*.sql`
 /// files are read in name order.
 ///
-/// @param texts one entry per file @param unreadable one message per unreadable path, with the
-///     cause and the remedy
+/// @param texts one entry per file
+/// @param unreadable one message per unreadable path, with the cause and the remedy
 record SchemaFiles(List<SchemaText> texts, List<String> unreadable) {
   SchemaFiles {
     texts = List.copyOf(texts);

@@ -27,8 +27,8 @@ public final class StagingDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  /// @param suffix appended to the target's name to form the directory's name @throws
-  ///     BackupRejectedException if another process or thread is using the directory
+  /// @param suffix appended to the target's name to form the directory's name
+  /// @throws BackupRejectedException if another process or thread is using the directory
   public static StagingDirectory createFor(Path target, String suffix) throws IOException {
     Path absolute = target.toAbsolutePath();
     Path directory = absolute.resolveSibling(absolute.getFileName() + suffix);

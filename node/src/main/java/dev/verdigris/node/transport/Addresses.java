@@ -23,8 +23,8 @@ public final class Addresses {
   /// external address configured. This is the host's only address that is neither loopback nor
   /// link-local. For an IPv6 wildcard, IPv6 addresses are preferred.
   ///
-  /// @param hostAddresses all addresses of this host @throws NodeException if there is not exactly
-  ///     one candidate
+  /// @param hostAddresses all addresses of this host
+  /// @throws NodeException if there is not exactly one candidate
   static InetAddress selectAdvertised(InetAddress wildcard, Set<InetAddress> hostAddresses)
       throws NodeException {
     List<InetAddress> routable =

@@ -28,8 +28,8 @@ public final class Bootstrap {
   private final InetSocketAddress self;
   private volatile List<String> peers;
 
-  /// @param peers entries in the syntax of [BootstrapPeer] @param self this node's address, which
-  ///     is excluded, as are addresses of the other IP family
+  /// @param peers entries in the syntax of [BootstrapPeer]
+  /// @param self this node's address, which is excluded, as are addresses of the other IP family
   public Bootstrap(List<String> peers, InetSocketAddress self) {
     this.peers = peers;
     this.self = self;

@@ -35,9 +35,11 @@ public final class Certificates implements AutoCloseable {
   private Instant nextWarningAt = Instant.MIN;
   private @Nullable Thread thread;
 
-  /// @param files null if peers are not authenticated @param identity the content of the files at
-  ///     startup @param advertised the address at which peers reach this node, which the
-  ///     certificate must contain @param listener receives each reloaded identity
+  /// @param files null if peers are not authenticated
+  /// @param identity the content of the files at startup
+  /// @param advertised the address at which peers reach this node, which the certificate must
+  ///     contain
+  /// @param listener receives each reloaded identity
   Certificates(
       @Nullable TlsFiles files,
       TlsIdentity identity,
@@ -126,8 +128,8 @@ public final class Certificates implements AutoCloseable {
     if (!identity.authenticatesPeers()) {
       LOG.log(
           Level.WARNING,
-          "peers are not authenticated, so anyone who can reach this node can join the cluster;"
-              + " configure gossip.tls address={0}",
+          "peers are not authenticated because TLS is not configured, so any process that can reach"
+              + " {0} can join the cluster",
           advertised.getHostAddress());
     }
     for (String problem : CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {

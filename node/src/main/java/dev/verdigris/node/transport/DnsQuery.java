@@ -62,8 +62,8 @@ final class DnsQuery {
   /// Queries all SRV records of `service`. Priorities and weights are ignored, because a node
   /// contacts every peer that it finds. Blocks.
   ///
-  /// @param server null for the system's DNS servers @throws UnknownHostException if there are no
-  ///     records or no server responds
+  /// @param server null for the system's DNS servers
+  /// @throws UnknownHostException if there are no records or no server responds
   static List<SrvTarget> srvTargets(String service, @Nullable InetSocketAddress server)
       throws UnknownHostException {
     List<DnsRecord> records =

@@ -80,7 +80,8 @@ public final class FrameCompressor implements AutoCloseable {
 
   /// Reverses [#compress]. Thread-safe.
   ///
-  /// @param bytesMax the maximum decompressed size @return `frame` itself if it is not compressed
+  /// @param bytesMax the maximum decompressed size
+  /// @return `frame` itself if it is not compressed
   public static byte[] decompress(byte[] frame, int bytesMax) throws MalformedMessageException {
     if (frame.length == 0 || frame[0] != WireFormat.COMPRESSED) {
       return frame;

@@ -82,6 +82,10 @@ final class RunningCluster implements AutoCloseable {
     relay.setGroups(groups);
   }
 
+  boolean isPartitioned() {
+    return groups.stream().distinct().count() > 1;
+  }
+
   void heal() {
     Collections.fill(groups, 0);
     relay.setGroups(groups);

@@ -116,7 +116,7 @@ public final class VerdigrisCluster
           }
           return Set.copyOf(digests.values()).size() <= 1
               ? null
-              : "the nodes did not converge; their digests are " + digests;
+              : "the nodes did not converge; their digests are " + digests + partitionHint();
         });
   }
 
@@ -168,6 +168,10 @@ public final class VerdigrisCluster
             .filter(member -> member.state() == Member.State.ALIVE)
             .count()
         == size - 1;
+  }
+
+  private synchronized String partitionHint() {
+    return running().isPartitioned() ? "; the cluster is still partitioned, see heal()" : "";
   }
 
   private synchronized List<Integer> runningIndexes() {

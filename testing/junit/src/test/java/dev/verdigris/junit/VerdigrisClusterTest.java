@@ -28,7 +28,7 @@ class VerdigrisClusterTest {
 
     assertThatThrownBy(() -> cluster.withTimeout(Duration.ofSeconds(1)).awaitConvergence())
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("did not converge");
+        .hasMessageContainingAll("did not converge", "still partitioned");
     assertThat(ids(0)).containsExactly(1L);
     assertThat(ids(2)).containsExactly(2L);
 
