@@ -164,7 +164,7 @@ class AccessTest {
   @Test
   void trustRequiresLoopbackAddress() {
     assertThatThrownBy(() -> listeners("[api.pg]\naddr = '0.0.0.0:5470'\ntrust = true"))
-        .hasMessageContaining("trust = true is only for a loopback address");
+        .hasMessageContaining("trust = true is allowed only on a loopback address");
   }
 
   @Test
