@@ -1,6 +1,7 @@
 package dev.verdigris.cli.doctor;
 
 import dev.verdigris.config.Config;
+import dev.verdigris.net.HostAddresses;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.DiskSpace;
 import java.io.IOException;
@@ -140,7 +141,11 @@ public final class HostChecks {
       return;
     }
     try {
-      checkMtu(bound, NetworkInterface.getByInetAddress(bound));
+      NetworkInterface networkInterface = NetworkInterface.getByInetAddress(bound);
+      // An address can be usable although no interface lists it, as is all of 127.0.0.0/8.
+      if (networkInterface != null || !HostAddresses.isBindable(bound)) {
+        checkMtu(bound, networkInterface);
+      }
     } catch (IOException failure) {
       findings.add(
           Finding.notice(

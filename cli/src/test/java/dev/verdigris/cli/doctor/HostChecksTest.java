@@ -128,7 +128,7 @@ class HostChecksTest {
 
   @ParameterizedTest
   @CsvSource({
-    "api.bind_addr = '127.0.0.1:8080', api.bind_addr = '0.0.0.0:8080', may read and write all",
+    "api.bind_addr = '127.0.0.1:8080', api.bind_addr = '0.0.0.0:8080', can read and write all",
     "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '0.0.0.0:8787', anyone on the network",
     "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '192.0.2.1:8787', not assigned to any"
         + " interface",
@@ -138,6 +138,14 @@ class HostChecksTest {
   void reportsConfigurationProblems(String line, String replacement, String problem) {
     assertFound(
         examine(NOW, VALID_CONFIG.replace(line, replacement) + "gossip.plaintext = true"), problem);
+  }
+
+  @Test
+  void acceptsLoopbackAddressThatNoInterfaceLists() {
+    String config =
+        VALID_CONFIG.replace("127.0.0.1:8787", "127.0.61.1:8787") + "gossip.plaintext = true";
+    assertThat(examine(NOW, config))
+        .noneMatch(finding -> finding.toString().contains("not assigned"));
   }
 
   @Test

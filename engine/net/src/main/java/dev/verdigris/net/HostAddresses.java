@@ -42,7 +42,8 @@ public final class HostAddresses {
     return found;
   }
 
-  private static boolean isBindable(InetAddress address) {
+  /// Returns whether a socket on this host can listen on `address`.
+  public static boolean isBindable(InetAddress address) {
     try (var _ = new DatagramSocket(new InetSocketAddress(address, 0))) {
       return true;
     } catch (SocketException _) {
