@@ -122,8 +122,7 @@ public final class PeerChecks {
                   + (clocks.flag("ours_unset")
                       ? "it was never set"
                       : "it differs from the clocks of most other nodes"),
-              "synchronize the clock with NTP (`timedatectl`); writes made with the wrong clock may"
-                  + " win over newer values"));
+              "synchronize the clock with NTP (`timedatectl`)"));
     } else if (clocks.number("ahead") + clocks.number("behind") > 0) {
       findings.add(
           Finding.fault(

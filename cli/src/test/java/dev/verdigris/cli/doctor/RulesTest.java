@@ -133,7 +133,7 @@ class RulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ours_wrong, most other nodes agree", "ours_unset, never set"})
+  @CsvSource({"ours_wrong, differs from the clocks of most other nodes", "ours_unset, never set"})
   void reportsWrongLocalClock(String key, String problem) {
     assertFound(peers(with(send("\"Stats\""), true, "clocks", key)), problem);
   }

@@ -1,6 +1,5 @@
 package dev.verdigris.store.replica;
 
-import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.sqlite.Connection;
