@@ -2,6 +2,7 @@ package dev.verdigris.node;
 
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,13 +55,7 @@ final class Statements {
   static void bind(Statement statement, List<SqlValue> values) {
     requireParameterCount(statement, values);
     for (int i = 0; i < values.size(); i++) {
-      switch (values.get(i)) {
-        case SqlValue.Null _ -> statement.bindNull(i + 1);
-        case SqlValue.Int(long number) -> statement.bindLong(i + 1, number);
-        case SqlValue.Real(double number) -> statement.bindDouble(i + 1, number);
-        case SqlValue.Text(byte[] utf8) -> statement.bindTextUtf8(i + 1, utf8);
-        case SqlValue.Blob(byte[] bytes) -> statement.bindBlob(i + 1, bytes);
-      }
+      SqlValues.bind(statement, i + 1, values.get(i));
     }
   }
 

@@ -15,6 +15,7 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.templates.QueryException;
 import dev.verdigris.templates.QuerySource;
 import java.nio.ByteBuffer;
@@ -71,7 +72,7 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
             null);
       }
       for (int i = 0; i < query.params().size(); i++) {
-        bind(statement, i + 1, sqlValue(query.params().get(i)));
+        SqlValues.bind(statement, i + 1, sqlValue(query.params().get(i)));
       }
       rows.columns(
           IntStream.range(0, statement.columnCount()).mapToObj(statement::columnName).toList());
@@ -133,16 +134,6 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
       case byte[] bytes -> new SqlValue.Blob(bytes);
       case Object text -> new SqlValue.Text(text.toString().getBytes(StandardCharsets.UTF_8));
     };
-  }
-
-  private static void bind(dev.verdigris.sqlite.Statement statement, int index, SqlValue value) {
-    switch (value) {
-      case SqlValue.Null _ -> statement.bindNull(index);
-      case SqlValue.Int(long number) -> statement.bindLong(index, number);
-      case SqlValue.Real(double number) -> statement.bindDouble(index, number);
-      case SqlValue.Text(byte[] utf8) -> statement.bindTextUtf8(index, utf8);
-      case SqlValue.Blob(byte[] bytes) -> statement.bindBlob(index, bytes);
-    }
   }
 
   private static List<@Nullable Object> row(dev.verdigris.sqlite.Statement statement) {
