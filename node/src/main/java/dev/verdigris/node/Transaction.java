@@ -1,12 +1,14 @@
 package dev.verdigris.node;
 
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sql.lexer.StatementText;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// callback that received it, and only on that callback's thread.
 public final class Transaction {
   private static final System.Logger LOG = System.getLogger(VerdigrisNode.class.getName());
+  private static final Set<String> DML_VERBS = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE");
 
   private final LocalSession session;
   private final Deadline deadline;
@@ -42,7 +45,13 @@ public final class Transaction {
 
   long executeValues(String sql, List<SqlValue> parameters) {
     run(sql, parameters, Statement::run);
-    return session.changes();
+    // After any other kind of statement, SQLite reports the count of an earlier one.
+    return changesRows(sql) ? session.changes() : 0;
+  }
+
+  private static boolean changesRows(String sql) {
+    return LocalSession.changesRows(sql)
+        || StatementText.split(sql).stream().anyMatch(text -> DML_VERBS.contains(text.verb()));
   }
 
   /// SQLite checks the deadline only during long statements, so time spent in the callback needs

@@ -75,6 +75,17 @@ class VerdigrisNodeTest {
   }
 
   @Test
+  void executeCountsOnlyTheRowsOfItsOwnStatement() {
+    assertThat(node.execute("INSERT INTO t VALUES (1, 1), (2, 2)")).isEqualTo(2);
+    assertThat(node.execute("SELECT * FROM t")).isZero();
+    assertThat(node.execute("WITH n AS (SELECT 5) UPDATE t SET v = (SELECT * FROM n)"))
+        .isEqualTo(2);
+    assertThat(node.execute("CREATE INDEX by_value ON t (v)")).isZero();
+    assertThat(node.execute("-- comment\nupdate t set v = 0")).isEqualTo(2);
+    assertThat(node.execute("CREATE TABLE local_only (v)")).isZero();
+  }
+
+  @Test
   void rowGettersRejectWrongTypesAndUnknownColumns() {
     Row row = node.query("SELECT 1 AS n, NULL AS missing").getFirst();
 
