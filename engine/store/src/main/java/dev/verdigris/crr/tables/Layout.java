@@ -28,6 +28,9 @@ public final class Layout {
   /// mistake the visible value for the written one.
   private static final long WITH_SHADOW_NULLS = 8;
 
+  /// Flags a file with replication metadata that version 0.1.0 would misread.
+  private static final long WITH_EXTENDED_METADATA = 16;
+
   /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
   static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
 
@@ -171,6 +174,11 @@ public final class Layout {
     setFormatFlag(sql, WITH_SHADOW_NULLS);
   }
 
+  /// Must be called in the transaction that first stores metadata that version 0.1.0 would misread.
+  public static void flagExtendedMetadata(EngineSql sql) {
+    setFormatFlag(sql, WITH_EXTENDED_METADATA);
+  }
+
   private static void setFormatFlag(EngineSql sql, long flag) {
     sql.run(
         "UPDATE __vg_state SET value = value + "
@@ -202,7 +210,8 @@ public final class Layout {
             + WITH_ALTERED_COLUMNS
             + WITH_TOMBSTONE_GC
             + WITH_CROSS_ROW_CONSTRAINTS
-            + WITH_SHADOW_NULLS;
+            + WITH_SHADOW_NULLS
+            + WITH_EXTENDED_METADATA;
     if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
       throw new IncompatibleDatabaseException(
           "the database has format "
