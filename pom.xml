@@ -35,6 +35,7 @@
     <module>clients/java</module>
     <module>server/templates</module>
     <module>server/consul</module>
+    <module>server/discovery</module>
     <module>server/agent</module>
     <module>cli</module>
     <module>testing/sim</module>
@@ -168,6 +169,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-consul</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-discovery</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

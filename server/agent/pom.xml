@@ -80,6 +80,10 @@
       <artifactId>verdigris-consul</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-discovery</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -6,12 +6,14 @@ import java.util.List;
 ///
 /// @param passwords hashes with the same salt and iteration count; see [PasswordHash#isAlike]
 /// @param certificates the common names of client certificates
+/// @param mayRegister whether the user may register services and checks, whatever their role
 public record User(
     String name,
     Role role,
     List<PasswordHash> passwords,
     List<TokenHash> tokens,
-    List<String> certificates) {
+    List<String> certificates,
+    boolean mayRegister) {
   public User {
     passwords = List.copyOf(passwords);
     tokens = List.copyOf(tokens);
@@ -24,12 +26,22 @@ public record User(
     }
   }
 
+  /// Creates a user who may register services only if they are an admin.
+  public User(
+      String name,
+      Role role,
+      List<PasswordHash> passwords,
+      List<TokenHash> tokens,
+      List<String> certificates) {
+    this(name, role, passwords, tokens, certificates, false);
+  }
+
   /// Returns the admin user that represents the single bearer token of the HTTP API.
   public static User ofBearerToken(String token) {
     return new User("bearer-token", Role.ADMIN, List.of(), List.of(TokenHash.of(token)), List.of());
   }
 
   Identity identity() {
-    return new Identity(name, role);
+    return new Identity(name, role, mayRegister);
   }
 }

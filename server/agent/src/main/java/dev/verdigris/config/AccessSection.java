@@ -28,6 +28,8 @@ final class AccessSection implements Section<AccessConfig> {
       Key.of(USERS + ".*.name", Types.TEXT).required().reloadable();
   private static final Key<Role> ROLE =
       Key.of(USERS + ".*.role", Types.choice(Role.class)).required().reloadable();
+  private static final Key<Boolean> REGISTER =
+      Key.of(USERS + ".*.register", Types.FLAG).orElse(false).reloadable();
 
   @Override
   public Class<AccessConfig> type() {
@@ -36,7 +38,7 @@ final class AccessSection implements Section<AccessConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(NAME, ROLE, PASSWORDS, TOKENS, CERTIFICATES);
+    return List.of(NAME, ROLE, REGISTER, PASSWORDS, TOKENS, CERTIFICATES);
   }
 
   @Override
@@ -110,7 +112,8 @@ final class AccessSection implements Section<AccessConfig> {
                         values.get(ROLE, user),
                         credentials(PASSWORDS, values, user),
                         credentials(TOKENS, values, user),
-                        credentials(CERTIFICATES, values, user)));
+                        credentials(CERTIFICATES, values, user),
+                        values.get(REGISTER, user)));
     return new AccessConfig(
         Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList());
   }

@@ -1,0 +1,83 @@
+package dev.verdigris.discovery.catalog;
+
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeView;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes, service instances and checks of the cluster, as this node knows them.
+///
+/// All methods are thread-safe, take no lock and do no I/O. Names of services and nodes match in
+/// any case. Results cover all datacenters.
+///
+/// An *index* orders the changes on this node, for blocking queries. It is positive, below 2^53,
+/// and starts from the clock, so that it does not decrease across a restart. Read the index of a
+/// topic before its data: the data is then at least as new as the index. A [ServiceView] carries its
+/// own index.
+public interface Catalog {
+  /// The round-trip time to a node that has not been measured.
+  long UNKNOWN_ROUND_TRIP = Long.MAX_VALUE;
+
+  /// A registered listener.
+  interface Watch extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /// Returns this node as it is configured, even before it appears in the catalog.
+  Node localNode();
+
+  /// Returns whether the catalog is loaded and this node has caught up with the cluster. Until
+  /// then, a front end must return an error instead of a result. Becoming ready changes the index
+  /// of every topic and notifies every watcher.
+  boolean isReady();
+
+  /// Returns a service, which has no instances if it is unknown.
+  ServiceView service(String name);
+
+  /// Returns the services that have instances, ordered by lowercase name. The collection is a live
+  /// view.
+  Collection<ServiceView> services();
+
+  @Nullable NodeView node(String name);
+
+  /// Returns all nodes, ordered by name.
+  List<NodeView> nodes();
+
+  /// Returns the instances on a node, ordered by ID. The collection is a live view, and its `size`
+  /// is not a constant-time operation.
+  Collection<Instance> instancesOn(String node);
+
+  @Nullable Instance instance(String node, String serviceId);
+
+  /// Returns the nodes that have this address, ordered by name.
+  List<NodeView> nodesAt(InetAddress address);
+
+  /// Returns the sorted names of the services that have an instance with this address of its own.
+  List<String> serviceNamesAt(InetAddress address);
+
+  /// Returns the datacenters that have nodes: the local one first, and then the others by name.
+  List<String> datacenters();
+
+  /// Returns the measured round-trip time to a node: 0 for this node, and [#UNKNOWN_ROUND_TRIP] if
+  /// there is no measurement. Changes notify no watcher. `node` must be spelled as in the catalog.
+  long roundTripNanos(String node);
+
+  /// Returns the index of the last change to a topic. It may also grow without a change.
+  long index(Topic topic);
+
+  /// Returns the highest index that this node has issued.
+  long lastIndex();
+
+  /// Issues a new index, for data that a front end keeps itself.
+  long nextIndex();
+
+  /// Calls `listener` after each change to a topic, until the watch is closed. To miss no change,
+  /// read the index after this call. The caller limits the number of its watches.
+  ///
+  /// @param listener runs on the thread that changed the catalog, and must not block
+  Watch watch(Topic topic, Runnable listener);
+}

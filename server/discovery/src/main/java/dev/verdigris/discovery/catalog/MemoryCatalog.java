@@ -1,0 +1,389 @@
+package dev.verdigris.discovery.catalog;
+
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeView;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The implementation of [Catalog]. It stores what it is given, and derives immutable views from
+/// it. An edit costs time in proportion to the size of the services that it changes, and a lookup
+/// is one hash table access.
+///
+/// ```java
+/// var catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+/// catalog.edit(
+///     edit ->
+///         edit.putNode(catalog.localNode())
+///             .putService("a", Service.of("web-1", "web", "", 8080))
+///             .putCheck("a", Check.of("service:web-1", "web-1", Status.PASSING)));
+/// catalog.markReady();
+/// ```
+public final class MemoryCatalog implements Catalog {
+  private static final Comparator<Instance> INSTANCE_ORDER =
+      Comparator.<Instance, String>comparing(each -> each.node().name())
+          .thenComparing(each -> each.service().id());
+
+  private final Map<String, NodeEntry> entries = new ConcurrentHashMap<>();
+  private final Map<String, NodeEntry> entriesByLowercaseName = new ConcurrentHashMap<>();
+  private final Map<String, ServiceView> services = new ConcurrentHashMap<>();
+  private final Map<String, ServiceView> sortedServices = new ConcurrentSkipListMap<>();
+  private final AddressIndex nodeAddresses = new AddressIndex();
+  private final AddressIndex serviceAddresses = new AddressIndex();
+  private final Map<Topic.Listing, Long> listingIndexes = new ConcurrentHashMap<>();
+  private final Watchers watchers = new Watchers();
+  private final AtomicLong lastIndex = new AtomicLong();
+
+  private volatile Node localNode;
+  private volatile boolean isReady;
+  private volatile Map<String, Long> roundTrips = Map.of();
+  private volatile List<String> datacenters;
+  private volatile int instanceCount;
+
+  /// The index of every unknown service: that of the last removal of a whole service.
+  private volatile long unknownServiceIndex;
+
+  private volatile long unknownNodeIndex;
+
+  /// The changes to one service in one edit.
+  private record ServiceDelta(Set<Instance> removed, List<Instance> added) {
+    ServiceDelta() {
+      this(Collections.newSetFromMap(new java.util.IdentityHashMap<>()), new ArrayList<>());
+    }
+  }
+
+  /// Creates an empty catalog that is not ready.
+  public MemoryCatalog(Node localNode) {
+    this.localNode = localNode;
+    this.datacenters = List.of(localNode.datacenter());
+    resetIndexes(nextIndex());
+  }
+
+  /// Applies a batch of changes under one index, and notifies the watchers of what has changed.
+  public synchronized void edit(Consumer<CatalogEditor> changes) {
+    var editor = new CatalogEditor(entries);
+    try {
+      changes.accept(editor);
+    } finally {
+      if (!editor.outdated.isEmpty()) {
+        publish(editor.outdated);
+      }
+    }
+  }
+
+  /// Starts to serve lookups.
+  public synchronized void markReady() {
+    if (isReady) {
+      return;
+    }
+    long index = nextIndex();
+    services.forEach(
+        (key, old) -> putView(key, new ServiceView(old.name(), index, old.instances())));
+    entries.values().forEach(entry -> entry.index = index);
+    resetIndexes(index);
+    isReady = true;
+    watchers.topics().forEach(watchers::notify);
+  }
+
+  /// Replaces what [#localNode] returns. The name and the datacenter must stay the same.
+  public void setLocalNode(Node node) {
+    localNode = node;
+  }
+
+  /// Replaces the round-trip times, in nanoseconds by node name.
+  public void setRoundTrips(Map<String, Long> nanosByNode) {
+    roundTrips = Map.copyOf(nanosByNode);
+  }
+
+  public int instanceCount() {
+    return instanceCount;
+  }
+
+  public int serviceCount() {
+    return services.size();
+  }
+
+  private void resetIndexes(long index) {
+    unknownServiceIndex = index;
+    unknownNodeIndex = index;
+    for (Topic.Listing each : Topic.Listing.values()) {
+      listingIndexes.put(each, index);
+    }
+  }
+
+  private void publish(Map<NodeEntry, Set<String>> outdated) {
+    long index = nextIndex();
+    var changed = new LinkedHashSet<Topic>();
+    var deltas = new HashMap<String, ServiceDelta>();
+    outdated.forEach(
+        (entry, ids) -> {
+          if (ids.remove(CatalogEditor.NODE_ITSELF)) {
+            publishNode(entry, index, changed);
+            ids.addAll(entry.services.keySet());
+          }
+          ids.forEach(id -> publishInstance(entry, id, index, deltas, changed));
+          entry.index = index;
+          changed.add(new Topic.OfNode(entry.name));
+          if (entry.isEmpty()) {
+            entries.remove(entry.name);
+          }
+        });
+    deltas.forEach(
+        (key, delta) -> {
+          publishService(key, delta, index);
+          changed.add(new Topic.OfService(key));
+        });
+    if (changed.contains(Topic.Listing.NODES)) {
+      datacenters = listDatacenters();
+    }
+    changed.add(Topic.Listing.ALL);
+    for (Topic.Listing each : Topic.Listing.values()) {
+      if (changed.contains(each)) {
+        listingIndexes.put(each, index);
+      }
+    }
+    changed.forEach(watchers::notify);
+  }
+
+  private void publishNode(NodeEntry entry, long index, Set<Topic> changed) {
+    NodeView before = entry.view;
+    NodeView after = entry.buildView(index);
+    entry.view = after;
+    if (after != null) {
+      nodeAddresses.add(after.ip(), entry.name);
+      entriesByLowercaseName.put(lowercase(entry.name), entry);
+    } else {
+      unknownNodeIndex = index;
+      entriesByLowercaseName.remove(lowercase(entry.name), entry);
+    }
+    if (before != null) {
+      nodeAddresses.remove(before.ip(), entry.name);
+    }
+    if (before == null || after == null || !before.node().equals(after.node())) {
+      changed.add(Topic.Listing.NODES);
+    }
+  }
+
+  private void publishInstance(
+      NodeEntry entry,
+      String id,
+      long index,
+      Map<String, ServiceDelta> deltas,
+      Set<Topic> changed) {
+    Instance before = entry.instances.get(id);
+    Instance after = entry.buildInstance(id, before, index);
+    if (before == null && after == null) {
+      return;
+    }
+    boolean isRegistrationChanged =
+        before == null
+            || after == null
+            || !before.service().equals(after.service())
+            || !before.node().equals(after.node());
+    if (after != null) {
+      entry.instances.put(id, after);
+      delta(deltas, after).added().add(after);
+      if (isRegistrationChanged) {
+        serviceAddresses.add(ownIp(after), after.service().name());
+      }
+    } else {
+      entry.instances.remove(id);
+    }
+    if (before != null) {
+      delta(deltas, before).removed().add(before);
+      if (isRegistrationChanged) {
+        serviceAddresses.remove(ownIp(before), before.service().name());
+      }
+    }
+    if (isRegistrationChanged) {
+      changed.add(Topic.Listing.SERVICES);
+    }
+  }
+
+  private static @Nullable InetAddress ownIp(Instance instance) {
+    return instance.service().address().isEmpty() ? null : instance.ip();
+  }
+
+  private static ServiceDelta delta(Map<String, ServiceDelta> deltas, Instance instance) {
+    return deltas.computeIfAbsent(lowercase(instance.service().name()), _ -> new ServiceDelta());
+  }
+
+  private void publishService(String key, ServiceDelta delta, long index) {
+    var instances = new ArrayList<>(service(key).instances());
+    if (!delta.removed().isEmpty()) {
+      instances.removeIf(delta.removed()::contains);
+    }
+    delta.added().sort(INSTANCE_ORDER);
+    int from = 0;
+    var merged = new ArrayList<Instance>(instances.size() + delta.added().size());
+    for (Instance added : delta.added()) {
+      int to = -Collections.binarySearch(instances, added, INSTANCE_ORDER) - 1;
+      merged.addAll(instances.subList(from, to));
+      merged.add(added);
+      from = to;
+    }
+    merged.addAll(instances.subList(from, instances.size()));
+    instanceCount = instanceCount() + delta.added().size() - delta.removed().size();
+    if (merged.isEmpty()) {
+      unknownServiceIndex = index;
+      services.remove(key);
+      sortedServices.remove(key);
+    } else {
+      putView(key, new ServiceView(merged.getFirst().service().name(), index, List.copyOf(merged)));
+    }
+  }
+
+  private void putView(String key, ServiceView view) {
+    services.put(key, view);
+    sortedServices.put(key, view);
+  }
+
+  private List<String> listDatacenters() {
+    return Stream.concat(
+            Stream.of(localNode.datacenter()),
+            entriesByLowercaseName.values().stream()
+                .map(entry -> entry.node)
+                .filter(Objects::nonNull)
+                .map(Node::datacenter)
+                .sorted())
+        .distinct()
+        .toList();
+  }
+
+  @Override
+  public Node localNode() {
+    return localNode;
+  }
+
+  @Override
+  public boolean isReady() {
+    return isReady;
+  }
+
+  @Override
+  public ServiceView service(String name) {
+    String key = lowercase(name);
+    ServiceView found = services.get(key);
+    while (found == null) {
+      // The index is valid only if the service was still unknown, and the index still current,
+      // after it was read. Otherwise it could be newer than the empty result.
+      long index = unknownServiceIndex;
+      found = services.get(key);
+      if (found == null && index == unknownServiceIndex) {
+        return new ServiceView(name, index, List.of());
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public Collection<ServiceView> services() {
+    return Collections.unmodifiableCollection(sortedServices.values());
+  }
+
+  @Override
+  public @Nullable NodeView node(String name) {
+    NodeEntry entry = find(name);
+    return entry == null ? null : entry.view;
+  }
+
+  @Override
+  public List<NodeView> nodes() {
+    return entries.values().stream()
+        .map(entry -> entry.view)
+        .filter(Objects::nonNull)
+        .sorted(Comparator.comparing(NodeView::name))
+        .toList();
+  }
+
+  @Override
+  public Collection<Instance> instancesOn(String node) {
+    NodeEntry entry = find(node);
+    return entry == null ? List.of() : Collections.unmodifiableCollection(entry.instances.values());
+  }
+
+  @Override
+  public @Nullable Instance instance(String node, String serviceId) {
+    NodeEntry entry = find(node);
+    return entry == null ? null : entry.instances.get(serviceId);
+  }
+
+  @Override
+  public List<NodeView> nodesAt(InetAddress address) {
+    return nodeAddresses.namesAt(address).stream()
+        .map(this::node)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  @Override
+  public List<String> serviceNamesAt(InetAddress address) {
+    return serviceAddresses.namesAt(address);
+  }
+
+  @Override
+  public List<String> datacenters() {
+    return datacenters;
+  }
+
+  @Override
+  public long roundTripNanos(String node) {
+    return node.equals(localNode.name()) ? 0 : roundTrips.getOrDefault(node, UNKNOWN_ROUND_TRIP);
+  }
+
+  @Override
+  public long index(Topic topic) {
+    return switch (topic) {
+      case Topic.OfService(String name) -> service(name).index();
+      case Topic.OfNode(String name) -> {
+        NodeEntry entry = find(name);
+        // A node that has just become visible has no index yet.
+        yield entry == null || entry.index == 0 ? unknownNodeIndex : entry.index;
+      }
+      case Topic.Listing listing -> Objects.requireNonNull(listingIndexes.get(listing));
+    };
+  }
+
+  @Override
+  public long lastIndex() {
+    return lastIndex.get();
+  }
+
+  @Override
+  public long nextIndex() {
+    long nowMicros = System.currentTimeMillis() * 1000;
+    return lastIndex.updateAndGet(last -> Math.max(last + 1, nowMicros));
+  }
+
+  @Override
+  public Watch watch(Topic topic, Runnable listener) {
+    return watchers.add(topic, listener);
+  }
+
+  private @Nullable NodeEntry find(String name) {
+    NodeEntry exact = entries.get(name);
+    return exact != null && exact.view != null
+        ? exact
+        : entriesByLowercaseName.get(lowercase(name));
+  }
+
+  private static String lowercase(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,251 @@
+package dev.verdigris.discovery.definition;
+
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Reads the definition of a check.
+final class CheckParser {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_SCRIPT_TIMEOUT = Duration.ofSeconds(30);
+  private static final int THRESHOLD_MAX = 1000;
+  private static final int TEXT_MAX = DefinitionLimits.TEXT_CHARS_MAX;
+  private static final Pattern HTTP_TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})");
+
+  private CheckParser() {}
+
+  /// Reads a check that is registered separately.
+  static CheckDefinition standalone(Fields json, boolean allowScripts)
+      throws InvalidDefinitionException {
+    String name = json.name("Name");
+    String id = id(json, name);
+    if (id.isEmpty()) {
+      throw new InvalidDefinitionException(json.pathOf("Name") + " is required");
+    }
+    return read(json, id, name.isEmpty() ? id : name, json.name("ServiceID"), allowScripts);
+  }
+
+  /// Reads a check inside the definition of `service`.
+  static CheckDefinition embedded(
+      Fields json, Service service, String defaultId, boolean allowScripts)
+      throws InvalidDefinitionException {
+    String name = json.name("Name");
+    String serviceId = json.name("ServiceID");
+    if (!serviceId.isEmpty() && !serviceId.equals(service.id())) {
+      throw json.invalid("ServiceID", "the ID of the enclosing service", serviceId);
+    }
+    return read(
+        json,
+        id(json, defaultId),
+        name.isEmpty() ? "Service '" + service.name() + "' check" : name,
+        service.id(),
+        allowScripts);
+  }
+
+  private static String id(Fields json, String absent) throws InvalidDefinitionException {
+    String checkId = json.name("CheckID");
+    String id = json.name("ID");
+    return !checkId.isEmpty() ? checkId : id.isEmpty() ? absent : id;
+  }
+
+  private static CheckDefinition read(
+      Fields json, String id, String name, String serviceId, boolean allowScripts)
+      throws InvalidDefinitionException {
+    if (id.equals(Check.LIVENESS_ID) || Check.of(id, "", Status.CRITICAL).isMaintenance()) {
+      throw json.invalid("CheckID", "an ID that is not reserved", id);
+    }
+    String label = json.name("Status");
+    Status status = label.isEmpty() ? Status.CRITICAL : Status.parse(label);
+    if (status == null) {
+      throw json.invalid("Status", "passing, warning or critical", label);
+    }
+    json.rejectIfSet(
+        "use an HTTP, TCP, gRPC, TTL or script check",
+        "UDP",
+        "H2PING",
+        "AliasNode",
+        "AliasService",
+        "DockerContainerID",
+        "OSService");
+    json.rejectIfSet("list the program and its arguments in Args", "Script");
+    json.rejectIfSet("there are no namespaces or partitions", "Namespace", "Partition");
+    // These affect only unsupported check types, Consul's ACLs, or a limit that is fixed here.
+    List.of("Shell", "H2PingUseTLS", "Token", "OutputMaxSize").forEach(json::take);
+    var definition =
+        new CheckDefinition(
+            id,
+            name,
+            serviceId,
+            json.text("Notes", TEXT_MAX),
+            status,
+            probe(json, id, allowScripts),
+            thresholds(json),
+            json.duration("DeregisterCriticalServiceAfter"));
+    json.rejectUnknown();
+    return definition;
+  }
+
+  private static CheckDefinition.Thresholds thresholds(Fields json)
+      throws InvalidDefinitionException {
+    int passing = Math.max(1, json.integer("SuccessBeforePassing", 0, THRESHOLD_MAX, 0));
+    int critical = Math.max(1, json.integer("FailuresBeforeCritical", 0, THRESHOLD_MAX, 0));
+    int warning = json.integer("FailuresBeforeWarning", 0, THRESHOLD_MAX, 0);
+    if (warning > critical) {
+      throw json.invalid("FailuresBeforeWarning", "at most FailuresBeforeCritical", warning);
+    }
+    return new CheckDefinition.Thresholds(passing, warning == 0 ? critical : warning, critical);
+  }
+
+  private static Probe probe(Fields json, String id, boolean allowScripts)
+      throws InvalidDefinitionException {
+    String http = json.text("HTTP", TEXT_MAX);
+    String tcp = json.name("TCP");
+    String grpc = json.text("GRPC", TEXT_MAX);
+    Duration ttl = json.duration("TTL");
+    var arguments = new ArrayList<>(json.texts("Args", DefinitionLimits.ELEMENTS_MAX, TEXT_MAX));
+    arguments.addAll(json.texts("ScriptArgs", DefinitionLimits.ELEMENTS_MAX, TEXT_MAX));
+    Duration interval = json.duration("Interval");
+    Duration timeout = json.duration("Timeout");
+    var tls = new Probe.Tls(host(json, "TLSServerName"), json.flag("TLSSkipVerify"));
+    boolean tcpUsesTls = json.flag("TCPUseTLS");
+    boolean grpcUsesTls = json.flag("GRPCUseTLS");
+    String method = method(json);
+    Map<String, List<String>> headers = headers(json);
+    String body = json.text("Body", DefinitionLimits.BODY_CHARS_MAX);
+    boolean followRedirects = !json.flag("DisableRedirects");
+
+    long kinds =
+        Stream.of(http.isEmpty(), tcp.isEmpty(), grpc.isEmpty(), ttl.isZero(), arguments.isEmpty())
+            .filter(isAbsent -> !isAbsent)
+            .count();
+    if (kinds != 1) {
+      json.take("SuccessBeforePassing");
+      json.take("FailuresBeforeCritical");
+      json.take("FailuresBeforeWarning");
+      json.take("DeregisterCriticalServiceAfter");
+      json.rejectUnknown(); // a misspelled field is the more likely cause
+      throw new InvalidDefinitionException(
+          "check " + id + " must have exactly one of HTTP, TCP, GRPC, TTL and Args");
+    }
+    if (!ttl.isZero()) {
+      if (!interval.isZero()) {
+        throw new InvalidDefinitionException(
+            "check " + id + " has both TTL and Interval; remove Interval");
+      }
+      return new Probe.Ttl(ttl);
+    }
+    if (!arguments.isEmpty() && !allowScripts) {
+      throw new InvalidDefinitionException(
+          "check "
+              + id
+              + " runs a program, which is allowed only in a file in discovery.service_paths");
+    }
+    if (interval.isZero()) {
+      throw new InvalidDefinitionException("check " + id + " needs an Interval, such as \"10s\"");
+    }
+    Duration defaultTimeout = arguments.isEmpty() ? DEFAULT_TIMEOUT : DEFAULT_SCRIPT_TIMEOUT;
+    var schedule =
+        new Probe.Schedule(
+            Collections.max(List.of(interval, DefinitionLimits.INTERVAL_MIN)),
+            timeout.isZero() ? defaultTimeout : timeout);
+    if (!http.isEmpty()) {
+      return new Probe.Http(schedule, url(json, http), method, headers, body, followRedirects, tls);
+    }
+    if (!tcp.isEmpty()) {
+      InetSocketAddress target = target(json, "TCP", tcp);
+      return new Probe.Tcp(
+          schedule, target.getHostString(), target.getPort(), tcpUsesTls ? tls : null);
+    }
+    if (!grpc.isEmpty()) {
+      String[] parts = grpc.split("/", 2);
+      InetSocketAddress target = target(json, "GRPC", parts[0]);
+      return new Probe.Grpc(
+          schedule,
+          target.getHostString(),
+          target.getPort(),
+          parts.length == 2 ? parts[1] : "",
+          grpcUsesTls ? tls : null);
+    }
+    return new Probe.Script(schedule, List.copyOf(arguments));
+  }
+
+  private static String host(Fields json, String key) throws InvalidDefinitionException {
+    String host = json.name(key);
+    if (!host.isEmpty() && !Names.isHost(host)) {
+      throw json.invalid(key, "a host name", host);
+    }
+    return host;
+  }
+
+  private static String method(Fields json) throws InvalidDefinitionException {
+    String method = json.name("Method");
+    if (!method.isEmpty() && !HTTP_TOKEN.matcher(method).matches()) {
+      throw json.invalid("Method", "an HTTP method", method);
+    }
+    return method.isEmpty() ? "GET" : method;
+  }
+
+  private static Map<String, List<String>> headers(Fields json) throws InvalidDefinitionException {
+    var headers = new TreeMap<String, List<String>>();
+    for (var header : json.map("Header", DefinitionLimits.ELEMENTS_MAX).entrySet()) {
+      if (!HTTP_TOKEN.matcher(header.getKey()).matches()) {
+        throw json.invalid("Header", "keyed by HTTP header names", header.getKey());
+      }
+      String path = json.pathOf("Header." + header.getKey());
+      if (!(header.getValue() instanceof List<?> list)
+          || list.size() > DefinitionLimits.ELEMENTS_MAX) {
+        throw new InvalidDefinitionException(
+            path + " must be a list of at most " + DefinitionLimits.ELEMENTS_MAX + " strings");
+      }
+      var values = new ArrayList<String>();
+      for (Object each : list) {
+        String value = Fields.text(path, each, TEXT_MAX);
+        if (value.chars().anyMatch(c -> c != '\t' && Character.isISOControl(c))) {
+          throw new InvalidDefinitionException(path + " must not contain control characters");
+        }
+        values.add(value);
+      }
+      headers.put(header.getKey(), List.copyOf(values));
+    }
+    return headers.isEmpty() ? Map.of() : Collections.unmodifiableMap(headers);
+  }
+
+  private static URI url(Fields json, String text) throws InvalidDefinitionException {
+    try {
+      var url = new URI(text);
+      if (HttpTarget.of(url) != null) {
+        return url;
+      }
+    } catch (URISyntaxException _) {
+      // Reported below.
+    }
+    throw json.invalid("HTTP", "a URL such as \"http://127.0.0.1:8080/health\"", text);
+  }
+
+  private static InetSocketAddress target(Fields json, String key, String text)
+      throws InvalidDefinitionException {
+    Matcher parts = HOST_AND_PORT.matcher(text);
+    int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
+    if (port < 1 || port > Names.PORT_MAX) {
+      throw json.invalid(
+          key, "a host and a port from 1 to 65535, such as \"127.0.0.1:8080\"", text);
+    }
+    String host = Objects.requireNonNullElse(parts.group(1), parts.group(2));
+    return InetSocketAddress.createUnresolved(host.isEmpty() ? "localhost" : host, port);
+  }
+}

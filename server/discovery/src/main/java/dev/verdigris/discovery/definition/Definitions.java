@@ -1,0 +1,112 @@
+package dev.verdigris.discovery.definition;
+
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.node.files.TextFile;
+import dev.verdigris.node.files.TextFileException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The services and checks in one document, and the parser for Consul's JSON definitions.
+///
+/// @param checks the checks that are defined outside a service
+public record Definitions(List<ServiceDefinition> services, List<CheckDefinition> checks) {
+  public static final Definitions NONE = new Definitions(List.of(), List.of());
+
+  public Definitions {
+    services = List.copyOf(services);
+    checks = List.copyOf(checks);
+  }
+
+  /// Parses the body of `agent/service/register`. Script checks are rejected.
+  public static ServiceDefinition parseService(byte[] body) throws InvalidDefinitionException {
+    return service(parseJson(body));
+  }
+
+  /// Parses the body of `agent/check/register`. Script checks are rejected.
+  public static CheckDefinition parseCheck(byte[] body) throws InvalidDefinitionException {
+    return check(parseJson(body));
+  }
+
+  /// Does the same as [#parseService] for a value that is already parsed.
+  public static ServiceDefinition service(@Nullable Object json) throws InvalidDefinitionException {
+    return ServiceParser.read(new Fields(json, ""), false);
+  }
+
+  /// Does the same as [#parseCheck] for a value that is already parsed.
+  public static CheckDefinition check(@Nullable Object json) throws InvalidDefinitionException {
+    return CheckParser.standalone(new Fields(json, ""), false);
+  }
+
+  /// Reads the fields of [Service.Extras] from an object.
+  public static Service.Extras extras(@Nullable Object json) throws InvalidDefinitionException {
+    return ServiceParser.extras(new Fields(json, ""));
+  }
+
+  /// Parses a request body into maps, lists and scalars.
+  public static @Nullable Object parseJson(byte[] body) throws InvalidDefinitionException {
+    requireSize(body.length);
+    try {
+      return Json.parse(TextFile.decode(body, "the request"));
+    } catch (TextFileException malformed) {
+      throw new InvalidDefinitionException(String.valueOf(malformed.getMessage()));
+    }
+  }
+
+  /// Parses a definition file: an object with `service`, `services`, `check` or `checks`, or one
+  /// service as the API accepts it.
+  public static Definitions parseFile(String text, boolean allowScripts)
+      throws InvalidDefinitionException {
+    requireSize(text.length());
+    return file(Json.parse(text), allowScripts);
+  }
+
+  /// Does the same as [#parseFile] for a value that is already parsed.
+  public static Definitions file(@Nullable Object document, boolean allowScripts)
+      throws InvalidDefinitionException {
+    var json = new Fields(document, "");
+    if (json.has("Name")) {
+      return new Definitions(List.of(ServiceParser.read(json, allowScripts)), List.of());
+    }
+    var services = new ArrayList<ServiceDefinition>();
+    for (Fields each : objects(json, "service", "services")) {
+      services.add(ServiceParser.read(each, allowScripts));
+    }
+    var checks = new ArrayList<CheckDefinition>();
+    for (Fields each : objects(json, "check", "checks")) {
+      checks.add(CheckParser.standalone(each, allowScripts));
+    }
+    try {
+      json.rejectUnknown();
+    } catch (InvalidDefinitionException unknown) {
+      throw new InvalidDefinitionException(
+          unknown.getMessage()
+              + " (a definition file has only service, services, check and checks)");
+    }
+    return new Definitions(services, checks);
+  }
+
+  /// Returns the objects under `keys`, each of which holds an object or a list of objects.
+  private static List<Fields> objects(Fields json, String... keys)
+      throws InvalidDefinitionException {
+    var objects = new ArrayList<Fields>();
+    for (String key : keys) {
+      Object value = json.take(key);
+      if (value instanceof List<?> list) {
+        for (int i = 0; i < list.size(); i++) {
+          objects.add(new Fields(list.get(i), key + "[" + i + "]"));
+        }
+      } else if (value != null) {
+        objects.add(new Fields(value, key));
+      }
+    }
+    return objects;
+  }
+
+  private static void requireSize(int size) throws InvalidDefinitionException {
+    if (size > DefinitionLimits.DOCUMENT_BYTES_MAX) {
+      throw new InvalidDefinitionException(
+          "the document is larger than " + (DefinitionLimits.DOCUMENT_BYTES_MAX >> 20) + " MiB");
+    }
+  }
+}

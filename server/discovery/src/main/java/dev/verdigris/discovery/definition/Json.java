@@ -1,0 +1,86 @@
+package dev.verdigris.discovery.definition;
+
+import dev.verdigris.jsontree.JsonTree;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+
+/// Converts between JSON text and maps, lists and scalars.
+public final class Json {
+  private static final int DEPTH_MAX = 32;
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+          .build();
+
+  private Json() {}
+
+  /// Parses exactly one value.
+  public static @Nullable Object parse(String text) throws InvalidDefinitionException {
+    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+      if (in.nextToken() == null) {
+        throw new InvalidDefinitionException("the document is empty; expected a JSON object");
+      }
+      Object value = JsonTree.read(in);
+      if (in.nextToken() != null) {
+        throw new InvalidDefinitionException(
+            "invalid JSON" + at(in.currentTokenLocation()) + ": more text follows the first value");
+      }
+      return value;
+    } catch (JacksonException malformed) {
+      String problem = String.valueOf(malformed.getOriginalMessage());
+      throw new InvalidDefinitionException(
+          "invalid JSON"
+              + at(malformed.getLocation())
+              + ": "
+              + problem.replaceFirst(
+                  "(?s) \\((start marker|for \\w+ starting|not recognized).*", ""));
+    }
+  }
+
+  private static String at(@Nullable TokenStreamLocation location) {
+    return location == null || location.getLineNr() < 1
+        ? ""
+        : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+  }
+
+  /// Serializes maps with string keys, lists, strings, integers and booleans.
+  public static String write(Object value) {
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      write(out, value);
+    }
+    return text.toString();
+  }
+
+  private static void write(JsonGenerator out, @Nullable Object value) {
+    switch (value) {
+      case null -> out.writeNull();
+      case String text -> out.writeString(text);
+      case Boolean flag -> out.writeBoolean(flag);
+      case Number number -> out.writeNumber(number.toString());
+      case List<?> list -> {
+        out.writeStartArray();
+        list.forEach(each -> write(out, each));
+        out.writeEndArray();
+      }
+      case Map<?, ?> map -> {
+        out.writeStartObject();
+        map.forEach((key, each) -> write(out.writeName(key.toString()), each));
+        out.writeEndObject();
+      }
+      default -> throw new IllegalArgumentException("not a JSON value: " + value.getClass());
+    }
+  }
+}

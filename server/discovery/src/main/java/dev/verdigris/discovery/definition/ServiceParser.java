@@ -1,0 +1,157 @@
+package dev.verdigris.discovery.definition;
+
+import dev.verdigris.discovery.model.Service;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Reads the definition of a service instance.
+final class ServiceParser {
+  private static final int WEIGHT_MAX = 65_535;
+
+  private ServiceParser() {}
+
+  static ServiceDefinition read(Fields json, boolean allowScripts)
+      throws InvalidDefinitionException {
+    Object single = json.take("Check");
+    var listed = new LinkedHashMap<String, Object>();
+    if (single != null && !Fields.isZero(single)) {
+      listed.put(json.pathOf("Check"), single);
+    }
+    int position = 0;
+    for (Object each : json.list("Checks", DefinitionLimits.CHECKS_PER_SERVICE_MAX)) {
+      String path = json.pathOf("Checks") + "[" + position++ + "]";
+      if (each != null && !Fields.isZero(each)) {
+        listed.put(path, each);
+      }
+    }
+    Service service = service(json);
+    var checks = new LinkedHashMap<String, CheckDefinition>();
+    for (Map.Entry<String, Object> each : listed.entrySet()) {
+      String defaultId =
+          "service:" + service.id() + (listed.size() == 1 ? "" : ":" + (checks.size() + 1));
+      CheckDefinition check =
+          CheckParser.embedded(
+              new Fields(each.getValue(), each.getKey()), service, defaultId, allowScripts);
+      if (checks.put(check.id(), check) != null) {
+        throw new InvalidDefinitionException(
+            "service " + service.id() + " has two checks with the ID " + check.id());
+      }
+    }
+    return new ServiceDefinition(service, List.copyOf(checks.values()));
+  }
+
+  /// Reads the fields other than the checks, and rejects any that remain.
+  static Service service(Fields json) throws InvalidDefinitionException {
+    String name = json.name("Name");
+    String id = json.name("ID");
+    json.rejectIfSet("there is no service mesh", "Kind", "Proxy", "Connect");
+    for (String key : List.of("Namespace", "Partition")) {
+      String scope = json.name(key);
+      if (!scope.isEmpty() && !scope.equals("default")) {
+        throw json.invalid(
+            key, "\"default\", because there are no namespaces or partitions", scope);
+      }
+    }
+    json.take("Token"); // Consul's agent uses it to write to its servers
+    var service =
+        new Service(
+            id.isEmpty() ? name : id,
+            name,
+            json.texts("Tags", DefinitionLimits.TAGS_MAX, DefinitionLimits.TAG_CHARS_MAX),
+            address(json),
+            0,
+            meta(json, "Meta"),
+            weights(json.object("Weights")),
+            extras(json));
+    int port = json.integer("Port", 0, Names.PORT_MAX, 0);
+    json.rejectUnknown();
+    if (name.isEmpty()) {
+      throw new InvalidDefinitionException(json.pathOf("Name") + " is required");
+    }
+    for (Service.NamedPort each : service.extras().ports()) {
+      port = port == 0 && each.isDefault() ? each.port() : port;
+    }
+    return new Service(
+        service.id(),
+        name,
+        service.tags(),
+        service.address(),
+        port,
+        service.meta(),
+        service.weights(),
+        service.extras());
+  }
+
+  private static String address(Fields json) throws InvalidDefinitionException {
+    String written = json.name("Address");
+    String address = written.replaceFirst("^\\[(.*:.*)]$", "$1");
+    if (!address.isEmpty() && !Names.isHost(address)) {
+      throw json.invalid(
+          "Address",
+          "an IP address or host name that clients can connect to, without a port",
+          written);
+    }
+    return address;
+  }
+
+  static Map<String, String> meta(Fields json, String key) throws InvalidDefinitionException {
+    var meta = new HashMap<String, String>();
+    for (var each : json.map(key, DefinitionLimits.META_ENTRIES_MAX).entrySet()) {
+      if (!Names.isMetaKey(each.getKey())) {
+        throw Fields.mismatch(
+            "a key of " + json.pathOf(key),
+            "at most "
+                + DefinitionLimits.META_KEY_CHARS_MAX
+                + " letters, digits, - and _, without the prefix consul-",
+            each.getKey());
+      }
+      String path = json.pathOf(key + "." + each.getKey());
+      meta.put(
+          each.getKey(), Fields.text(path, each.getValue(), DefinitionLimits.META_VALUE_CHARS_MAX));
+    }
+    return meta;
+  }
+
+  private static Service.Weights weights(Fields json) throws InvalidDefinitionException {
+    var weights =
+        new Service.Weights(
+            json.integer("Passing", 1, WEIGHT_MAX, 1), json.integer("Warning", 0, WEIGHT_MAX, 1));
+    json.rejectUnknown();
+    return weights.equals(Service.Weights.DEFAULT) ? Service.Weights.DEFAULT : weights;
+  }
+
+  static Service.Extras extras(Fields json) throws InvalidDefinitionException {
+    var addresses = new HashMap<String, Service.TaggedAddress>();
+    for (var each : json.map("TaggedAddresses", DefinitionLimits.ELEMENTS_MAX).entrySet()) {
+      var entry = new Fields(each.getValue(), json.pathOf("TaggedAddresses." + each.getKey()));
+      addresses.put(
+          each.getKey(),
+          new Service.TaggedAddress(address(entry), entry.integer("Port", 0, Names.PORT_MAX, 0)));
+      entry.rejectUnknown();
+    }
+    var ports = new ArrayList<Service.NamedPort>();
+    for (Object each : json.list("Ports", DefinitionLimits.ELEMENTS_MAX)) {
+      var entry = new Fields(each, json.pathOf("Ports") + "[" + ports.size() + "]");
+      ports.add(
+          new Service.NamedPort(
+              entry.name("Name"),
+              entry.integer("Port", 0, Names.PORT_MAX, 0),
+              entry.flag("Default")));
+      entry.rejectUnknown();
+    }
+    Fields locality = json.object("Locality");
+    var extras =
+        new Service.Extras(
+            addresses,
+            ports,
+            json.name("SocketPath"),
+            locality.name("Region"),
+            locality.name("Zone"),
+            json.flag("EnableTagOverride"));
+    locality.rejectUnknown();
+    return extras.equals(Service.Extras.NONE) ? Service.Extras.NONE : extras;
+  }
+}

@@ -1,0 +1,34 @@
+package dev.verdigris.discovery.model;
+
+/// The state of a health check.
+///
+/// @param id unique among the checks of one node
+/// @param serviceId the instance that the check belongs to; empty for a check of the node
+/// @param type `http`, `tcp`, `grpc`, `ttl`, `script` or `maintenance`; empty if unknown
+/// @param changedAtMillis the Unix time of the last change of status; 0 if unknown
+public record Check(
+    String id,
+    String name,
+    String serviceId,
+    String type,
+    Status status,
+    String output,
+    String notes,
+    long changedAtMillis) {
+  /// The ID of the check that each node derives from its own membership view.
+  public static final String LIVENESS_ID = "serfHealth";
+
+  public static final String NODE_MAINTENANCE_ID = "_node_maintenance";
+
+  /// Followed by the ID of the instance.
+  public static final String SERVICE_MAINTENANCE_PREFIX = "_service_maintenance:";
+
+  /// Returns a check without output or notes.
+  public static Check of(String id, String serviceId, Status status) {
+    return new Check(id, id, serviceId, "", status, "", "", 0);
+  }
+
+  public boolean isMaintenance() {
+    return id.equals(NODE_MAINTENANCE_ID) || id.startsWith(SERVICE_MAINTENANCE_PREFIX);
+  }
+}

@@ -1,0 +1,48 @@
+package dev.verdigris.discovery.model;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A service instance together with its node and its health.
+///
+/// @param ip the value of [#address]; null if that is a host name
+/// @param checks the instance's own checks, by ID
+/// @param status the effective status: the worst of its own checks and those of its node
+public record Instance(
+    NodeView host,
+    Service service,
+    @Nullable InetAddress ip,
+    List<Check> checks,
+    Status status,
+    long createIndex,
+    long modifyIndex) {
+
+  public Node node() {
+    return host.node();
+  }
+
+  /// Returns the address of the instance or, if it has none, that of its node.
+  public String address() {
+    return service.address().isEmpty() ? node().address() : service.address();
+  }
+
+  /// Returns the checks of the node, followed by those of the instance.
+  public List<Check> allChecks() {
+    var all = new ArrayList<>(host.checks());
+    all.addAll(checks);
+    return all;
+  }
+
+  /// Returns the weight for the current status, which may be 0 for a warning. A critical instance,
+  /// which only a service that fails open returns, has its passing weight.
+  public int weight() {
+    return status == Status.WARNING ? service.weights().warning() : service.weights().passing();
+  }
+
+  /// Returns whether the instance or its node is in maintenance.
+  public boolean isInMaintenance() {
+    return status == Status.CRITICAL && allChecks().stream().anyMatch(Check::isMaintenance);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.verdigris.discovery.model;
+
+import java.util.List;
+import java.util.Map;
+
+/// A service instance as it was registered, without its node and its health.
+///
+/// @param id unique among the instances of one node
+/// @param address an IP address or a host name; empty to use the node's address
+/// @param port 0 if the instance has none
+/// @param extras the fields that few instances set
+public record Service(
+    String id,
+    String name,
+    List<String> tags,
+    String address,
+    int port,
+    Map<String, String> meta,
+    Weights weights,
+    Extras extras) {
+  /// The metadata key that makes a service fail open if any instance sets it to `true`.
+  public static final String FAIL_OPEN_KEY = "fail_open";
+
+  /// The load balancing weight of an instance in each status.
+  public record Weights(int passing, int warning) {
+    public static final Weights DEFAULT = new Weights(1, 1);
+  }
+
+  /// An alternative address, such as `wan`.
+  public record TaggedAddress(String address, int port) {}
+
+  /// One of several ports of an instance.
+  public record NamedPort(String name, int port, boolean isDefault) {}
+
+  /// @param socketPath empty if there is none, as for `region` and `zone`, Consul's `Locality`
+  public record Extras(
+      Map<String, TaggedAddress> taggedAddresses,
+      List<NamedPort> ports,
+      String socketPath,
+      String region,
+      String zone,
+      boolean enableTagOverride) {
+    public static final Extras NONE = new Extras(Map.of(), List.of(), "", "", "", false);
+
+    public Extras {
+      taggedAddresses = SortedMaps.copyOf(taggedAddresses);
+      ports = List.copyOf(ports);
+    }
+  }
+
+  public Service {
+    tags = List.copyOf(tags);
+    meta = SortedMaps.copyOf(meta);
+  }
+
+  /// Returns an instance with default weights and no metadata.
+  public static Service of(String id, String name, String address, int port, String... tags) {
+    return new Service(
+        id, name, List.of(tags), address, port, Map.of(), Weights.DEFAULT, Extras.NONE);
+  }
+
+  public Service withMeta(Map<String, String> newMeta) {
+    return new Service(id, name, tags, address, port, newMeta, weights, extras);
+  }
+
+  public Service withWeights(Weights newWeights) {
+    return new Service(id, name, tags, address, port, meta, newWeights, extras);
+  }
+
+  /// Returns whether the instance has a tag, ignoring case.
+  public boolean hasTag(String tag) {
+    for (String each : tags) {
+      if (each.equalsIgnoreCase(tag)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.verdigris.discovery.model;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Copies maps so that they iterate in key order on every node.
+final class SortedMaps {
+  private SortedMaps() {}
+
+  /// Small maps get the compact form, because the catalog holds several for each instance.
+  static <V> Map<String, V> copyOf(Map<String, V> map) {
+    return map.size() <= 1 ? Map.copyOf(map) : new CompactMap<>(map);
+  }
+
+  /// An immutable map in one array, sorted by key. Lookups scan it.
+  private static final class CompactMap<V> extends java.util.AbstractMap<String, V> {
+    private final List<Map.Entry<String, V>> entries;
+
+    CompactMap(Map<String, V> map) {
+      entries =
+          map instanceof CompactMap<V> compact
+              ? compact.entries
+              : map.entrySet().stream()
+                  .map(each -> Map.entry(each.getKey(), each.getValue()))
+                  .sorted(Map.Entry.comparingByKey())
+                  .toList();
+    }
+
+    @Override
+    public Set<Map.Entry<String, V>> entrySet() {
+      return new java.util.AbstractSet<>() {
+        @Override
+        public Iterator<Map.Entry<String, V>> iterator() {
+          return entries.iterator();
+        }
+
+        @Override
+        public int size() {
+          return entries.size();
+        }
+      };
+    }
+  }
+}
