@@ -46,6 +46,24 @@ public sealed interface Event {
 
   record LeftCluster() implements Event {}
 
+  /// This node has applied everything that its peers had when it met them. Emitted once per start.
+  ///
+  /// @param after the time since the start
+  /// @param peers the peers that it was compared with
+  record CaughtUp(Duration after, List<ActorId> peers) implements Event {
+    public CaughtUp {
+      peers = List.copyOf(peers);
+    }
+  }
+
+  /// This node has found no peer to catch up with, and acts on its own data until it does.
+  record CatchUpTimedOut(Duration after) implements Event {}
+
+  /// An operator has declared a member permanently gone.
+  ///
+  /// @param isSelf whether the member is this node, which then revokes the removal
+  record MemberRemoved(ActorId member, boolean isSelf) implements Event {}
+
   /// Changesets were dropped because a queue was full. Sync will fetch them again.
   record ChangesDropped(Queue queue, int count) implements Event {}
 

@@ -111,6 +111,9 @@ public sealed interface Input {
   /// An operator moved this node to another cluster. The node also takes a new identity.
   record ChangeCluster(ClusterId cluster) implements Input {}
 
+  /// An operator declared that a member is permanently gone.
+  record RemoveMember(ActorId member) implements Input {}
+
   /// This node is about to stop and should notify its peers.
   record Leave() implements Input {}
 }

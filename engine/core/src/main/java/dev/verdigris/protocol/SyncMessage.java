@@ -33,6 +33,22 @@ public sealed interface SyncMessage {
   /// The server's tombstone GC watermarks.
   record Watermarks(GcWatermarks watermarks) implements SyncMessage {}
 
+  /// The server has not caught up since it started, so its state may lack data that the cluster
+  /// has.
+  ///
+  /// @param contacts the live members at the server's bootstrap addresses
+  /// @param hasAllContacts whether the server has found a member at each of those addresses
+  record CatchingUp(List<ActorId> contacts, boolean hasAllContacts) implements SyncMessage {
+    public static final int CONTACTS_MAX = 64;
+
+    public CatchingUp {
+      contacts = List.copyOf(contacts);
+    }
+  }
+
+  /// The members that operators have removed. Like [CatchingUp], it precedes the server's state.
+  record Removals(MemberRemovals removals) implements SyncMessage {}
+
   /// The two digests are equal, so there is nothing to sync.
   record Equal(Timestamp clock) implements SyncMessage {}
 

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 /// @param parked whether the database contains parked versions
 /// @param observedFor how long this node has been tracking the absence of members
 /// @param members every known member except this node
+/// @param removals the members that operators have removed
 public record TombstoneGcState(
     long appliedWatermark,
     long gcWatermark,
@@ -25,12 +26,33 @@ public record TombstoneGcState(
     long initialCausalLength,
     boolean parked,
     Duration observedFor,
-    SortedMap<ActorId, Absence> members) {
+    SortedMap<ActorId, Absence> members,
+    MemberRemovals removals) {
   public static final TombstoneGcState NEW =
       new TombstoneGcState(0, 0, 0, 1, false, Duration.ZERO, Collections.emptySortedMap());
 
   public TombstoneGcState {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+  }
+
+  /// Creates a state without removals.
+  public TombstoneGcState(
+      long appliedWatermark,
+      long gcWatermark,
+      long joinWatermark,
+      long initialCausalLength,
+      boolean parked,
+      Duration observedFor,
+      SortedMap<ActorId, Absence> members) {
+    this(
+        appliedWatermark,
+        gcWatermark,
+        joinWatermark,
+        initialCausalLength,
+        parked,
+        observedFor,
+        members,
+        MemberRemovals.NONE);
   }
 
   /// Returns the state of a node that restarts as a new actor in a cluster that garbage-collects

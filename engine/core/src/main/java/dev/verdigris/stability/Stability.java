@@ -8,6 +8,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -52,6 +53,7 @@ public final class Stability {
   private final TreeMap<ActorId, Absence> members;
   private final TreeMap<ActorId, LastSync> lastSyncs = new TreeMap<>();
   private final TreeSet<ActorId> staleReporters = new TreeSet<>();
+  private final RemovalTracker removals;
   private Duration observedFor;
 
   /// The applied watermark. While this node is joining, none of its data is older than this time.
@@ -100,6 +102,7 @@ public final class Stability {
     this.self = self;
     this.clock = clock;
     members = new TreeMap<>(before.members());
+    removals = new RemovalTracker(self.actor(), before.removals());
     observedFor = before.observedFor();
     appliedWatermark = before.appliedWatermark();
     gcWatermark = before.gcWatermark();
@@ -338,6 +341,7 @@ public final class Stability {
         (actor, absence) ->
             !active.contains(actor)
                     && (addressesInUse.contains(absence.address())
+                        || removals.removals().isRemoved(actor)
                         || majorityActive && absence.duration().compareTo(config.maxAbsence()) >= 0)
                 ? new Absence(absence.address(), Absence.EXPIRED)
                 : absence);
@@ -360,16 +364,43 @@ public final class Stability {
 
   private void saveState(Moment now, Consumer<? super Effect> out) {
     savedAt = now;
-    out.accept(
-        new Effect.SaveGcState(
-            new TombstoneGcState(
-                appliedWatermark,
-                gcWatermark,
-                joinWatermark,
-                initialCausalLength,
-                parked,
-                observedFor,
-                members)));
+    out.accept(new Effect.SaveGcState(state()));
+  }
+
+  /// Returns the state that must survive a restart.
+  public TombstoneGcState state() {
+    return new TombstoneGcState(
+        appliedWatermark,
+        gcWatermark,
+        joinWatermark,
+        initialCausalLength,
+        parked,
+        observedFor,
+        members,
+        removals.removals());
+  }
+
+  /// Stops waiting for a member on all nodes, from their next [#tick] on and for as long as the
+  /// member is not active. If it returns after tombstones were collected, it is stale.
+  public void removeMember(ActorId member, Moment now, Consumer<? super Effect> out) {
+    mergeRemovals(removals.removals().with(member, true, seconds(clock.now())), now, out);
+  }
+
+  /// Returns whether an operator has removed the member and it has not returned since.
+  public boolean isRemoved(ActorId member) {
+    return removals.removals().isRemoved(member);
+  }
+
+  /// Adds the removals that a peer has sent.
+  public void mergeRemovals(MemberRemovals other, Moment now, Consumer<? super Effect> out) {
+    if (removals.merge(other, seconds(clock.now()), out)) {
+      saveState(now, out);
+    }
+  }
+
+  /// Returns the removals to send to a sync client now, or null if it does not need them.
+  public @Nullable MemberRemovals takeRemovalsFor(ActorId peer, Moment now) {
+    return removals.takeFor(peer, now);
   }
 
   /// Resets the state after a move to another cluster, whose deletions this node does not know.
@@ -383,6 +414,11 @@ public final class Stability {
     joinWatermark = 0;
     appliedWatermarkAfterJoin = 0;
     saveState(now, out);
+  }
+
+  /// Returns whether the database has parked versions.
+  public boolean hasParkedVersions() {
+    return parked;
   }
 
   /// Returns the time before which tombstones may be collected, in seconds since 1970.

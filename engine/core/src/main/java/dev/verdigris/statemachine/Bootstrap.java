@@ -35,10 +35,18 @@ final class Bootstrap {
 
   private final RandomGenerator random;
   private final List<NodeAddress> persistedMembers;
+  private final List<NodeAddress> lastActiveMembers;
   private int attempts;
 
   Bootstrap(List<PersistedMember> persistedMembers, RandomGenerator random) {
     this.random = random;
+    this.lastActiveMembers =
+        persistedMembers.stream()
+            .map(PersistedMember::update)
+            .filter(update -> update.liveness().isActive())
+            .map(update -> update.member().address())
+            .limit(PERSISTED_TARGETS_MAX)
+            .toList();
     this.persistedMembers =
         persistedMembers.stream().map(member -> member.update().member().address()).toList();
   }
@@ -68,5 +76,11 @@ final class Bootstrap {
     var known = new ArrayList<>(persistedMembers);
     Collections.shuffle(known, Random.from(random));
     return known.subList(0, Math.min(PERSISTED_TARGETS_MAX, known.size()));
+  }
+
+  /// Returns the addresses at which this node expects running peers: the configured ones, or else
+  /// those of some members that were active when it last ran.
+  List<NodeAddress> expected(List<NodeAddress> configured) {
+    return configured.isEmpty() ? lastActiveMembers : configured;
   }
 }

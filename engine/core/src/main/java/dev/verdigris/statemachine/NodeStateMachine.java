@@ -14,6 +14,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.RumorId;
@@ -28,6 +29,7 @@ import dev.verdigris.stability.Stability;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
 import dev.verdigris.sync.CachedSyncState;
+import dev.verdigris.sync.CatchUpTracker;
 import dev.verdigris.sync.LagTracker;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
@@ -55,6 +57,7 @@ public final class NodeStateMachine {
   private final LagTracker lag;
   private final PeerLag peerLag;
   private final Stability stability;
+  private final CatchUpTracker catchUp;
   private final SyncClient syncClient;
   private final SyncServer syncServer;
   private final VersionVectorView versionVector;
@@ -69,6 +72,7 @@ public final class NodeStateMachine {
   private @Nullable Identity rebroadcastIdentity;
 
   private DbVersion rebroadcastVersion = DbVersion.ZERO;
+  private boolean wasIsolated = true;
   private long otherClusterPushes;
   private long stalePushes;
 
@@ -110,7 +114,11 @@ public final class NodeStateMachine {
     lag = new LagTracker(self.actor(), this.versionVector, clock);
     peerLag = new PeerLag(localState);
     stability = new Stability(config.stability(), self, gcState, clock);
-    syncClient = new SyncClient(config.sync(), self, localState, lag, stability, clock, random);
+    catchUp =
+        new CatchUpTracker(
+            self.actor(), localState, config.catchUpTimeout(), gcState.joinWatermark() > 0);
+    syncClient =
+        new SyncClient(config.sync(), self, localState, lag, stability, catchUp, clock, random);
     syncServer =
         new SyncServer(config.sync(), self.actor(), self.cluster(), localState, stability, clock);
     bootstrap = new Bootstrap(this.persistedMembers, random);
@@ -121,6 +129,7 @@ public final class NodeStateMachine {
   public void start(Moment now, Consumer<? super Effect> out) {
     checkClock(out);
     lag.start(now);
+    catchUp.start(now);
     swim.start(persistedMembers, now, out);
     runBootstrap(now, out);
     MemberPersistence.startTimer(out);
@@ -132,6 +141,7 @@ public final class NodeStateMachine {
   public void reconfigure(ProtocolConfig config) {
     broadcast.setMode(config.broadcast().mode());
     stability.reconfigure(config.stability());
+    catchUp.setTimeout(config.catchUpTimeout());
   }
 
   /// Processes one input and passes the resulting effects to `out`, in order.
@@ -158,6 +168,7 @@ public final class NodeStateMachine {
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
+          sendNotices(id, first.from(), now, out);
         }
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
@@ -167,6 +178,7 @@ public final class NodeStateMachine {
       case Input.BootstrapResolved(var addresses, var unresolved) -> {
         List<NodeAddress> targets = bootstrap.choose(addresses);
         reachability.onBootstrapResolved(targets, unresolved, now, out);
+        catchUp.onContactsResolved(bootstrap.expected(addresses), !unresolved.isEmpty());
         swim.announceTo(targets, now, out);
       }
       case Input.Connected(var address) -> reachability.onConnected(address, now, out);
@@ -174,6 +186,10 @@ public final class NodeStateMachine {
           reachability.onConnectionFailed(address, reason, swim::isExpectedAt, now, out);
       case Input.Rejoin _ -> swim.rejoin(now, out);
       case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);
+      case Input.RemoveMember(var member) -> {
+        stability.removeMember(member, now, out);
+        stability.tick(swim.membersToPersist(), now, out);
+      }
       case Input.Leave _ -> leave(now, out);
     }
     // Each protocol ends the step by flushing its accumulated output as a batch.
@@ -254,6 +270,7 @@ public final class NodeStateMachine {
     switch (key) {
       case TimerKey.Swim swimKey -> {
         if (swimKey instanceof TimerKey.ProbeNext) {
+          catchUp.tick();
           checkClock(out);
         }
         swim.timerFired(swimKey, now, out);
@@ -302,6 +319,7 @@ public final class NodeStateMachine {
       ActorId actor, ActorVersions actorVersions, Moment now, Consumer<? super Effect> out) {
     boolean moreMissing = versionVector.update(actor, actorVersions);
     lag.onVersionsChanged(actor, now);
+    catchUp.onVersionsChanged(actor);
     if (moreMissing) {
       syncClient.scheduleEarlyRound(now, out);
     }
@@ -346,12 +364,26 @@ public final class NodeStateMachine {
       case SyncMessage.Changes(Changeset.Cleared _),
           SyncMessage.Start _,
           SyncMessage.Watermarks _,
+          SyncMessage.CatchingUp _,
+          SyncMessage.Removals _,
           SyncMessage.Rejected _,
           SyncMessage.Request _,
           SyncMessage.RequestDone _,
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,
           SyncMessage.SnapshotDone _ -> {}
+    }
+  }
+
+  /// Sends a sync client what it must know before it receives this node's state.
+  private void sendNotices(SyncId id, ActorId client, Moment now, Consumer<? super Effect> out) {
+    SyncMessage.CatchingUp catchingUp = catchUp.advertisement();
+    if (catchingUp != null) {
+      out.accept(new Effect.SendSync(id, catchingUp));
+    }
+    MemberRemovals removals = stability.takeRemovalsFor(client, now);
+    if (removals != null) {
+      out.accept(new Effect.SendSync(id, new SyncMessage.Removals(removals)));
     }
   }
 
@@ -396,6 +428,11 @@ public final class NodeStateMachine {
 
   /// Starts a sync round immediately if there is a reason not to wait for the timer.
   private void flushSync(Moment now, Consumer<? super Effect> out) {
+    if (wasIsolated != (swim.peerCount() == 0)) {
+      wasIsolated = !wasIsolated;
+      catchUp.tick();
+    }
+    catchUp.flush(swim::peers, now, out);
     syncClient.flush(swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, out);
   }
 
@@ -443,6 +480,19 @@ public final class NodeStateMachine {
   /// Returns when a sync with each current peer last completed.
   public SortedMap<ActorId, Timestamp> lastSyncs() {
     return syncClient.completedAt();
+  }
+
+  /// Returns whether this node has applied everything that its peers had when it met them.
+  public boolean isCaughtUp() {
+    return catchUp.isCaughtUp();
+  }
+
+  /// Returns whether this node has no live peer although it knows of some or is looking for them.
+  public boolean isIsolated() {
+    return swim.peerCount() == 0
+        && (catchUp.expectsPeers()
+            || swim.members().stream()
+                .anyMatch(member -> !stability.isRemoved(member.identity().actor())));
   }
 
   /// Returns the tombstone GC tracker. The caller must not modify it.

@@ -5,35 +5,44 @@ import dev.verdigris.intake.IntakeConfig;
 import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.swim.SwimConfig;
 import dev.verdigris.sync.SyncConfig;
+import java.time.Duration;
 
 /// The configuration of each protocol.
+///
+/// @param catchUpTimeout how long a node that has just started waits for a peer to catch up with
 public record ProtocolConfig(
     SwimConfig swim,
     BroadcastConfig broadcast,
     IntakeConfig intake,
     SyncConfig sync,
-    StabilityConfig stability) {
+    StabilityConfig stability,
+    Duration catchUpTimeout) {
   public static final ProtocolConfig DEFAULT =
       new ProtocolConfig(
           SwimConfig.DEFAULT,
           BroadcastConfig.DEFAULT,
           IntakeConfig.DEFAULT,
           SyncConfig.DEFAULT,
-          StabilityConfig.DEFAULT);
+          StabilityConfig.DEFAULT,
+          Duration.ofMinutes(1));
 
   public ProtocolConfig with(SwimConfig other) {
-    return new ProtocolConfig(other, broadcast, intake, sync, stability);
+    return new ProtocolConfig(other, broadcast, intake, sync, stability, catchUpTimeout);
   }
 
   public ProtocolConfig with(BroadcastConfig other) {
-    return new ProtocolConfig(swim, other, intake, sync, stability);
+    return new ProtocolConfig(swim, other, intake, sync, stability, catchUpTimeout);
   }
 
   public ProtocolConfig with(IntakeConfig other) {
-    return new ProtocolConfig(swim, broadcast, other, sync, stability);
+    return new ProtocolConfig(swim, broadcast, other, sync, stability, catchUpTimeout);
   }
 
   public ProtocolConfig with(StabilityConfig other) {
-    return new ProtocolConfig(swim, broadcast, intake, sync, other);
+    return new ProtocolConfig(swim, broadcast, intake, sync, other, catchUpTimeout);
+  }
+
+  public ProtocolConfig withCatchUpTimeout(Duration other) {
+    return new ProtocolConfig(swim, broadcast, intake, sync, stability, other);
   }
 }

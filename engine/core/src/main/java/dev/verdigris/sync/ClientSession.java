@@ -25,6 +25,9 @@ final class ClientSession {
   /// The peer's tombstone GC watermarks.
   GcWatermarks peerWatermarks = GcWatermarks.NONE;
 
+  /// What the peer said about its own catch-up; null if it is caught up.
+  SyncMessage.@Nullable CatchingUp peerCatchingUp;
+
   /// The peer's state and time; null until it is received, or if it was rejected.
   SyncMessage.@Nullable State state;
 

@@ -69,6 +69,7 @@ public final class SyncClient {
   private final CachedSyncState localState;
   private final LagTracker lag;
   private final Stability stability;
+  private final CatchUpTracker catchUp;
   private final HybridClock clock;
   private final RoundBackoff backoff;
   private final SyncPeerSelector peerSelector;
@@ -103,6 +104,7 @@ public final class SyncClient {
       CachedSyncState localState,
       LagTracker lag,
       Stability stability,
+      CatchUpTracker catchUp,
       HybridClock clock,
       RandomGenerator random) {
     this.config = config;
@@ -113,6 +115,7 @@ public final class SyncClient {
     this.localState = localState;
     this.lag = lag;
     this.stability = stability;
+    this.catchUp = catchUp;
     this.clock = clock;
     backoff = new RoundBackoff(config.roundMin(), config.roundMax(), random);
     peerSelector = new SyncPeerSelector(random);
@@ -216,6 +219,15 @@ public final class SyncClient {
     var busy = new TreeSet<ActorId>();
     sessions.values().forEach(session -> busy.add(session.peer));
     int free = config.clientSessionsMax() - sessions.size() - draining.size();
+    // One session is left to the selector, in case the awaited peers are all overloaded.
+    for (Peer peer : catchUp.awaitedPeers(peers, busy, free - 1)) {
+      open(peer, now, out);
+      busy.add(peer.actor());
+      free--;
+    }
+    if (catchUp.isWaitingForStates()) {
+      backoff.reset();
+    }
     for (Peer peer : peerSelector.pick(peers, busy, free, lag, now)) {
       open(peer, now, out);
     }
@@ -261,13 +273,23 @@ public final class SyncClient {
     switch (message) {
       case SyncMessage.Watermarks(var watermarks) when !session.hasState ->
           session.peerWatermarks = watermarks;
+      case SyncMessage.CatchingUp catchingUp when !session.hasState ->
+          session.peerCatchingUp = catchingUp;
+      case SyncMessage.Removals(var removals) when !session.hasState ->
+          stability.mergeRemovals(removals, now, out);
       case SyncMessage.State state when !session.hasState ->
           planRequests(id, session, state, now, out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, now, out);
+        catchUp.onEqualState(session.peer, session.peerCatchingUp);
         close(id, SyncEnd.DONE, out);
       }
-      case SyncMessage.Rejected _ when !session.hasState -> close(id, SyncEnd.REJECTED, out);
+      case SyncMessage.Rejected(var reason) when !session.hasState -> {
+        if (reason == SyncMessage.Reason.BUSY) {
+          catchUp.onBusy(session.peer);
+        }
+        close(id, SyncEnd.REJECTED, out);
+      }
       case SyncMessage.RequestDone _ when session.requestsOutstanding > 0 -> {
         session.requestsOutstanding--;
         session.lastResponseAt = now;
@@ -280,6 +302,8 @@ public final class SyncClient {
       }
       case SyncMessage.State _,
           SyncMessage.Watermarks _,
+          SyncMessage.CatchingUp _,
+          SyncMessage.Removals _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.RequestDone _,
@@ -355,6 +379,7 @@ public final class SyncClient {
         out)) {
       case ACCEPT -> {
         lag.onPeerState(remote, now);
+        catchUp.onState(session.peer, remote, session.peerCatchingUp);
         session.state = state;
         List<Need> pieces = Needs.split(needs, config.versionsPerRequest(), PIECES_PLANNED_MAX);
         session.isFarBehind = pieces.size() > 1;
@@ -363,7 +388,7 @@ public final class SyncClient {
           session.snapshotBytes = state.snapshotBytes();
         }
       }
-      case REJECT -> {}
+      case REJECT -> catchUp.onUnusable(session.peer);
       case STALE ->
           out.accept(
               new Effect.EmitEvent(

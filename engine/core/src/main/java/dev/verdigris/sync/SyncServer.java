@@ -169,6 +169,8 @@ public final class SyncServer {
       case SyncMessage.Start _,
           SyncMessage.State _,
           SyncMessage.Watermarks _,
+          SyncMessage.CatchingUp _,
+          SyncMessage.Removals _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.Changes _,

@@ -75,6 +75,8 @@ public final class SyncCodec {
         out.counter(gcWatermark, "GC watermark");
         out.counter(initialCausalLength, "initial causal length");
       }
+      case SyncMessage.CatchingUp catchingUp -> SyncNoticeCodec.write(out, catchingUp);
+      case SyncMessage.Removals removals -> SyncNoticeCodec.write(out, removals);
       case SyncMessage.WantSnapshot() -> out.u8(WireFormat.SYNC_WANT_SNAPSHOT);
       case SyncMessage.SnapshotPart(var bytes) -> {
         out.u8(WireFormat.SYNC_SNAPSHOT_PART);
@@ -113,6 +115,8 @@ public final class SyncCodec {
       }
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
       case WireFormat.SYNC_WATERMARKS -> known(new SyncMessage.Watermarks(readWatermarks(in)), in);
+      case WireFormat.SYNC_CATCHING_UP -> known(SyncNoticeCodec.readCatchingUp(in), in);
+      case WireFormat.SYNC_REMOVALS -> known(SyncNoticeCodec.readRemovals(in), in);
       case WireFormat.SYNC_WANT_SNAPSHOT -> known(new SyncMessage.WantSnapshot(), in);
       case WireFormat.SYNC_SNAPSHOT_PART ->
           known(

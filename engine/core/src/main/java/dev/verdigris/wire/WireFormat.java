@@ -102,6 +102,8 @@ public final class WireFormat {
   static final int SYNC_WANT_SNAPSHOT = 24;
   static final int SYNC_SNAPSHOT_PART = 25;
   static final int SYNC_SNAPSHOT_DONE = 26;
+  static final int SYNC_CATCHING_UP = 40;
+  static final int SYNC_REMOVALS = 41;
 
   private WireFormat() {}
 }

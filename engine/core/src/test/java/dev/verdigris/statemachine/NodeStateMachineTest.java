@@ -102,7 +102,7 @@ class NodeStateMachineTest {
   /// The third node caches only the latest changesets until it receives requests, so sync has to
   /// help at first.
   @ParameterizedTest
-  @ValueSource(ints = {1, 5, 30})
+  @ValueSource(ints = {1, 5, 32})
   void nodePartitionedFromWriterKeepsUpUnderLoad(int commitsPerStep) {
     TestCluster cluster = joined(3, commitsPerStep);
     cluster.run(Duration.ofSeconds(20));

@@ -60,6 +60,7 @@ class SyncClientTest {
           new CachedSyncState(view),
           lag,
           new Stability(StabilityConfig.DEFAULT, IDENTITY, TombstoneGcState.NEW, clock),
+          new CatchUpTracker(IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, false),
           clock,
           new SplittableRandom(1));
   private final List<Effect> effects = new ArrayList<>();

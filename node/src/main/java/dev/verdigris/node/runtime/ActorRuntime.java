@@ -6,6 +6,8 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.health.CatchUpStatus;
+import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -29,6 +31,8 @@ import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.node.transport.QueueSizes;
 import dev.verdigris.node.transport.TransportPreloader;
 import dev.verdigris.node.transport.Transports;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.sqlite.SqliteException;
@@ -66,6 +70,8 @@ final class ActorRuntime implements NodeContext {
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
   private final Inbox inbox = new Inbox();
+  private final ProblemRegistry problems = new ProblemRegistry();
+  private final CatchUpStatus catchUp = new CatchUpStatus();
   private final NodeSettings settings;
   private final ShutdownStack resources;
   private final ActorStorage storage;
@@ -135,7 +141,10 @@ final class ActorRuntime implements NodeContext {
             inbox,
             () -> new Moment(System.nanoTime()),
             transport.eventLoop(),
-            effect -> resets.execute(driver, effect, initialHead),
+            effect -> {
+              resets.execute(driver, effect, initialHead);
+              publishCatchUp(effect);
+            },
             termination::fail);
   }
 
@@ -170,6 +179,14 @@ final class ActorRuntime implements NodeContext {
       if (!started) {
         resources.close();
       }
+    }
+  }
+
+  private void publishCatchUp(Effect effect) {
+    if (effect instanceof Effect.EmitEvent(Event.CaughtUp _)) {
+      catchUp.markCaughtUp();
+    } else if (effect instanceof Effect.EmitEvent(Event.CatchUpTimedOut _)) {
+      catchUp.markReady();
     }
   }
 
@@ -264,6 +281,16 @@ final class ActorRuntime implements NodeContext {
   @Override
   public LiveQueries liveQueries() {
     return storage.liveQueries();
+  }
+
+  @Override
+  public ProblemRegistry problems() {
+    return problems;
+  }
+
+  @Override
+  public CatchUpStatus catchUp() {
+    return catchUp;
   }
 
   @Override

@@ -47,6 +47,26 @@ final class EventLogger {
                   + " writes from only one of the two; stop the copy (see"
                   + " docs/operations/recovery.md) {0}",
               memberFields(other));
+      case Event.CaughtUp(var after, var peers) ->
+          LOG.log(
+              peers.isEmpty() ? Level.DEBUG : Level.INFO,
+              "caught up with peers seconds={0} peers={1,number,#}",
+              seconds(after.toMillis()),
+              peers.size());
+      case Event.CatchUpTimedOut(var after) ->
+          LOG.log(
+              Level.WARNING,
+              "found no peer to catch up with; continuing with the local data, which may be"
+                  + " incomplete seconds={0}",
+              seconds(after.toMillis()));
+      case Event.MemberRemoved(var member, var isSelf) ->
+          LOG.log(
+              isSelf ? Level.WARNING : Level.INFO,
+              isSelf
+                  ? "an operator removed this node from the cluster, but it is running; revoking"
+                        + " the removal actor={0}"
+                  : "member removed; tombstone collection no longer waits for it actor={0}",
+              member);
       case Event.LeftCluster _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
           LOG.log(

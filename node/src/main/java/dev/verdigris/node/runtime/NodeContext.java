@@ -3,6 +3,8 @@ package dev.verdigris.node.runtime;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.net.TransportStats;
+import dev.verdigris.node.health.CatchUpStatus;
+import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
@@ -40,6 +42,12 @@ public interface NodeContext {
 
   /// Returns the object that applies the schema files and remembers the result.
   SchemaReconciler schema();
+
+  /// Returns the problems of this actor.
+  ProblemRegistry problems();
+
+  /// Returns whether this actor has caught up with its peers.
+  CatchUpStatus catchUp();
 
   /// Runs a query against the protocol state machine on the event loop.
   ///

@@ -32,6 +32,7 @@ final class InputCodes {
       case Input.BootstrapResolved(var addresses, _) -> kind(28, addresses.size());
       case Input.Rejoin _ -> kind(29, 0);
       case Input.Leave _ -> kind(30, 0);
+      case Input.RemoveMember _ -> kind(72, 0);
       case Input.ChangeCluster(var cluster) -> kind(32, cluster.value());
       case Input.Connected _ -> kind(33, 0);
       case Input.ConnectionFailed _ -> kind(34, 0);
@@ -66,6 +67,8 @@ final class InputCodes {
       case SyncMessage.Changes _ -> kind(45, 0);
       case SyncMessage.RequestDone _ -> kind(46, 0);
       case SyncMessage.Watermarks _ -> kind(47, 0);
+      case SyncMessage.CatchingUp(var contacts, _) -> kind(70, contacts.size());
+      case SyncMessage.Removals(var removals) -> kind(71, removals.entries().size());
       case SyncMessage.WantSnapshot _, SyncMessage.SnapshotPart _, SyncMessage.SnapshotDone _ ->
           kind(48, 0);
     };

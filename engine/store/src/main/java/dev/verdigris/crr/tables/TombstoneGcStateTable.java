@@ -2,6 +2,7 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.TombstoneGcState.Absence;
 import dev.verdigris.sqlite.Statement;
@@ -17,6 +18,9 @@ import java.util.TreeMap;
 /// further line describes a member: actor ID, IP address, port and seconds offline.
 public final class TombstoneGcStateTable {
   private static final String KEY = "standing";
+
+  /// One line per removed member: actor ID, time, and 1 if it is still removed or else 0.
+  private static final String REMOVALS_KEY = "member removals";
 
   private final EngineSql sql;
 
@@ -49,6 +53,40 @@ public final class TombstoneGcStateTable {
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + KEY + "', ?1)")
         .bindText(1, text.toString())
         .run();
+    if (!state.removals().entries().isEmpty()) {
+      // States may be stored out of order, and an earlier one must not undo an acknowledged
+      // removal.
+      storeRemovals(loadRemovals().merge(state.removals()));
+    }
+  }
+
+  private void storeRemovals(MemberRemovals removals) {
+    var text = new StringBuilder();
+    removals
+        .entries()
+        .forEach(
+            (actor, entry) ->
+                text.append(HexFormat.of().formatHex(actor.toBytes()))
+                    .append(' ')
+                    .append(entry.at())
+                    .append(entry.isRemoved() ? " 1\n" : " 0\n"));
+    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + REMOVALS_KEY + "', ?1)")
+        .bindText(1, text.toString())
+        .run();
+  }
+
+  private MemberRemovals loadRemovals() {
+    Statement row = sql.get("SELECT value FROM __vg_state WHERE key = '" + REMOVALS_KEY + "'");
+    String text = row.step() ? Objects.requireNonNull(row.columnText(0)) : "";
+    row.reset();
+    var entries = new TreeMap<ActorId, MemberRemovals.Entry>();
+    for (String line : text.lines().toList()) {
+      String[] fields = line.split(" ", -1);
+      entries.put(
+          ActorId.ofBytes(HexFormat.of().parseHex(fields[0])),
+          new MemberRemovals.Entry(Long.parseLong(fields[1]), fields[2].equals("1")));
+    }
+    return new MemberRemovals(entries);
   }
 
   /// Returns the stored state, or [TombstoneGcState#NEW] if there is none.
@@ -80,6 +118,7 @@ public final class TombstoneGcStateTable {
         initialCausalLength,
         parked,
         Duration.ofSeconds(Long.parseLong(first[3])),
-        members);
+        members,
+        loadRemovals());
   }
 }

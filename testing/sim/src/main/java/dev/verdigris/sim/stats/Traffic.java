@@ -73,6 +73,8 @@ public final class Traffic {
           case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
           case SyncMessage.Start _,
               SyncMessage.Watermarks _,
+              SyncMessage.CatchingUp _,
+              SyncMessage.Removals _,
               SyncMessage.Equal _,
               SyncMessage.Rejected _,
               SyncMessage.RequestDone _,

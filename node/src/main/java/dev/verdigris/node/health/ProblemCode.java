@@ -1,0 +1,46 @@
+package dev.verdigris.node.health;
+
+import java.util.Locale;
+
+/// The kinds of problem that a node reports, most severe first. Programs and alert rules depend on
+/// the [codes][#code], so a constant is never renamed.
+public enum ProblemCode {
+  /// SQLite found a damaged page in the database file.
+  CORRUPT_DATABASE(true),
+  /// This node's rows differ from a peer's although both have applied the same versions.
+  DIVERGENCE(true),
+  /// The disk rejects commits or checkpoints.
+  DISK_FAILING(true),
+  /// The writer has not finished its current job for a long time.
+  WRITER_STALLED(true),
+  /// The event loop has not responded for a long time.
+  EVENT_LOOP_STALLED(true),
+  /// A server component cannot do its work.
+  COMPONENT_FAILING(true),
+  /// Another node runs with this node's actor ID.
+  DUPLICATE_ACTOR(false),
+  /// Remote transactions are stored but cannot be applied.
+  PARKED_VERSIONS(false),
+  /// The disk that holds the database has little free space.
+  DISK_NEARLY_FULL(false),
+  /// This node may still be missing data that its peers had when it started.
+  NOT_CAUGHT_UP(false),
+  /// This node should have peers but has none.
+  ISOLATED(false);
+
+  private final boolean critical;
+
+  ProblemCode(boolean critical) {
+    this.critical = critical;
+  }
+
+  /// Returns the stable name, such as `corrupt_database`.
+  public String code() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns whether the problem makes the node unhealthy, so that clients should use another one.
+  public boolean isCritical() {
+    return critical;
+  }
+}
