@@ -2,6 +2,7 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.conflicts.PendingUniqueValues;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
@@ -184,6 +185,7 @@ public final class SnapshotFile {
           for (String type : List.of("trigger", "view", "table")) {
             internalObjects(sql, type).stream()
                 .filter(name -> !tables.contains(name) && !PendingUniqueValues.isStagingTable(name))
+                .filter(name -> !name.equals(Identities.TABLE))
                 .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
           }
         });

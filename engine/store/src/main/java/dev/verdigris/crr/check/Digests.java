@@ -13,7 +13,6 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.SqlValues;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /// Computes checksums with which replicas can verify that they have converged. Each is a sum of row
@@ -58,10 +57,10 @@ public final class Digests {
   }
 
   private Sums add(Sums before, ReplicatedTable table) {
-    int[] byName =
+    int[] byIdentity =
         IntStream.range(0, table.columns().size())
             .boxed()
-            .sorted(Comparator.comparing(table.columns()::get))
+            .sorted(Comparator.comparing(table::columnIdentity))
             .mapToInt(Integer::intValue)
             .toArray();
     var clock = new ClockRow();
@@ -72,19 +71,19 @@ public final class Digests {
     long tombstones = before.tombstones();
     try (Statement all = sql.connection().prepare(new TableSql(table).selectAll())) {
       while (all.step()) {
-        var key = new Hash().text(table.name()).number(keys);
+        var key = new Hash().text(table.identity()).number(keys);
         for (int i = 0; i < keys; i++) {
           key.value(SqlValues.read(all, i));
         }
         clock.read(table, all, keys);
-        long hash = hash(key.copy(), clock, table.columns(), byName);
+        long hash = hash(key.copy(), clock, table, byIdentity);
         clocks += clock.isAlive() ? hash : 0;
         tombstones += clock.isAlive() ? 0 : hash;
         if (clock.isAlive() && table.isPresent()) {
           count++;
-          for (int column : byName) {
+          for (int column : byIdentity) {
             if (table.hasColumn(column)) {
-              key.text(table.columns().get(column))
+              key.text(table.columnIdentity(column))
                   .value(SqlValues.read(all, keys + ClockRow.COLUMNS + column));
             }
           }
@@ -95,7 +94,7 @@ public final class Digests {
     return new Sums(count, rows, clocks, tombstones);
   }
 
-  private long hash(Hash key, ClockRow clock, List<String> columns, int[] byName) {
+  private long hash(Hash key, ClockRow clock, ReplicatedTable table, int[] byIdentity) {
     key.number(clock.causalLength());
     if (clock.hasSentinel()) {
       stamp(key, clock.site(), clock.version());
@@ -103,9 +102,9 @@ public final class Digests {
       key.number(0);
     }
     PackedCells cells = clock.cells();
-    for (int column : byName) {
+    for (int column : byIdentity) {
       if (cells.isPresent(column)) {
-        key.text(columns.get(column)).number(cells.columnVersion(column));
+        key.text(table.columnIdentity(column)).number(cells.columnVersion(column));
         stamp(key, cells.site(column), cells.version(column));
       }
     }

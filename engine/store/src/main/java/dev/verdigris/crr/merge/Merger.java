@@ -83,7 +83,7 @@ public final class Merger {
     if (cached != null && cached.table().keys().size() == keyColumns) {
       return cached;
     }
-    ReplicatedTable found = tables.find(table, keyColumns);
+    ReplicatedTable found = tables.findByIdentity(table, keyColumns);
     if (found == null) {
       throw UnmergeableException.unknownName(
           "no table " + table + " with a key of " + keyColumns + " columns");

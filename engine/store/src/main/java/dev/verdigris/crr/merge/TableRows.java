@@ -129,7 +129,7 @@ public final class TableRows implements RowMerge.TieBreak {
     this.deleteRow = mergeSql.deleteRow(triggers.contains(Names.deleteGuardOf(table.name())));
     this.storages = table.storages().toArray(Storage[]::new);
     for (int column = 0; column < table.columns().size(); column++) {
-      columnIds.put(table.columns().get(column), column);
+      columnIds.put(table.columnIdentity(column), column);
     }
   }
 

@@ -33,16 +33,16 @@ public final class UnknownSchemaRegistry {
   ///     names may have been registered by then
   public void register(List<Change> changes) throws UnmergeableException {
     for (Change change : changes) {
-      registerTable(change.table(), Merger.keyColumns(change));
+      registerTable(tables.identities().tables().nameOf(change.table()), Merger.keyColumns(change));
     }
     var changedTables = new LinkedHashSet<Integer>();
     var seen = new LinkedHashSet<ColumnName>();
     for (Change change : changes) {
-      ReplicatedTable table = tables.find(change.table(), Merger.keyColumns(change));
+      ReplicatedTable table = tables.findByIdentity(change.table(), Merger.keyColumns(change));
       if (table == null || change.isRow()) {
         continue;
       }
-      int column = table.columns().indexOf(change.column());
+      int column = table.columnWithIdentity(change.column());
       boolean isAltered =
           column >= 0
               && table.hasColumn(column)
@@ -52,7 +52,7 @@ public final class UnknownSchemaRegistry {
         if (isAltered) {
           objects.setAltered(table.id(), column);
         } else {
-          registerColumn(table, change.column());
+          registerColumn(table, table.columnNames().nameOf(change.column()));
         }
         changedTables.add(table.id());
       }

@@ -18,8 +18,7 @@ import java.util.stream.IntStream;
 /// a column is called *altered*. So is a column that is `NOT NULL` locally and receives a NULL.
 ///
 /// @param id identifies the table within this database
-/// @param name the unquoted name. With the number of key columns, it identifies the table on every
-///     node
+/// @param name the unquoted local name
 /// @param keys the primary key columns, in key order
 /// @param normalizations the normalization of each key column. An absent table uses keys as peers
 ///     send them
@@ -35,6 +34,9 @@ import java.util.stream.IntStream;
 /// @param altered the IDs of the present columns that may have values in shadow storage
 /// @param initialCausalLength the causal length of a row without a previous clock: 1, or a value
 ///     above every tombstone that any node may have garbage-collected
+/// @param identity the name that changes carry; see [Identities]. With the number of key columns,
+///     it identifies the table on every node
+/// @param columnNames maps between the identities and the local names of the columns
 public record ReplicatedTable(
     int id,
     String name,
@@ -47,7 +49,9 @@ public record ReplicatedTable(
     boolean isPresent,
     BitSet absent,
     BitSet altered,
-    long initialCausalLength) {
+    long initialCausalLength,
+    String identity,
+    NameMap columnNames) {
   public ReplicatedTable {
     keys = List.copyOf(keys);
     normalizations = List.copyOf(normalizations);
@@ -56,6 +60,47 @@ public record ReplicatedTable(
     storages = List.copyOf(storages);
     absent = (BitSet) absent.clone();
     altered = (BitSet) altered.clone();
+  }
+
+  /// Describes a table for local use, where its identities do not matter.
+  public ReplicatedTable(
+      int id,
+      String name,
+      List<String> keys,
+      List<KeyNormalization> normalizations,
+      List<Affinity> keyAffinities,
+      List<String> columns,
+      List<Storage> storages,
+      int initialColumns,
+      boolean isPresent,
+      BitSet absent,
+      BitSet altered,
+      long initialCausalLength) {
+    this(
+        id,
+        name,
+        keys,
+        normalizations,
+        keyAffinities,
+        columns,
+        storages,
+        initialColumns,
+        isPresent,
+        absent,
+        altered,
+        initialCausalLength,
+        name,
+        NameMap.EMPTY);
+  }
+
+  /// Returns the name that changes carry for a column.
+  public String columnIdentity(int column) {
+    return columnNames.identityOf(columns.get(column));
+  }
+
+  /// Returns the ID of the column with this identity, or -1 if there is none.
+  public int columnWithIdentity(String columnIdentity) {
+    return columns.indexOf(columnNames.nameOf(columnIdentity));
   }
 
   /// Returns a copy, which the caller may modify.

@@ -22,6 +22,7 @@ public final class Tables {
   private final Map<Integer, ReplicatedTable> byId = new TreeMap<>();
   private final Map<Integer, Long> untypedKeys = new TreeMap<>();
   private Map<String, CachedColumns> columnCache = new HashMap<>();
+  private Identities identities = Identities.NONE;
   private long schemaVersion = -1;
   private long initialCausalLength = 1;
   private boolean userTriggers;
@@ -132,6 +133,7 @@ public final class Tables {
             "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
                 + Layout.INITIAL_CAUSAL_LENGTH_KEY
                 + "'), 1)");
+    identities = Identities.load(sql);
     present.clear();
     byName.clear();
     byId.clear();
@@ -243,6 +245,7 @@ public final class Tables {
               ? Storage.PLAIN
               : tableColumns.storage(column.name()));
     }
+    String identity = identities.tables().identityOf(header.name());
     return new ReplicatedTable(
         header.id(),
         header.name(),
@@ -255,7 +258,9 @@ public final class Tables {
         header.isPresent(),
         absent,
         altered,
-        initialCausalLength);
+        initialCausalLength,
+        identity,
+        identities.columns(identity));
   }
 
   /// Returns the present table with exactly this name, or null.
@@ -267,6 +272,16 @@ public final class Tables {
   public @Nullable ReplicatedTable find(String name, int keyColumns) {
     SortedMap<Integer, ReplicatedTable> byKeys = byName.get(name);
     return byKeys == null ? null : byKeys.get(keyColumns);
+  }
+
+  /// Returns the present or absent table that changes with this table name and key length belong
+  /// to, or null if it is unknown.
+  public @Nullable ReplicatedTable findByIdentity(String identity, int keyColumns) {
+    return find(identities.tables().nameOf(identity), keyColumns);
+  }
+
+  public Identities identities() {
+    return identities;
   }
 
   /// Returns whether a present table has this name, ignoring case as SQL does.

@@ -50,7 +50,8 @@ final class StoredRows {
       var changes = new ArrayList<Change>();
       long length = clock.causalLength();
       if (clock.hasSentinel() && clock.site() == site && clock.version() == version) {
-        changes.add(new Change(table.name(), key, Change.ROW, SqlValue.NULL, length, length, seq));
+        changes.add(
+            new Change(table.identity(), key, Change.ROW, SqlValue.NULL, length, length, seq));
       }
       PackedCells cells = clock.cells();
       for (int column = 0; column < cells.columns(); column++) {
@@ -59,9 +60,9 @@ final class StoredRows {
             && cells.version(column) == version) {
           changes.add(
               new Change(
-                  table.name(),
+                  table.identity(),
                   key,
-                  table.columns().get(column),
+                  table.columnIdentity(column),
                   SqlValues.read(row, ClockRow.COLUMNS + column),
                   cells.columnVersion(column),
                   length,
