@@ -20,7 +20,7 @@ import java.util.function.IntFunction;
 ///
 /// Two threads serve all nodes: one receives packets, and the other forwards them when their delay
 /// has elapsed.
-final class LossyUdpProxy implements AutoCloseable {
+public final class LossyUdpProxy implements AutoCloseable {
   private static final int PACKET_BYTES_MAX = 65_536;
   private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
@@ -32,9 +32,17 @@ final class LossyUdpProxy implements AutoCloseable {
   private final DelayQueue<Packet> inFlight = new DelayQueue<>();
   private final Thread delivery;
   private volatile boolean isClosed;
+  private volatile Partition partition = (_, _) -> false;
+
+  /// Selects the packets that a network partition drops.
+  @FunctionalInterface
+  public interface Partition {
+    /// Each port is a node's advertised port or the source port of its outgoing connections.
+    boolean blocks(int fromPort, int toPort);
+  }
 
   /// @param seed the random seed for packet loss
-  LossyUdpProxy(long seed) throws IOException {
+  public LossyUdpProxy(long seed) throws IOException {
     selector = Selector.open();
     random = new SplittableRandom(seed);
     Thread.ofPlatform().daemon().name("udp-proxy-receive").start(this::receive);
@@ -46,11 +54,16 @@ final class LossyUdpProxy implements AutoCloseable {
   /// @param advertisedPort the loopback UDP port that peers connect to
   /// @param node the port on which the node listens
   /// @param links returns the link conditions for a peer, given its source port
-  void add(int advertisedPort, int node, IntFunction<Link> links) throws IOException {
+  public void add(int advertisedPort, int node, IntFunction<Link> links) throws IOException {
     DatagramChannel channel = open(advertisedPort);
-    var front = new Frontend(channel, loopback(node), links, new HashMap<>());
+    var front = new Frontend(channel, advertisedPort, loopback(node), links, new HashMap<>());
     channel.register(selector, SelectionKey.OP_READ, front);
     selector.wakeup();
+  }
+
+  /// Drops the packets that `blocked` selects from now on. It is called on the proxy's thread.
+  public void block(Partition blocked) {
+    partition = blocked;
   }
 
   private static InetSocketAddress loopback(int port) {
@@ -76,6 +89,7 @@ final class LossyUdpProxy implements AutoCloseable {
   /// @param backs the node-facing sockets by peer address
   private record Frontend(
       DatagramChannel channel,
+      int port,
       InetSocketAddress node,
       IntFunction<Link> links,
       Map<InetSocketAddress, Backend> backs)
@@ -124,10 +138,16 @@ final class LossyUdpProxy implements AutoCloseable {
       bytes.flip();
       switch (socket) {
         case Frontend front -> {
-          Backend back = back(front, sender);
-          send(bytes, back.link(), back.channel(), front.node());
+          if (!partition.blocks(sender.getPort(), front.port())) {
+            Backend back = back(front, sender);
+            send(bytes, back.link(), back.channel(), front.node());
+          }
         }
-        case Backend back -> send(bytes, back.link(), back.front().channel(), back.peer());
+        case Backend back -> {
+          if (!partition.blocks(back.front().port(), back.peer().getPort())) {
+            send(bytes, back.link(), back.front().channel(), back.peer());
+          }
+        }
       }
     }
   }

@@ -76,7 +76,8 @@ final class ClassRules {
               Pattern.compile("io/netty/.*"),
               "Only modules with network listeners use Netty; use their types instead."),
           new ClassRule(
-              bytecode -> !bytecode.packageName().equals("sqlite"),
+              // The chaos run uses a JDBC driver as a real PostgreSQL client.
+              bytecode -> !List.of("sqlite", "bench.chaos").contains(bytecode.packageName()),
               Pattern.compile("java/sql/.*|javax/sql/.*"),
               "Verdigris does not use JDBC; use dev.verdigris.sqlite."));
 

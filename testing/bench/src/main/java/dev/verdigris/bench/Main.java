@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
       ClusterCommand.class,
       LiveCommand.class,
       PostgresCommand.class,
-      TortureCommand.class
+      TortureCommand.class,
+      ChaosCommand.class
     })
 public final class Main implements Runnable {
   @Spec private CommandSpec spec;
