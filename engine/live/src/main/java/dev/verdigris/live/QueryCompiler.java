@@ -160,9 +160,11 @@ final class QueryCompiler implements Authorizer {
       String table =
           name.equalsIgnoreCase(SqlNames.CONFLICTS)
               ? SqlNames.CONFLICTS
-              : snapshot.queryText(
-                  "SELECT name FROM __vg_table WHERE present " + "AND name = ?1 COLLATE NOCASE",
-                  name);
+              : name.equalsIgnoreCase(SqlNames.DOWN_NODES)
+                  ? SqlNames.DOWN_NODES
+                  : snapshot.queryText(
+                      "SELECT name FROM __vg_table WHERE present " + "AND name = ?1 COLLATE NOCASE",
+                      name);
       if (table != null) {
         tables.add(table);
       } else if (isUnreplicated(name)) {

@@ -15,6 +15,7 @@ import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.DatabaseFiles;
+import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,8 @@ public final class PeerSnapshot {
     }
   }
 
-  /// Returns whether a database has any table, view or trigger that is not replicated.
+  /// Returns whether a database has any table, view or trigger that is not replicated, other
+  /// than the built-in views, which the node creates again.
   public static boolean hasLocalObjects(Path database) {
     return DatabaseFiles.peek(
         database,
@@ -56,7 +58,12 @@ public final class PeerSnapshot {
           try (var sql = new EngineSql(connection)) {
             var tables = new Tables(sql);
             tables.refresh();
-            return !localObjects(connection, tables).isEmpty();
+            List<String> builtIn =
+                names(
+                    connection,
+                    "type = 'view' AND instr(sql, '" + BuiltInObjects.VIEW_MARKER + "')");
+            return localObjects(connection, tables).stream()
+                .anyMatch(object -> !builtIn.contains(object.name()));
           }
         });
   }

@@ -8,6 +8,10 @@ public final class SqlNames {
   /// The read-only table that lists constraint conflicts. Clients may query it.
   public static final String CONFLICTS = Names.CONFLICTS;
 
+  /// The local table of the discovery catalog's nodes that this node considers down. Live queries
+  /// can read it although it is not replicated.
+  public static final String DOWN_NODES = "__vg_down_nodes";
+
   private SqlNames() {}
 
   /// Returns whether a table, view, index or trigger name is reserved for the store.

@@ -21,6 +21,7 @@ import dev.verdigris.store.maintenance.OrphanResolver;
 import dev.verdigris.store.maintenance.TombstoneGcTask;
 import dev.verdigris.store.maintenance.WalPolicy;
 import dev.verdigris.store.reader.ReadService;
+import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.store.replica.TransactionManager;
 import dev.verdigris.store.types.ChunkSink;
@@ -37,6 +38,7 @@ import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -414,6 +416,23 @@ public final class Store
 
   Vacuum vacuum(Duration maxWritePause, Supplier<DiskSpace> diskSpace) {
     return new OnlineVacuum(writer, file, checkpointer, maxWritePause, diskSpace);
+  }
+
+  /// Creates, replaces or drops a local view that the node itself provides, whatever the DDL mode.
+  /// Unlike a client's view, it does not prevent the node from joining from a snapshot. It may read
+  /// [SqlNames#DOWN_NODES], which is created with it.
+  ///
+  /// @param select null to drop the view
+  /// @throws IllegalArgumentException if a client's object has that name
+  public void defineBuiltInView(String name, @Nullable String select) {
+    writer.runLocal(replica -> BuiltInObjects.defineView(replica, name, select));
+  }
+
+  /// Replaces the rows of [SqlNames#DOWN_NODES], and updates the live queries that read them.
+  ///
+  /// @param sinceByName the Unix time in milliseconds at which each node was found to be down
+  public void replaceDownNodes(Map<String, Long> sinceByName) {
+    writer.runLocal(replica -> BuiltInObjects.replaceDownNodes(replica, sinceByName));
   }
 
   /// Runs `work` on the writer thread, queued with remote changes. For tests.

@@ -23,6 +23,10 @@ public enum ProblemCode {
   PARKED_VERSIONS(false),
   /// The disk that holds the database has little free space.
   DISK_NEARLY_FULL(false),
+  /// Another live node has this node's name in the discovery catalog.
+  DUPLICATE_NODE_NAME(false),
+  /// A file with service definitions cannot be applied.
+  INVALID_SERVICE_FILE(false),
   /// This node may still be missing data that its peers had when it started.
   NOT_CAUGHT_UP(false),
   /// This node should have peers but has none.

@@ -57,7 +57,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
@@ -70,6 +72,7 @@ final class ActorRuntime implements NodeContext {
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
   private final Inbox inbox = new Inbox();
+  private final List<Consumer<Event>> membershipListeners = new CopyOnWriteArrayList<>();
   private final ProblemRegistry problems = new ProblemRegistry();
   private final CatchUpStatus catchUp = new CatchUpStatus();
   private final NodeSettings settings;
@@ -144,6 +147,7 @@ final class ActorRuntime implements NodeContext {
             effect -> {
               resets.execute(driver, effect, initialHead);
               publishCatchUp(effect);
+              notifyMembershipListeners(effect);
             },
             termination::fail);
   }
@@ -428,6 +432,18 @@ final class ActorRuntime implements NodeContext {
   @Override
   public void addMergeListener(MergeListener listener) {
     applier.addListener(listener);
+  }
+
+  @Override
+  public void addMembershipListener(Consumer<Event> listener) {
+    membershipListeners.add(listener);
+  }
+
+  private void notifyMembershipListeners(Effect effect) {
+    if (effect instanceof Effect.EmitEvent(Event event)
+        && (event instanceof Event.MemberUp || event instanceof Event.MemberDown)) {
+      membershipListeners.forEach(listener -> listener.accept(event));
+    }
   }
 
   private void submit(Input input) throws InterruptedException {

@@ -9,6 +9,7 @@ import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.statemachine.UnreachableTarget;
@@ -18,6 +19,7 @@ import dev.verdigris.sync.LagView;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -97,4 +99,8 @@ public interface NodeContext {
 
   /// Adds a listener for the rest of this actor's lifetime.
   void addMergeListener(MergeListener listener);
+
+  /// Adds a listener for [Event.MemberUp] and [Event.MemberDown], for the rest of this actor's
+  /// lifetime. It runs on the event loop and must not block.
+  void addMembershipListener(Consumer<Event> listener);
 }

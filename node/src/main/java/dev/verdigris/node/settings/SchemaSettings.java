@@ -1,6 +1,7 @@
 package dev.verdigris.node.settings;
 
 import dev.verdigris.schema.Ddl;
+import dev.verdigris.schema.SchemaText;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -9,9 +10,19 @@ import java.util.List;
 /// @param paths schema files, or directories of `*.sql` files
 /// @param strict whether a rejected or unreadable schema prevents the node from starting
 /// @param ddl the effect of DDL statements from clients
-public record SchemaSettings(List<Path> paths, boolean strict, Ddl ddl) {
+/// @param builtIn tables that the host of the node defines, in addition to those in the files
+public record SchemaSettings(List<Path> paths, boolean strict, Ddl ddl, List<SchemaText> builtIn) {
   public SchemaSettings {
     paths = List.copyOf(paths);
+    builtIn = List.copyOf(builtIn);
+  }
+
+  public SchemaSettings(List<Path> paths, boolean strict, Ddl ddl) {
+    this(paths, strict, ddl, List.of());
+  }
+
+  public SchemaSettings withBuiltIn(List<SchemaText> texts) {
+    return new SchemaSettings(paths, strict, ddl, texts);
   }
 
   /// Returns the default settings for the given schema files.

@@ -5,6 +5,7 @@ import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Replica;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the schema files to the database at startup and on request. Thread-safe; the store
@@ -28,6 +30,7 @@ public final class SchemaReconciler {
 
   private final SchemaAdministration store;
   private final boolean strict;
+  private final List<SchemaText> builtIn;
   private volatile List<Path> paths;
   private volatile Ddl ddl;
   private final AtomicReference<@Nullable SchemaException> rejection = new AtomicReference<>();
@@ -38,6 +41,7 @@ public final class SchemaReconciler {
     this.paths = settings.paths();
     this.ddl = settings.ddl();
     this.strict = settings.strict();
+    this.builtIn = settings.builtIn();
   }
 
   /// Switches to the schema paths and the DDL mode in `settings`.
@@ -91,7 +95,24 @@ public final class SchemaReconciler {
                 + "; the node cannot start because db.schema_strict is set",
             rejected);
       }
+      applyBuiltIn();
     }
+  }
+
+  /// Creates the built-in tables although the schema files are rejected.
+  private void applyBuiltIn() throws NodeException {
+    try {
+      if (!builtIn.isEmpty()) {
+        store.applySchema(Deadline.after(TIMEOUT), builtIn, Permission.ADDITIVE);
+      }
+    } catch (SchemaException rejected) {
+      throw new NodeException(
+          "cannot create the built-in tables: " + rejected.getMessage(), rejected);
+    }
+  }
+
+  private List<SchemaText> withBuiltIn(SchemaFiles files) {
+    return Stream.concat(builtIn.stream(), files.texts().stream()).toList();
   }
 
   /// Rereads the schema files and applies them.
@@ -106,7 +127,8 @@ public final class SchemaReconciler {
       if (permission == Permission.DESTRUCTIVE) {
         requireAllFiles(files);
       }
-      SchemaResult result = store.applySchema(Deadline.after(TIMEOUT), files.texts(), permission);
+      SchemaResult result =
+          store.applySchema(Deadline.after(TIMEOUT), withBuiltIn(files), permission);
       tableLocations = result.outcome().locations();
       store.setDdlMode(
           Deadline.after(TIMEOUT), files.unreadable().isEmpty() ? ddl : fallbackDdlMode());
@@ -140,7 +162,7 @@ public final class SchemaReconciler {
       throw unreadableFilesError(files.unreadable());
     }
     List<String> undeclared =
-        replica.applySchema(files.texts(), Permission.ADDITIVE).outcome().omittedTables();
+        replica.applySchema(withBuiltIn(files), Permission.ADDITIVE).outcome().omittedTables();
     if (ddl != Ddl.CLUSTER && !undeclared.isEmpty()) {
       throw new SchemaException(
           SchemaException.Code.DESTRUCTIVE,

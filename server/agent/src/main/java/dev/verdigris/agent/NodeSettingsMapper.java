@@ -1,13 +1,18 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.broadcast.BroadcastConfig;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.Section;
 import dev.verdigris.config.Config;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.schema.SchemaText;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.ReplicaConfig;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 
 /// Maps the server's configuration to the settings of the node library.
@@ -20,9 +25,23 @@ final class NodeSettingsMapper {
     Config.Db db = config.db();
     return new NodeSettings(
         storage(db, config.perf()),
-        new SchemaSettings(db.schemaPaths(), db.schemaStrict(), db.ddl()),
+        new SchemaSettings(db.schemaPaths(), db.schemaStrict(), db.ddl(), componentTables(config)),
         gossip(config.gossip()),
         tombstoneGc(config.reaper()));
+  }
+
+  private static List<SchemaText> componentTables(Config config) {
+    var tables = new ArrayList<SchemaText>();
+    for (Section<?> section : config.schema().sections()) {
+      if (section instanceof ComponentType<?> type) {
+        tables.addAll(tablesOf(type, config));
+      }
+    }
+    return tables;
+  }
+
+  private static <C> List<SchemaText> tablesOf(ComponentType<C> type, Config config) {
+    return type.tables(config.get(type.type()));
   }
 
   private static StorageSettings storage(Config.Db db, Config.Perf perf) {

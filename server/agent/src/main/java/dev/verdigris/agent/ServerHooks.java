@@ -47,7 +47,8 @@ final class ServerHooks implements NodeHooks {
 
   @Override
   public NodeSettings settingsForRestart(NodeSettings first) {
-    return first.withSchema(NodeSettingsMapper.of(latest()).schema());
+    return first.withSchema(
+        NodeSettingsMapper.of(latest()).schema().withBuiltIn(first.schema().builtIn()));
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.verdigris.component;
 
 import dev.verdigris.component.config.Section;
+import dev.verdigris.schema.SchemaText;
+import java.util.List;
 
 /// A kind of component: its configuration section, and how to create an instance.
 ///
@@ -16,4 +18,12 @@ public interface ComponentType<C> extends Section<C> {
   /// @param config the section as it was when the process started. After a restart as a new actor,
   ///     [Component#reload] follows with any later changes
   Component<C> create(ComponentContext context, C config);
+
+  /// Returns the replicated tables that the component needs. The node applies them together with
+  /// the schema files, before it creates the component.
+  ///
+  /// @param config the section as it was when the process started
+  default List<SchemaText> tables(C config) {
+    return List.of();
+  }
 }

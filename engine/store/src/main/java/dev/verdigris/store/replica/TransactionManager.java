@@ -219,6 +219,13 @@ public final class TransactionManager {
     }
   }
 
+  /// Adds rows of a table that is not replicated to the change feed.
+  void recordLocalRows(List<RowKey> rows) {
+    if (feed != null) {
+      feed.touch(rows);
+    }
+  }
+
   /// Adds the rows that a merge has changed to the change feed.
   void recordMergedRows(Engine.ApplyResult merged) {
     if (feed != null) {
