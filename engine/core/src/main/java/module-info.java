@@ -14,5 +14,6 @@ module dev.verdigris.core {
   exports dev.verdigris.swim;
   exports dev.verdigris.sync;
   exports dev.verdigris.time;
+  exports dev.verdigris.verify;
   exports dev.verdigris.wire;
 }

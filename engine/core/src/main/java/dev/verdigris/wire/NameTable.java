@@ -44,14 +44,19 @@ final class NameTable {
   static String[] read(WireReader in) throws MalformedMessageException {
     var names = new String[in.count(WireFormat.NAMES_PER_MESSAGE_MAX, 1, "names")];
     for (int i = 0; i < names.length; i++) {
-      byte[] utf8 = in.lengthAndBytes(WireFormat.NAME_BYTES_MAX, "name bytes");
-      String name = new String(utf8, UTF_8);
-      // SQLite would truncate the name at a NUL and so use a different table or column.
-      if (name.indexOf('\0') >= 0 || !Arrays.equals(name.getBytes(UTF_8), utf8)) {
-        throw new MalformedMessageException("name " + i + " is not valid UTF-8 or contains NUL");
-      }
-      names[i] = name;
+      names[i] = readName(in, i);
     }
     return names;
+  }
+
+  /// @param index the position of the name in its message, for the error
+  static String readName(WireReader in, int index) throws MalformedMessageException {
+    byte[] utf8 = in.lengthAndBytes(WireFormat.NAME_BYTES_MAX, "name bytes");
+    String name = new String(utf8, UTF_8);
+    // SQLite would truncate the name at a NUL and so use a different table or column.
+    if (name.indexOf('\0') >= 0 || !Arrays.equals(name.getBytes(UTF_8), utf8)) {
+      throw new MalformedMessageException("name " + index + " is not valid UTF-8 or contains NUL");
+    }
+    return name;
   }
 }

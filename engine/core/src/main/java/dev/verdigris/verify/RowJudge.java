@@ -1,0 +1,279 @@
+package dev.verdigris.verify;
+
+import dev.verdigris.crdt.Stamp;
+import dev.verdigris.verify.Difference.Kind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether one replica's state of a row is wrong, given the states of several replicas.
+///
+/// The clocks decide first: the right state is the merge of all copies, limited to the versions
+/// that the replica [claims][RowCopy#claims]. Where copies contradict each other although their
+/// clocks agree, a strict majority of at least two decides.
+final class RowJudge {
+  private static final int MAJORITY_MIN = 2;
+
+  private final RowCopy subject;
+  private final RowState row;
+  private final List<RowCopy> intact;
+
+  /// The greatest causal length of an intact copy, and the copies that have it.
+  private final long top;
+
+  private final List<RowCopy> leaders;
+
+  /// Whether some replica may have collected a tombstone that deleted the leaders' row.
+  private final boolean mayBeCollected;
+
+  private RowJudge(RowCopy subject, List<RowCopy> copies) {
+    this.subject = subject;
+    row = subject.row();
+    intact = copies.stream().filter(copy -> !copy.row().isDamaged()).toList();
+    top = intact.stream().mapToLong(copy -> copy.row().causalLength()).max().orElse(0);
+    leaders = intact.stream().filter(copy -> copy.row().causalLength() == top).toList();
+    mayBeCollected = copies.stream().anyMatch(copy -> copy.initialCausalLength() > top + 1);
+  }
+
+  /// @param copies all copies, including `subject`
+  static Verdict judge(RowCopy subject, List<RowCopy> copies) {
+    var judge = new RowJudge(subject, copies);
+    return subject.row().isDamaged() ? judge.judgeDamaged() : judge.judgeIntact();
+  }
+
+  private Verdict judgeIntact() {
+    if (top % 2 == 0) {
+      return row.isAlive() ? applyDeletion(Kind.MISSED_WRITE) : Verdict.CORRECT;
+    }
+    if (mayBeCollected && (row.causalLength() == 0 || row.causalLength() == top)) {
+      Verdict byVote = voteOnExistence();
+      if (byVote != null) {
+        return byVote;
+      }
+    }
+    if (row.causalLength() == top) {
+      return mergeCells(row.cells(), row.sentinel(), Kind.MISSED_WRITE);
+    }
+    return replaceRow(row.causalLength() == 0 ? Kind.MISSING_ROW : Kind.MISSED_WRITE);
+  }
+
+  private Verdict judgeDamaged() {
+    Kind kind = row.isAlive() ? Kind.MISSING_ROW : Kind.EXTRA_ROW;
+    if (row.causalLength() < top) {
+      return top % 2 == 0 ? applyDeletion(kind) : replaceRow(kind);
+    }
+    if (row.causalLength() == 0) {
+      return hasMajority(intact.size(), 1)
+          ? new Verdict.Wrong(kind, List.of(), RowState.absent(row.key()))
+          : new Verdict.Undecided(kind, List.of());
+    }
+    if (!row.isAlive() && top % 2 == 0 && !intact.isEmpty()) {
+      return wrong(kind, List.of(), row.causalLength(), row.sentinel(), row.cells());
+    }
+    if (row.causalLength() == top && leadersHaveEveryCell()) {
+      return replaceRow(kind);
+    }
+    return intact.stream().allMatch(copy -> copy.claimsAll(row))
+        ? new Verdict.Undecided(kind, List.of())
+        : Verdict.IN_FLIGHT;
+  }
+
+  /// Returns whether replacing the subject's row with the leaders' would take back no write.
+  private boolean leadersHaveEveryCell() {
+    return row.cells().entrySet().stream()
+        .allMatch(
+            own -> {
+              CellState right = elect(own.getKey());
+              return right != null
+                  && right.columnVersion() >= own.getValue().columnVersion()
+                  && subject.claims(right.stamp());
+            });
+  }
+
+  private Verdict applyDeletion(Kind kind) {
+    Stamp deletion = claimedSentinel();
+    return deletion != null && leadersHaveSeenSubject()
+        ? wrong(kind, List.of(), top, deletion, Collections.emptySortedMap())
+        : Verdict.IN_FLIGHT;
+  }
+
+  private Verdict replaceRow(Kind kind) {
+    return leadersHaveSeenSubject()
+        ? mergeCells(Collections.emptySortedMap(), claimedSentinel(), kind)
+        : Verdict.IN_FLIGHT;
+  }
+
+  /// A write that no leader has merged is not discarded. It may belong to a joining node, which
+  /// raises the causal length of its rows later.
+  private boolean leadersHaveSeenSubject() {
+    return leaders.stream()
+        .anyMatch(leader -> row.stamps().stream().allMatch(leader.current()::contains));
+  }
+
+  private @Nullable Stamp claimedSentinel() {
+    return leaders.stream()
+        .map(leader -> leader.row().sentinel())
+        .filter(sentinel -> sentinel != null && subject.claims(sentinel))
+        .max(Comparator.naturalOrder())
+        .orElse(null);
+  }
+
+  /// Decides between a row that some replicas have lost and a deletion that the others have missed.
+  /// The two look the same once the tombstone is collected.
+  ///
+  /// @return null if the row exists
+  private @Nullable Verdict voteOnExistence() {
+    List<RowCopy> without =
+        intact.stream()
+            .filter(copy -> copy.row().causalLength() == 0)
+            .filter(copy -> leaders.stream().anyMatch(leader -> copy.claimsAll(leader.row())))
+            .toList();
+    if (!row.isAlive() && !without.contains(subject)) {
+      return Verdict.IN_FLIGHT;
+    }
+    if (without.isEmpty()) {
+      return null;
+    }
+    // A replica that lacks any version of those without the row may simply lack the deletion.
+    List<RowCopy> with =
+        leaders.stream()
+            .filter(
+                leader ->
+                    without.stream().allMatch(copy -> leader.current().containsAll(copy.earlier())))
+            .toList();
+    if (hasMajority(with.size(), without.size())) {
+      return null;
+    }
+    if (row.isAlive()
+        && !(with.contains(subject) && without.stream().allMatch(copy -> copy.claimsAll(row)))) {
+      return Verdict.IN_FLIGHT;
+    }
+    if (hasMajority(without.size(), leaders.size())) {
+      return row.isAlive()
+          ? new Verdict.Wrong(Kind.EXTRA_ROW, List.of(), RowState.absent(row.key()))
+          : Verdict.CORRECT;
+    }
+    return with.size() < leaders.size()
+        ? Verdict.IN_FLIGHT
+        : new Verdict.Undecided(row.isAlive() ? Kind.EXTRA_ROW : Kind.MISSING_ROW, List.of());
+  }
+
+  /// Adds the leaders' winning cells to those that the subject keeps.
+  private Verdict mergeCells(
+      SortedMap<String, CellState> kept, @Nullable Stamp sentinel, Kind kind) {
+    var columns = new TreeSet<String>();
+    leaders.forEach(leader -> columns.addAll(leader.row().cells().keySet()));
+    var cells = new TreeMap<>(kept);
+    var replaced = new ArrayList<String>();
+    var disputed = new ArrayList<String>();
+    boolean isAltered = false;
+    boolean isWaiting = false;
+    for (String column : columns) {
+      CellState own = kept.get(column);
+      CellState right = elect(column);
+      if (right == null) {
+        if (subject.claims(greatest(column).stamp())) {
+          disputed.add(column);
+        } else {
+          isWaiting = true;
+        }
+      } else if (!right.hasSameContent(own)) {
+        if (subject.claims(right.stamp())) {
+          cells.put(column, right);
+          replaced.add(column);
+          isAltered |=
+              own != null
+                  && (own.stamp().equals(right.stamp())
+                      || CellState.MERGE_ORDER.compare(own, right) > 0);
+        } else {
+          isWaiting = true;
+        }
+      }
+    }
+    boolean keepsRow = row.causalLength() == top && !row.isDamaged();
+    if (!replaced.isEmpty() || !keepsRow && sentinel != null) {
+      return wrong(
+          isAltered ? Kind.ALTERED_VALUE : kind,
+          keepsRow ? replaced : List.of(),
+          top,
+          sentinel,
+          cells);
+    }
+    if (!disputed.isEmpty()) {
+      return new Verdict.Undecided(keepsRow ? Kind.ALTERED_VALUE : kind, disputed);
+    }
+    return keepsRow && !isWaiting ? Verdict.CORRECT : Verdict.IN_FLIGHT;
+  }
+
+  /// Returns the right cell of a column, or null if the leaders contradict each other without a
+  /// majority or have no such cell.
+  ///
+  /// The greatest cell is contested by copies of the same write with other content. It is also
+  /// contested by replicas that have merged it and resolved a tie against it, since an altered
+  /// value can win a tie that the written value lost.
+  private @Nullable CellState elect(String column) {
+    if (leaders.stream().noneMatch(leader -> leader.row().cells().containsKey(column))) {
+      return null;
+    }
+    CellState greatest = greatest(column);
+    var votes = new ArrayList<CellState>();
+    boolean isContradicted = false;
+    for (RowCopy leader : leaders) {
+      CellState cell = leader.row().cells().get(column);
+      if (cell == null) {
+        continue;
+      }
+      boolean isSameWrite = cell.stamp().equals(greatest.stamp());
+      isContradicted |= isSameWrite && !cell.hasSameContent(greatest);
+      if (isSameWrite
+          || cell.hasSameContent(greatest)
+          || cell.columnVersion() == greatest.columnVersion() && leader.claims(greatest.stamp())) {
+        votes.add(cell);
+      }
+    }
+    votes.sort(CellState.MERGE_ORDER.reversed());
+    for (CellState candidate : votes) {
+      long inFavor = votes.stream().filter(candidate::hasSameContent).count();
+      if (hasMajority(inFavor, votes.size() - inFavor)) {
+        return candidate;
+      }
+    }
+    return isContradicted ? null : greatest;
+  }
+
+  private CellState greatest(String column) {
+    return leaders.stream()
+        .map(leader -> leader.row().cells().get(column))
+        .filter(Objects::nonNull)
+        .max(CellState.MERGE_ORDER)
+        .orElseThrow();
+  }
+
+  private static boolean hasMajority(long inFavor, long against) {
+    return inFavor >= MAJORITY_MIN && inFavor > against;
+  }
+
+  private Verdict wrong(
+      Kind kind,
+      List<String> columns,
+      long causalLength,
+      @Nullable Stamp sentinel,
+      SortedMap<String, CellState> cells) {
+    var target = new RowState(row.key(), causalLength, sentinel, cells, false, List.of());
+    var positions = new TreeMap<Stamp, LogPosition>();
+    for (RowCopy leader : leaders) {
+      leader
+          .row()
+          .positions()
+          .forEach(position -> positions.putIfAbsent(position.stamp(), position));
+    }
+    positions.keySet().retainAll(target.stamps());
+    return new Verdict.Wrong(kind, columns, target.withPositions(List.copyOf(positions.values())));
+  }
+}
