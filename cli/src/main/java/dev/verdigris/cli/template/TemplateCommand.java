@@ -92,7 +92,11 @@ public final class TemplateCommand implements Callable<Integer> {
                   .map(
                       template ->
                           new LiveTemplate(
-                              template, new HttpQuerySource(api), delays, commandTimeout, reporter))
+                              template,
+                              new HttpQuerySource(api, () -> reporter.waiting(template)),
+                              delays,
+                              commandTimeout,
+                              reporter))
                   .toList())) {
         live.await();
       }
@@ -118,7 +122,7 @@ public final class TemplateCommand implements Callable<Integer> {
       Rendering rendering =
           new Renderer(
                   template,
-                  new HttpQuerySource(api),
+                  new HttpQuerySource(api, () -> reporter.waiting(template)),
                   commandTimeout,
                   line -> reporter.printed(template, line))
               .render();

@@ -47,6 +47,10 @@ final class TemplateReporter implements TemplateListener {
     err.flush();
   }
 
+  void waiting(Template template) {
+    printError(template.target() + " is not rendered until the node has caught up with its peers");
+  }
+
   synchronized void printError(String message) {
     err.println("verdigris: " + message);
     err.flush();

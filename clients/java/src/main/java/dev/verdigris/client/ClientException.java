@@ -37,4 +37,10 @@ public final class ClientException extends RuntimeException {
   boolean isRetryable() {
     return status == 0 || status >= 500;
   }
+
+  /// Returns whether a [client that requires a ready node][VerdigrisClient#requiringReadyNode] has
+  /// queried one that is still catching up.
+  public boolean isNotCaughtUp() {
+    return status() == 503 && String.valueOf(getMessage()).startsWith("not_caught_up");
+  }
 }

@@ -38,6 +38,7 @@ public final class VerdigrisClient {
   private final List<URI> nodes;
   private final @Nullable String bearerToken;
   private final Duration grace;
+  private final boolean requiresReady;
   private volatile int currentNode;
 
   /// Creates a client for one node.
@@ -57,6 +58,12 @@ public final class VerdigrisClient {
   }
 
   VerdigrisClient(List<URI> nodes, @Nullable String bearerToken, Duration grace) {
+    this(nodes, bearerToken, grace, false);
+  }
+
+  private VerdigrisClient(
+      List<URI> nodes, @Nullable String bearerToken, Duration grace, boolean requiresReady) {
+    this.requiresReady = requiresReady;
     this.grace = grace;
     this.nodes = List.copyOf(nodes);
     this.bearerToken = bearerToken;
@@ -64,6 +71,13 @@ public final class VerdigrisClient {
       throw new IllegalArgumentException(
           "expected one or more node URIs with a host, but got " + nodes);
     }
+  }
+
+  /// Returns a client whose queries fail with [ClientException#isNotCaughtUp] while the node is
+  /// still catching up after its start, instead of returning incomplete results. Nodes before 0.2.0
+  /// ignore this.
+  public VerdigrisClient requiringReadyNode() {
+    return new VerdigrisClient(nodes, bearerToken, grace, true);
   }
 
   /// Returns the node that the next request is sent to first.
@@ -188,12 +202,13 @@ public final class VerdigrisClient {
   /// Sends a query and retries it once on failure, because a pooled connection may lead to a node
   /// that has stopped. Queries are safe to repeat.
   private InputStream postQuery(@Nullable Duration timeout, byte[] query) throws IOException {
+    String path = requiresReady ? "/v1/queries?require_ready=true" : "/v1/queries";
     try {
-      return post("/v1/queries", timeout, QUERY_TIMEOUT_DEFAULT, query, true);
+      return post(path, timeout, QUERY_TIMEOUT_DEFAULT, query, true);
     } catch (SocketTimeoutException timedOut) {
       throw timedOut;
     } catch (IOException connectionLost) {
-      return post("/v1/queries", timeout, QUERY_TIMEOUT_DEFAULT, query, false);
+      return post(path, timeout, QUERY_TIMEOUT_DEFAULT, query, false);
     }
   }
 
@@ -213,7 +228,8 @@ public final class VerdigrisClient {
         seconds <= 0
             ? Duration.ZERO
             : Duration.ofSeconds(Math.min(seconds, READ_TIMEOUT_SECONDS_MAX)).plus(grace);
-    String target = path + (timeout == null ? "" : "?timeout=" + seconds);
+    String target =
+        path + (timeout == null ? "" : (path.contains("?") ? "&" : "?") + "timeout=" + seconds);
     return connect(
             new Request(target, bearerToken, body, (int) readTimeout.toMillis(), isRepeatable))
         .execute();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ public final class Connection implements AutoCloseable {
   private @Nullable ConnectionUpcalls upcalls;
   private long schemaVersion = -1;
   private @Nullable FailureListener failureListener;
+  private @Nullable Consumer<SqliteException> corruptionListener;
   private long lastExecutionId;
   private long currentExecutionId;
 
@@ -275,6 +277,12 @@ public final class Connection implements AutoCloseable {
   public interface FailureListener {
     /// @param mayWrite whether the statement can modify the database
     void failed(long executionId, boolean mayWrite);
+  }
+
+  /// Sets a listener for each error that shows the database file to be damaged. It is called on
+  /// the thread that uses this connection, and must not use the connection.
+  public void onCorruption(Consumer<SqliteException> listener) {
+    corruptionListener = listener;
   }
 
   // Control.
@@ -590,7 +598,11 @@ public final class Connection implements AutoCloseable {
     boolean hasDetailedMessage =
         (result & 0xFF) != ResultCode.MISUSE && (result & 0xFF) != ResultCode.NOMEM;
     String message = hasDetailedMessage ? Native.errorMessage(db) : Native.errorText(result);
-    return new SqliteException(result, message, Native.errorOffset(db), thrown);
+    var failure = new SqliteException(result, message, Native.errorOffset(db), thrown);
+    if (corruptionListener != null && failure.isCorruption()) {
+      corruptionListener.accept(failure);
+    }
+    return failure;
   }
 
   /// Decodes UTF-8 text. Only long texts need a temporary byte array.

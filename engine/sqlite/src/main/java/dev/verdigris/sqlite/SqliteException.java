@@ -13,6 +13,8 @@ public final class SqliteException extends RuntimeException {
   /// The offset of an error that has no position in the SQL.
   public static final int NO_OFFSET = -1;
 
+  private static final int CORRUPT_VTAB = ResultCode.CORRUPT | 1 << 8;
+
   private final int extendedCode;
   private final int offset;
 
@@ -102,6 +104,13 @@ public final class SqliteException extends RuntimeException {
       case ResultCode.IOERR -> !isFailedSync();
       default -> false;
     };
+  }
+
+  /// Returns whether the database file is damaged. This excludes inconsistent content of a virtual
+  /// table, which SQL statements can cause.
+  public boolean isCorruption() {
+    return code() == ResultCode.NOTADB
+        || code() == ResultCode.CORRUPT && extendedCode != CORRUPT_VTAB;
   }
 
   /// Returns whether `fsync` failed. Earlier commits may have been lost, and a retry would report

@@ -56,6 +56,11 @@ public final class CatchUpStatus {
   }
 
   /// Waits until [#isReady] is true.
+  public void awaitReady() throws InterruptedException {
+    ready.reached.await();
+  }
+
+  /// Waits until [#isReady] is true.
   ///
   /// @return false if the timeout elapsed first
   public boolean awaitReady(Duration timeout) throws InterruptedException {

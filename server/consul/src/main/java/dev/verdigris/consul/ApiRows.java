@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Accesses a node's tables through its HTTP API.
+/// Accesses a node's tables through its HTTP API. Queries fail until the node has caught up, and
+/// the sync writes only after a query.
 public record ApiRows(VerdigrisClient node) implements Rows {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -18,18 +19,19 @@ public record ApiRows(VerdigrisClient node) implements Rows {
   public List<List<@Nullable Object>> query(Statement query) throws IOException {
     var rows = new ArrayList<List<@Nullable Object>>();
     try {
-      node.query(
-          query,
-          TIMEOUT,
-          new RowSink() {
-            @Override
-            public void columns(List<String> names) {}
+      node.requiringReadyNode()
+          .query(
+              query,
+              TIMEOUT,
+              new RowSink() {
+                @Override
+                public void columns(List<String> names) {}
 
-            @Override
-            public void row(List<@Nullable Object> values) {
-              rows.add(values);
-            }
-          });
+                @Override
+                public void row(List<@Nullable Object> values) {
+                  rows.add(values);
+                }
+              });
       return rows;
     } catch (ClientException problem) {
       throw new IOException(problem.getMessage(), problem);
@@ -43,5 +45,11 @@ public record ApiRows(VerdigrisClient node) implements Rows {
     } catch (ClientException problem) {
       throw new IOException(problem.getMessage(), problem);
     }
+  }
+
+  /// Nothing reports that a peer has delivered older rows of this host, so the sync must look.
+  @Override
+  public Duration comparisonInterval() {
+    return Duration.ofSeconds(20);
   }
 }

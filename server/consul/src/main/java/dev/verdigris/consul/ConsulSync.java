@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// rows runs at startup, several times per hour, and after any transaction with an unknown outcome.
 /// Nothing is changed while Consul or the node is unreachable.
 ///
-/// Not thread-safe.
+/// Not thread-safe, except where stated.
 public final class ConsulSync implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ConsulSync.class.getName());
 
@@ -38,6 +39,10 @@ public final class ConsulSync implements AutoCloseable {
 
   /// The average interval between full comparisons with the stored rows.
   static final Duration FULL_COMPARISON_INTERVAL = Duration.ofMinutes(15);
+
+  /// The minimum interval between the comparisons that other writers cause. Two hosts that use the
+  /// same node name would otherwise overwrite each other's rows as fast as they can.
+  static final Duration REPAIR_INTERVAL = Duration.ofSeconds(2);
 
   static final Duration RETRY_MAX = Duration.ofSeconds(15);
 
@@ -62,6 +67,7 @@ public final class ConsulSync implements AutoCloseable {
   private Instant comparedAt = Instant.MIN;
   private Duration fullComparisonDelay = Duration.ZERO;
   private boolean areRowsKnown;
+  private final AtomicBoolean areRowsChangedElsewhere = new AtomicBoolean();
   private Duration retryDelay = UNWATCHED_INTERVAL;
   private @Nullable String problem;
 
@@ -96,6 +102,23 @@ public final class ConsulSync implements AutoCloseable {
             Check::of,
             new CatalogWatch(consul, "health/node/", "CheckID", changeSignal::release));
     failingChecks = new FailingChecksPoller(consul, CachedAgentList.RESPONSE_TIMEOUT);
+  }
+
+  /// Returns whether a sync writes to the table with this name.
+  public static boolean writesTo(String table) {
+    return Table.SERVICES.hasName(table) || Table.CHECKS.hasName(table);
+  }
+
+  /// Returns the value of the `node` column in this sync's rows. Thread-safe.
+  public String node() {
+    return options.node();
+  }
+
+  /// Requests a full comparison, because another writer has changed this node's rows. Thread-safe.
+  public void onRowsChangedElsewhere() {
+    if (!areRowsChangedElsewhere.getAndSet(true)) {
+      changeSignal.release();
+    }
   }
 
   /// Syncs until the thread is interrupted.
@@ -135,6 +158,9 @@ public final class ConsulSync implements AutoCloseable {
       }
       problem = null;
       retryDelay = UNWATCHED_INTERVAL;
+      if (areRowsChangedElsewhere.get()) {
+        return UNWATCHED_INTERVAL;
+      }
       return agentChecks.isPatched() ? CachedAgentList.PATCHED_AGE_MAX : pollInterval;
     } catch (IOException failure) {
       String reason = String.valueOf(failure.getMessage());
@@ -222,6 +248,8 @@ public final class ConsulSync implements AutoCloseable {
     Changes serviceChanges;
     Changes checkChanges;
     if (isFull) {
+      areRowsKnown = false; // stays false if the comparison fails, so that it is repeated
+      areRowsChangedElsewhere.set(false);
       Table.SERVICES.validate(rows);
       Table.CHECKS.validate(rows);
       serviceChanges =
@@ -238,10 +266,10 @@ public final class ConsulSync implements AutoCloseable {
     if (isFull) {
       comparedAt = now;
       fullComparisonDelay =
-          FULL_COMPARISON_INTERVAL
+          rows.comparisonInterval()
               .multipliedBy(3)
               .dividedBy(4)
-              .plusMillis(random.nextLong(FULL_COMPARISON_INTERVAL.toMillis() / 2));
+              .plusMillis(random.nextLong(rows.comparisonInterval().toMillis() / 2));
     }
   }
 
@@ -265,7 +293,9 @@ public final class ConsulSync implements AutoCloseable {
   /// Returns whether a full comparison is due, which is also the case if the clock was set back.
   private boolean isFullDue(Instant now) {
     Duration since = Duration.between(comparedAt, now);
-    return since.isNegative() || since.compareTo(fullComparisonDelay) >= 0;
+    return since.isNegative()
+        || since.compareTo(fullComparisonDelay) >= 0
+        || areRowsChangedElsewhere.get() && since.compareTo(REPAIR_INTERVAL) >= 0;
   }
 
   /// Starts the watches and returns whether both are active. The host's name in Consul comes from

@@ -2,6 +2,7 @@ package dev.verdigris.consul;
 
 import dev.verdigris.client.Statement;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,4 +16,9 @@ public interface Rows {
   /// @throws IOException if the node rejects the transaction, in which case nothing was changed, or
   ///     if the node is unreachable, in which case the outcome is unknown
   void transact(List<Statement> statements) throws IOException;
+
+  /// Returns the average interval at which the sync compares all its rows with Consul.
+  default Duration comparisonInterval() {
+    return ConsulSync.FULL_COMPARISON_INTERVAL;
+  }
 }

@@ -92,6 +92,10 @@ enum Table {
     return new Statement(upsert, values);
   }
 
+  boolean hasName(String name) {
+    return table.equalsIgnoreCase(name);
+  }
+
   Statement delete(String node, String id) {
     return Statement.of(
         "DELETE FROM " + table + " WHERE node = ? AND id = ? AND source IS NULL", node, id);

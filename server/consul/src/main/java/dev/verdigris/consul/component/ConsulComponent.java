@@ -5,20 +5,22 @@ import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
-import dev.verdigris.store.ClientSql;
+import dev.verdigris.node.runtime.NodeContext;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Copies services and checks from the configured Consul agent into tables. Without a `[consul]`
 /// section, no Consul class is loaded.
 final class ConsulComponent implements Component<ConsulConfig> {
-  private final ClientSql store;
+  private final NodeContext node;
   private final ConsulConfig initial;
   private @Nullable ConsulSync sync; // guarded by this
   private @Nullable Thread thread; // guarded by this
 
-  ConsulComponent(ClientSql store, ConsulConfig initial) {
-    this.store = store;
+  private @Nullable OwnRowsListener listener; // guarded by this
+
+  ConsulComponent(NodeContext node, ConsulConfig initial) {
+    this.node = node;
     this.initial = initial;
   }
 
@@ -40,11 +42,26 @@ final class ConsulComponent implements Component<ConsulConfig> {
 
   /// Creates the new sync first, so that the previous one continues if that fails.
   private synchronized void replaceSync(ConsulConfig config) throws IOException, TlsException {
-    ConsulSync next = config.isWanted() ? ConsulSetup.inProcess(config, store) : null;
+    ConsulSync next = config.isWanted() ? ConsulSetup.inProcess(config, node.store()) : null;
     stop();
     if (next != null) {
       sync = next;
-      thread = Thread.ofVirtual().name("consul").start(next::run);
+      if (listener == null) {
+        listener = new OwnRowsListener();
+        node.addMergeListener(listener);
+      }
+      listener.setSync(next);
+      thread = Thread.ofVirtual().name("consul").start(() -> runWhenReady(next));
+    }
+  }
+
+  /// Rows that are written before this host's earlier rows have arrived could lose against them.
+  private void runWhenReady(ConsulSync started) {
+    try {
+      node.catchUp().awaitReady();
+      started.run();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -58,6 +75,9 @@ final class ConsulComponent implements Component<ConsulConfig> {
       thread.join();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    }
+    if (listener != null) {
+      listener.setSync(null);
     }
     sync.close();
     thread = null;

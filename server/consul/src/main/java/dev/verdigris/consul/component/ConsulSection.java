@@ -75,7 +75,7 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
 
   @Override
   public Component<ConsulConfig> create(ComponentContext context, ConsulConfig config) {
-    return new ConsulComponent(context.node().store(), config);
+    return new ConsulComponent(context.node(), config);
   }
 
   @Override

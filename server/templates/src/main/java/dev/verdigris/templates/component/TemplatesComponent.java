@@ -53,6 +53,9 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   private List<Template> templates = List.of(); // guarded by this, as is the next field
   private @Nullable LiveTemplates live;
 
+  /// The templates that wait for the node to catch up, because they would render too few rows.
+  private @Nullable TemplatesConfig pending; // guarded by this
+
   TemplatesComponent(ComponentContext context, TemplatesConfig initial) {
     this.context = context;
     this.initial = initial;
@@ -61,6 +64,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   @Override
   public void start() {
     reload(initial);
+    context.node().catchUp().whenReady(this::renderPending);
   }
 
   /// Replaces the running templates with the configured ones.
@@ -70,9 +74,18 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
     templates = config.entries().stream().map(TemplatesComponent::template).toList();
     states.keySet().retainAll(templates);
     templates.forEach(template -> states.putIfAbsent(template, State.NEW));
-    if (templates.isEmpty()) {
+    pending = templates.isEmpty() ? null : config;
+    if (context.node().catchUp().isReady()) {
+      renderPending();
+    }
+  }
+
+  private synchronized void renderPending() {
+    TemplatesConfig config = pending;
+    if (config == null) {
       return;
     }
+    pending = null;
     NodeContext node = context.node();
     var source =
         new InProcessQuerySource(node.store(), node.liveQueries(), context.clientObserver());
@@ -204,6 +217,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
 
   @Override
   public synchronized void stop() {
+    pending = null;
     if (live != null) {
       live.close();
       live = null;
