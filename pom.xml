@@ -58,6 +58,10 @@
     <aws.version>2.59.7</aws.version>
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.86</bouncycastle.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <envoy-api.version>1.0.49</envoy-api.version>
+    <!-- grpc-netty must be built for the same minor version of Netty. -->
+    <grpc.version>1.85.1</grpc.version>
     <jackson.version>3.2.4</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jline.version>4.6.0</jline.version>
@@ -70,6 +74,7 @@
     <postgresql.version>42.7.8</postgresql.version>
     <!-- The version that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.18</slf4j.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <tomlj.version>2.2.0</tomlj.version>
@@ -301,6 +306,31 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.envoyproxy.controlplane</groupId>
+        <artifactId>api</artifactId>
+        <version>${envoy-api.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tomlj</groupId>

@@ -230,6 +230,9 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
                     <exclude>**/module-info.class</exclude>
+                    <!-- dnsjava's resolver, which every name lookup of the JVM would load. -->
+                    <exclude>META-INF/services/java.net.spi.InetAddressResolverProvider</exclude>
+                    <exclude>META-INF/services/sun.net.spi.nameservice.NameServiceDescriptor</exclude>
                     <!-- Native libraries for platforms on which a node does not run. -->
                     <exclude>%regex[(aix|freebsd|win)/.*]</exclude>
                     <exclude>%regex[linux/(?!x86_64/|aarch64/|amd64/).+/.+]</exclude>

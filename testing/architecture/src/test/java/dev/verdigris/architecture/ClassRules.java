@@ -20,7 +20,13 @@ final class ClassRules {
   private record MemberRule(Predicate<Bytecode> applies, Pattern banned, String advice) {}
 
   private static final Set<String> NETTY_MODULES =
-      Set.of("engine/net", "node", "server/http", "server/metrics", "server/agent");
+      Set.of(
+          "engine/net",
+          "node",
+          "server/http",
+          "server/metrics",
+          "server/agent",
+          "server/discovery");
 
   /// The packages that call C functions: the SQLite binding, and system calls that Java lacks.
   private static final Set<String> NATIVE_PACKAGES = Set.of("sqlite", "cli.service");

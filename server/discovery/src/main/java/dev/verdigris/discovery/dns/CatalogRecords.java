@@ -1,0 +1,125 @@
+package dev.verdigris.discovery.dns;
+
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.NSRecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/// Builds the records of instances and nodes, with Consul's names.
+///
+/// @param origin the domain of the catalog
+record CatalogRecords(Name origin) {
+  private static final int SRV_PRIORITY = 1;
+  private static final int SRV_WEIGHT_MAX = 65_535;
+
+  /// Returns what a name has that stands for `instances`.
+  ///
+  /// @param type A, AAAA, ANY, CNAME or SRV
+  Answer ofInstances(List<Instance> instances, int type) {
+    if (instances.isEmpty()) {
+      return Answer.NO_SUCH_NAME;
+    }
+    boolean hasAddress = instances.stream().anyMatch(instance -> instance.ip() != null);
+    if (type == Type.ANY && hasAddress) {
+      Answer ipv4 = ofInstances(instances, Type.A);
+      return ipv4 instanceof Answer.Records ? ipv4 : ofInstances(instances, Type.AAAA);
+    }
+    var records = new ArrayList<Rdata>(instances.size());
+    for (Instance instance : instances) {
+      Rdata record;
+      if (type == Type.SRV) {
+        record = location(instance);
+      } else {
+        record = hasAddress ? address(instance.ip(), type) : alias(instance.address());
+      }
+      if (record != null) {
+        records.add(record.at(instance.node().name()));
+      }
+    }
+    return type == Type.SRV || hasAddress || records.isEmpty()
+        ? Answer.of(RecordSet.of(records))
+        : new Answer.Alias(RecordSet.of(records));
+  }
+
+  /// Returns what the name of one host has.
+  ///
+  /// @param ip null if `address` is a host name
+  static Answer ofHost(@Nullable InetAddress ip, String address, int type) {
+    Rdata record = ip == null ? alias(address) : address(ip, type);
+    if (record == null) {
+      return Answer.NO_DATA;
+    }
+    return ip == null ? new Answer.Alias(RecordSet.of(record)) : Answer.of(RecordSet.of(record));
+  }
+
+  /// Returns the TXT records of a node. As in Consul, a key that starts with `rfc1035-` gives
+  /// its value alone.
+  static Answer metadataOf(Node node) {
+    var records = new ArrayList<Rdata>();
+    node.meta()
+        .forEach(
+            (key, value) ->
+                records.add(Rdata.text(key.startsWith("rfc1035-") ? value : key + "=" + value)));
+    return Answer.of(RecordSet.of(records));
+  }
+
+  /// Returns the NS record for a node.
+  Rdata nameServer(Node node, @Nullable InetAddress ip) {
+    Name name = nameOf(node);
+    Name target = name == null ? Names.child("ns", origin) : name;
+    return Rdata.of(new NSRecord(Name.root, DClass.IN, 0, target))
+        .pointingTo(target, ip == null ? null : Rdata.of(ip));
+  }
+
+  /// Returns `NODE.node.DC.consul`, or null if that is not a valid DNS name.
+  @Nullable Name nameOf(Node node) {
+    return nameOf(node.name(), "node", node.datacenter());
+  }
+
+  @Nullable Name nameOf(String name, String kind, String datacenter) {
+    return Names.tryChild(name + "." + kind + "." + datacenter, origin);
+  }
+
+  private static @Nullable Rdata address(@Nullable InetAddress ip, int type) {
+    Rdata record = ip == null ? null : Rdata.of(ip);
+    return record != null && (record.type() == type || type == Type.ANY) ? record : null;
+  }
+
+  private static @Nullable Rdata alias(String host) {
+    Name target = Names.tryAbsolute(host);
+    return target == null ? null : Rdata.alias(target);
+  }
+
+  private @Nullable Rdata location(Instance instance) {
+    Name target = target(instance);
+    if (target == null) {
+      return null;
+    }
+    InetAddress ip = instance.ip();
+    int weight = Math.clamp(instance.weight(), 0, SRV_WEIGHT_MAX);
+    return Rdata.of(
+            new SRVRecord(
+                Name.root, DClass.IN, 0, SRV_PRIORITY, weight, instance.service().port(), target))
+        .pointingTo(target, ip == null ? null : Rdata.of(ip));
+  }
+
+  private @Nullable Name target(Instance instance) {
+    InetAddress ip = instance.ip();
+    if (ip == null) {
+      return Names.tryAbsolute(instance.address());
+    }
+    Node node = instance.node();
+    Name nodeName = instance.service().address().isEmpty() ? nameOf(node) : null;
+    return nodeName != null
+        ? nodeName
+        : nameOf(HexFormat.of().formatHex(ip.getAddress()), "addr", node.datacenter());
+  }
+}

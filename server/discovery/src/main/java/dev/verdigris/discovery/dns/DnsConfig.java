@@ -1,0 +1,30 @@
+package dev.verdigris.discovery.dns;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/// The `dns_` keys of `[discovery]`.
+///
+/// @param addresses where to listen on UDP and TCP; empty if DNS is off
+/// @param domain the domain of the catalog, in lowercase and without a final dot
+/// @param onlyPassing whether to leave out instances with a warning
+/// @param udpBytesMax the size limit of a UDP response to a client with EDNS
+public record DnsConfig(
+    List<InetSocketAddress> addresses,
+    String domain,
+    int ttlSeconds,
+    boolean onlyPassing,
+    boolean nearestFirst,
+    int udpBytesMax,
+    List<SqlZone> zones) {
+
+  /// A zone that is defined by a query.
+  ///
+  /// @param name in lowercase and without a final dot
+  public record SqlZone(String name, String query, int ttlSeconds) {}
+
+  public DnsConfig {
+    addresses = List.copyOf(addresses);
+    zones = List.copyOf(zones);
+  }
+}

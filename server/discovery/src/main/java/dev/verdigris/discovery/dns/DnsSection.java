@@ -1,0 +1,153 @@
+package dev.verdigris.discovery.dns;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Type;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.discovery.frontend.FrontEndType;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// The `dns_` keys of `[discovery]`, and `[[discovery.dns_zones]]`.
+public final class DnsSection implements FrontEndType<DnsConfig> {
+  private static final String ZONES = "discovery.dns_zones";
+  private static final int ZONES_MAX = 64;
+
+  /// Leaves room for the labels of a service, and for the SOA record in a response of 512 bytes.
+  private static final int DOMAIN_CHARS_MAX = 128;
+
+  private static final Pattern DOMAIN_SYNTAX = Pattern.compile("[\\w-]{1,63}(\\.[\\w-]{1,63})*");
+
+  /// The UDP size that avoids IP fragmentation on practically every network.
+  private static final long NETWORK_UDP_BYTES = 1_232;
+
+  /// The most that HAProxy accepts.
+  private static final long LOOPBACK_UDP_BYTES = 8_192;
+
+  private static final Type<Long> TTL_SECONDS = Types.number(0, 86_400);
+
+  private static final Key<List<InetSocketAddress>> ADDR =
+      Key.of("discovery.dns_addr", Types.listOf(Types.ADDRESS))
+          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8600)));
+  private static final Key<String> DOMAIN =
+      Key.of("discovery.dns_domain", DnsSection::domain).orElse("consul").reloadable();
+  private static final Key<Long> TTL =
+      Key.of("discovery.dns_ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
+  private static final Key<Boolean> ONLY_PASSING =
+      Key.of("discovery.dns_only_passing", Types.FLAG).orElse(false).reloadable();
+  private static final Key<Boolean> NEAREST_FIRST =
+      Key.of("discovery.dns_nearest_first", Types.FLAG).orElse(true).reloadable();
+  private static final Key<Long> UDP_BYTES_MAX =
+      Key.of("discovery.dns_udp_max_bytes", Types.number(512, LOOPBACK_UDP_BYTES)).reloadable();
+  private static final Key<String> ZONE_NAME =
+      Key.of(ZONES + ".*.name", DnsSection::domain).required().reloadable();
+  private static final Key<String> ZONE_QUERY =
+      Key.of(ZONES + ".*.query", Types.TEXT).required().reloadable();
+  private static final Key<Long> ZONE_TTL =
+      Key.of(ZONES + ".*.ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
+
+  private static String domain(Setting setting) throws InvalidValueException {
+    if (setting.value() instanceof String text) {
+      String name = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
+      if (name.length() <= DOMAIN_CHARS_MAX && DOMAIN_SYNTAX.matcher(name).matches()) {
+        return name.toLowerCase(Locale.ROOT);
+      }
+    }
+    throw new InvalidValueException(
+        setting,
+        "a domain name of at most " + DOMAIN_CHARS_MAX + " characters, such as \"corp.internal\"");
+  }
+
+  @Override
+  public Class<DnsConfig> type() {
+    return DnsConfig.class;
+  }
+
+  @Override
+  public Component<DnsConfig> create(DiscoveryContext context, DnsConfig config) {
+    return new DnsFrontEnd(context.catalog(), context.server().node()::liveQueries, config);
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(
+        ADDR,
+        DOMAIN,
+        TTL,
+        ONLY_PASSING,
+        NEAREST_FIRST,
+        UDP_BYTES_MAX,
+        ZONE_NAME,
+        ZONE_QUERY,
+        ZONE_TTL);
+  }
+
+  @Override
+  public void check(Values values) {
+    List<String> zones = values.names(ZONES);
+    if (zones.size() > ZONES_MAX) {
+      values.reject(ZONES + " has " + zones.size() + " zones, but the limit is " + ZONES_MAX);
+    }
+    var domains = new HashSet<String>();
+    values.find(DOMAIN).ifPresent(domains::add);
+    for (String zone : zones) {
+      String name = values.find(ZONE_NAME, zone).orElse(null);
+      if (name != null && !domains.add(name)) {
+        values.reject(
+            ZONE_NAME,
+            zone,
+            "the DNS zone "
+                + name
+                + " has the same name as another zone or as "
+                + DOMAIN.path()
+                + "; rename it, or combine the queries with UNION ALL");
+      }
+    }
+    List<InetSocketAddress> addresses = values.find(ADDR).orElse(List.of());
+    if (addresses.isEmpty() && !zones.isEmpty()) {
+      values.warn(ZONES + " has no effect, because " + ADDR.path() + " is empty");
+    }
+    if (!isLoopback(addresses)) {
+      values.warn(
+          "any client that can reach "
+              + ADDR.path()
+              + " ("
+              + values.origin(ADDR)
+              + ") can look up all services, nodes and zones, because DNS has no authentication:"
+              + " keep the address off the internet");
+    }
+  }
+
+  private static boolean isLoopback(List<InetSocketAddress> addresses) {
+    return addresses.stream().allMatch(address -> address.getAddress().isLoopbackAddress());
+  }
+
+  @Override
+  public DnsConfig read(Values values) {
+    List<InetSocketAddress> addresses = values.get(ADDR);
+    long udpBytesMax = isLoopback(addresses) ? LOOPBACK_UDP_BYTES : NETWORK_UDP_BYTES;
+    return new DnsConfig(
+        addresses,
+        values.get(DOMAIN),
+        Math.toIntExact(values.get(TTL)),
+        values.get(ONLY_PASSING),
+        values.get(NEAREST_FIRST),
+        Math.toIntExact(values.find(UDP_BYTES_MAX).orElse(udpBytesMax)),
+        values.names(ZONES).stream().map(zone -> zone(values, zone)).toList());
+  }
+
+  private static DnsConfig.SqlZone zone(Values values, String zone) {
+    return new DnsConfig.SqlZone(
+        values.get(ZONE_NAME, zone),
+        values.get(ZONE_QUERY, zone),
+        Math.toIntExact(values.get(ZONE_TTL, zone)));
+  }
+}

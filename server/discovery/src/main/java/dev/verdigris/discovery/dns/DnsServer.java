@@ -1,0 +1,275 @@
+package dev.verdigris.discovery.dns;
+
+import dev.verdigris.component.Component;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.flow.FlowControlHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+
+/// The UDP and TCP sockets of the DNS server, on one thread.
+final class DnsServer implements AutoCloseable {
+  private static final System.Logger LOG = Component.logger(DnsServer.class);
+
+  /// A longer query is malformed over UDP, and closes a TCP connection.
+  static final int QUERY_BYTES_MAX = 2_048;
+
+  /// The datagrams that are read before the responses are sent and other sockets get a turn.
+  private static final int DATAGRAMS_PER_READ = 16;
+
+  /// The kernel drops queries beyond this backlog. It may grant less.
+  private static final int UDP_RECEIVE_BUFFER_BYTES = 1 << 20;
+
+  /// Responses are dropped while this much is waiting to be sent over UDP.
+  private static final WriteBufferWaterMark UDP_BACKLOG =
+      new WriteBufferWaterMark(1 << 19, 1 << 20);
+
+  /// How often to try another port if port 0 was requested and the UDP port is in use for TCP.
+  private static final int BIND_ATTEMPTS = 10;
+
+  /// The limits on TCP clients (RFC 7766).
+  ///
+  /// @param connectionsMax a further connection closes the one that has been idle the longest
+  /// @param idleTimeout closes a connection on which no query was answered for this long
+  record TcpLimits(int connectionsMax, Duration idleTimeout) {
+    static final TcpLimits DEFAULT = new TcpLimits(256, Duration.ofSeconds(10));
+  }
+
+  private final EventLoopGroup eventLoop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("dns", true), NioIoHandler.newFactory());
+  private final List<InetSocketAddress> addresses = new ArrayList<>();
+  private final TcpLimits limits;
+  private final DnsStats stats;
+
+  /// The TCP connections with the time of their last query, the least recent first.
+  private final SequencedMap<Channel, Long> connections = new LinkedHashMap<>();
+
+  private volatile Responder responder;
+
+  /// @throws IOException if an address cannot be bound
+  DnsServer(
+      List<InetSocketAddress> requested, Responder responder, TcpLimits limits, DnsStats stats)
+      throws IOException {
+    this.responder = responder;
+    this.limits = limits;
+    this.stats = stats;
+    try {
+      for (InetSocketAddress address : requested) {
+        addresses.add(bind(address));
+      }
+    } catch (IOException failure) {
+      close();
+      throw failure;
+    }
+    long periodNanos = limits.idleTimeout().toNanos() / 10;
+    var _ =
+        eventLoop.scheduleWithFixedDelay(
+            this::closeIdleConnections, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /// Returns the bound addresses, with their actual ports.
+  List<InetSocketAddress> addresses() {
+    return List.copyOf(addresses);
+  }
+
+  /// Answers all further queries with `next`.
+  void setResponder(Responder next) {
+    responder = next;
+  }
+
+  /// Returns when the thread has run a task.
+  void awaitResponsive() throws InterruptedException {
+    eventLoop.submit(() -> {}).await();
+  }
+
+  @Override
+  public void close() {
+    var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+
+  private InetSocketAddress bind(InetSocketAddress address) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      ChannelFuture udp = bindUdp(address).awaitUninterruptibly();
+      if (!udp.isSuccess()) {
+        throw bindFailure(address, "UDP", udp.cause());
+      }
+      var bound =
+          new InetSocketAddress(
+              address.getAddress(), ((InetSocketAddress) udp.channel().localAddress()).getPort());
+      ChannelFuture tcp = bindTcp(bound).awaitUninterruptibly();
+      if (tcp.isSuccess()) {
+        return bound;
+      }
+      udp.channel().close().awaitUninterruptibly();
+      if (address.getPort() != 0 || attempt == BIND_ATTEMPTS) {
+        throw bindFailure(address, "TCP", tcp.cause());
+      }
+    }
+  }
+
+  private static IOException bindFailure(
+      InetSocketAddress address, String protocol, Throwable cause) {
+    return new IOException(
+        "cannot listen for DNS on %s:%d (%s): %s; set discovery.dns_addr to a free address"
+            .formatted(address.getHostString(), address.getPort(), protocol, cause.getMessage()),
+        cause);
+  }
+
+  private ChannelFuture bindUdp(InetSocketAddress address) {
+    return new Bootstrap()
+        .group(eventLoop)
+        .channel(NioDatagramChannel.class)
+        .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES)
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_BACKLOG)
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new FixedRecvByteBufAllocator(QUERY_BYTES_MAX).maxMessagesPerRead(DATAGRAMS_PER_READ))
+        .handler(new UdpHandler())
+        .bind(address);
+  }
+
+  private ChannelFuture bindTcp(InetSocketAddress address) {
+    return new ServerBootstrap()
+        .group(eventLoop)
+        .channel(NioServerSocketChannel.class)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new FixedRecvByteBufAllocator(QUERY_BYTES_MAX).maxMessagesPerRead(1))
+        .childHandler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel connection) {
+                connection
+                    .pipeline()
+                    .addLast(
+                        new LengthFieldBasedFrameDecoder(
+                            Short.BYTES + QUERY_BYTES_MAX, 0, Short.BYTES, 0, Short.BYTES),
+                        new FlowControlHandler(),
+                        new TcpHandler());
+              }
+            })
+        .bind(address);
+  }
+
+  private void closeIdleConnections() {
+    long nowNanos = System.nanoTime();
+    Map.Entry<Channel, Long> oldest = connections.firstEntry();
+    while (oldest != null && nowNanos - oldest.getValue() >= limits.idleTimeout().toNanos()) {
+      disconnect(oldest.getKey());
+      oldest = connections.firstEntry();
+    }
+  }
+
+  private void disconnect(Channel connection) {
+    connections.remove(connection);
+    stats.tcpConnections.set(connections.size());
+    var _ = connection.close();
+  }
+
+  private final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
+      if (!context.channel().isWritable()) {
+        stats.dropped.incrementAndGet();
+        return;
+      }
+      byte[] response = responder.respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP);
+      if (response != null) {
+        ByteBuf content = context.alloc().ioBuffer(response.length).writeBytes(response);
+        var _ = context.write(new DatagramPacket(content, packet.sender()), context.voidPromise());
+      }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      context.flush();
+    }
+
+    /// A datagram that cannot be sent must not close the socket that all clients share.
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      stats.dropped.incrementAndGet();
+      LOG.log(Level.DEBUG, "failed to send or receive a DNS datagram", cause);
+    }
+  }
+
+  /// Answers the queries of one connection in order, and stops reading while the client does.
+  private final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      if (connections.size() >= limits.connectionsMax()) {
+        stats.tcpEvictions.incrementAndGet();
+        disconnect(connections.firstEntry().getKey());
+      }
+      connections.putLast(context.channel(), System.nanoTime());
+      stats.tcpConnections.set(connections.size());
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+      if (!connections.containsKey(context.channel())) {
+        return;
+      }
+      byte[] response = responder.respond(ByteBufUtil.getBytes(frame), Transport.TCP);
+      if (response == null) {
+        disconnect(context.channel());
+        return;
+      }
+      connections.putLast(context.channel(), System.nanoTime());
+      ByteBuf content = context.alloc().ioBuffer(Short.BYTES + response.length);
+      var _ =
+          context.writeAndFlush(
+              content.writeShort(response.length).writeBytes(response), context.voidPromise());
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+      Channel connection = context.channel();
+      if (connection.isWritable()) {
+        // Resuming here would answer the next query inside the write of the previous one.
+        context.executor().execute(() -> connection.config().setAutoRead(connection.isWritable()));
+      } else {
+        connection.config().setAutoRead(false);
+      }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      disconnect(context.channel());
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      LOG.log(Level.DEBUG, "closing a DNS connection", cause);
+      disconnect(context.channel());
+    }
+  }
+}

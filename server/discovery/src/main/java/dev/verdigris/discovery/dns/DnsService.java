@@ -1,0 +1,87 @@
+package dev.verdigris.discovery.dns;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.HealthProblem;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.live.LiveQueries;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The running DNS server with its zones.
+final class DnsService implements AutoCloseable {
+  private static final System.Logger LOG = Component.logger(DnsService.class);
+
+  private final Catalog catalog;
+  private final Supplier<LiveQueries> liveQueries;
+  private final DnsStats stats;
+  private final DnsServer server;
+  private volatile List<SqlZone> zones = List.of();
+
+  DnsService(Catalog catalog, Supplier<LiveQueries> liveQueries, DnsConfig config, DnsStats stats)
+      throws IOException {
+    this.catalog = catalog;
+    this.liveQueries = liveQueries;
+    this.stats = stats;
+    this.zones = zonesFor(config);
+    try {
+      this.server =
+          new DnsServer(
+              config.addresses(),
+              new Responder(catalog, zones, config, stats),
+              DnsServer.TcpLimits.DEFAULT,
+              stats);
+    } catch (IOException failure) {
+      zones.forEach(SqlZone::close);
+      throw failure;
+    }
+    LOG.log(
+        Level.INFO, "serving DNS addresses={0} domain={1}", server.addresses(), config.domain());
+  }
+
+  /// Applies everything but the addresses. A zone whose definition is unchanged keeps its records.
+  void reconfigure(DnsConfig config) {
+    List<SqlZone> previous = zones;
+    List<SqlZone> next = zonesFor(config);
+    server.setResponder(new Responder(catalog, next, config, stats));
+    zones = next;
+    previous.stream().filter(zone -> !next.contains(zone)).forEach(SqlZone::close);
+  }
+
+  private List<SqlZone> zonesFor(DnsConfig config) {
+    var next = new ArrayList<SqlZone>();
+    for (DnsConfig.SqlZone definition : config.zones()) {
+      next.add(
+          zones.stream()
+              .filter(zone -> zone.config().equals(definition))
+              .findFirst()
+              .orElseGet(() -> SqlZone.start(definition, liveQueries.get(), SqlZone.ROWS_MAX)));
+    }
+    return List.copyOf(next);
+  }
+
+  DnsServer server() {
+    return server;
+  }
+
+  List<HealthProblem> problems() {
+    return zones.stream().flatMap(zone -> Stream.ofNullable(zone.problem())).toList();
+  }
+
+  int zoneRecordCount() {
+    return zones.stream().mapToInt(SqlZone::recordCount).sum();
+  }
+
+  int invalidRowCount() {
+    return zones.stream().mapToInt(SqlZone::invalidRowCount).sum();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    zones.forEach(SqlZone::close);
+  }
+}

@@ -1,0 +1,327 @@
+package dev.verdigris.discovery.dns;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.frontend.LatencyTiers;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.ClientSubnetOption;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.EDNSOption;
+import org.xbill.DNS.ExtendedErrorCodeOption;
+import org.xbill.DNS.ExtendedFlags;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Header;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Opcode;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SOARecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/// Turns the bytes of a query into the bytes of its response. Only one thread may use it.
+final class Responder {
+  private static final System.Logger LOG = Component.logger(Responder.class);
+
+  /// The size limit of a UDP response to a client without EDNS (RFC 1035).
+  private static final int PLAIN_UDP_BYTES_MAX = 512;
+
+  private static final int TCP_BYTES_MAX = 65_535;
+
+  /// The most CNAME records in a response. The client must continue a longer chain.
+  private static final int ALIASES_MAX = 8;
+
+  private static final Answer.Failure NOT_READY =
+      new Answer.Failure(
+          Rcode.SERVFAIL,
+          ExtendedErrorCodeOption.NOT_READY,
+          "this node has not caught up with its cluster");
+  private static final Answer.Failure INTERNAL_ERROR =
+      new Answer.Failure(
+          Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, "internal error; see the node's log");
+  private static final Answer.Failure UNSUPPORTED_CLASS =
+      new Answer.Failure(
+          Rcode.REFUSED, ExtendedErrorCodeOption.NOT_SUPPORTED, "only the class IN is supported");
+  private static final Answer.Failure NO_TRANSFERS =
+      new Answer.Failure(
+          Rcode.REFUSED, ExtendedErrorCodeOption.NOT_SUPPORTED, "zone transfers are not supported");
+  private static final Answer.Failure UNSUPPORTED_OPCODE =
+      new Answer.Failure(
+          Rcode.NOTIMP, ExtendedErrorCodeOption.NOT_SUPPORTED, "only queries are supported");
+
+  private static final Name ARPA = Name.fromConstantString("arpa.");
+
+  private final Catalog catalog;
+  private final CatalogZone catalogZone;
+  private final List<Zone> mostSpecificFirst;
+  private final boolean nearestFirst;
+  private final int udpBytesMax;
+  private final DnsStats stats;
+  private final RandomGenerator random = new SplittableRandom();
+  private boolean hasFailed;
+
+  /// @param otherZones the zones besides that of the catalog
+  Responder(Catalog catalog, List<? extends Zone> otherZones, DnsConfig config, DnsStats stats) {
+    this.catalog = catalog;
+    this.catalogZone = new CatalogZone(catalog, config);
+    this.mostSpecificFirst =
+        Stream.<Zone>concat(Stream.of(catalogZone), otherZones.stream())
+            .sorted(Comparator.comparingInt(zone -> -zone.origin().labels()))
+            .toList();
+    this.nearestFirst = config.nearestFirst();
+    this.udpBytesMax = config.udpBytesMax();
+    this.stats = stats;
+  }
+
+  /// Returns the response to a message, or null if it must not be answered.
+  byte @Nullable [] respond(byte[] message, Transport transport) {
+    Header header = header(message);
+    // Answering a response could start an endless exchange with another server.
+    if (header == null || header.getFlag(Flags.QR)) {
+      stats.dropped.incrementAndGet();
+      return null;
+    }
+    Query query = Query.parse(header, message);
+    if (query == null) {
+      return finish(
+          new ResponseWriter(header, null, null, PLAIN_UDP_BYTES_MAX),
+          header.getOpcode() == Opcode.QUERY ? Rcode.FORMERR : Rcode.NOTIMP);
+    }
+    var exchange = new Exchange(header, query, transport);
+    try {
+      return exchange.respond();
+    } catch (RuntimeException bug) {
+      // A client could flood the log by repeating the query.
+      LOG.log(hasFailed ? Level.DEBUG : Level.ERROR, "failed to answer a DNS query", bug);
+      hasFailed = true;
+      return exchange.fail(INTERNAL_ERROR);
+    }
+  }
+
+  /// Returns whether any query has caused an internal error.
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  private static @Nullable Header header(byte[] message) {
+    try {
+      return message.length < Header.LENGTH ? null : new Header(message);
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  private byte[] finish(ResponseWriter response, int rcode) {
+    stats.countResponse(rcode);
+    if (response.isTruncated()) {
+      stats.truncated.incrementAndGet();
+    }
+    return response.finish(rcode);
+  }
+
+  private @Nullable Zone zoneOf(Name name) {
+    for (Zone zone : mostSpecificFirst) {
+      if (name.subdomain(zone.origin())) {
+        return zone;
+      }
+    }
+    return null;
+  }
+
+  private Answer lookup(Zone zone, Name name, int type) {
+    Answer answer = zone.lookup(name, type);
+    if (answer instanceof Answer.NoSuchName && hasZoneBelow(name)) {
+      return Answer.NO_DATA;
+    }
+    if (answer instanceof Answer.Failure || name.labels() != zone.origin().labels()) {
+      return answer;
+    }
+    return switch (type) {
+      case Type.SOA -> Answer.of(RecordSet.of(startOfAuthority(zone)));
+      case Type.NS -> Answer.of(RecordSet.of(catalogZone.nameServer()));
+      default -> answer;
+    };
+  }
+
+  private boolean hasZoneBelow(Name name) {
+    for (Zone zone : mostSpecificFirst) {
+      if (zone.origin().subdomain(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int tierOf(Rdata record) {
+    String node = record.node();
+    return nearestFirst && node != null ? LatencyTiers.of(catalog, node) : LatencyTiers.UNMEASURED;
+  }
+
+  /// Returns the SOA record with Consul's values. Its minimum of 0 turns negative caching off.
+  private static Rdata startOfAuthority(Zone zone) {
+    Name origin = zone.origin();
+    return Rdata.of(
+        new SOARecord(
+            origin,
+            DClass.IN,
+            0,
+            Names.child("ns", origin),
+            Names.child("hostmaster", origin),
+            Instant.now().getEpochSecond() & 0xFFFF_FFFFL,
+            3_600,
+            600,
+            86_400,
+            0));
+  }
+
+  /// One query and its response.
+  private final class Exchange {
+    private final Header header;
+    private final Record question;
+    private final @Nullable OPTRecord edns;
+    private final int bytesMax;
+
+    private Exchange(Header header, Query query, Transport transport) {
+      this.header = header;
+      this.question = query.question();
+      this.edns = query.edns();
+      if (transport == Transport.TCP) {
+        bytesMax = TCP_BYTES_MAX;
+      } else if (edns == null) {
+        bytesMax = PLAIN_UDP_BYTES_MAX;
+      } else {
+        bytesMax = Math.clamp(edns.getPayloadSize(), PLAIN_UDP_BYTES_MAX, udpBytesMax);
+      }
+    }
+
+    private byte[] respond() {
+      if (edns != null && edns.getVersion() != 0) {
+        return finish(writer(Rcode.BADVERS, null), Rcode.BADVERS);
+      } else if (header.getOpcode() != Opcode.QUERY) {
+        return fail(UNSUPPORTED_OPCODE);
+      } else if (question.getDClass() != DClass.IN && question.getDClass() != DClass.ANY) {
+        return fail(UNSUPPORTED_CLASS);
+      } else if (question.getType() == Type.AXFR || question.getType() == Type.IXFR) {
+        return fail(NO_TRANSFERS);
+      }
+      Zone zone = zoneOf(question.getName());
+      if (zone == null && !question.getName().subdomain(ARPA)) {
+        return fail(Answer.NOT_AUTHORITATIVE);
+      } else if (!catalog.isReady()) {
+        return fail(NOT_READY);
+      }
+      return zone == null ? respondInReverse() : respondFrom(zone);
+    }
+
+    private byte[] respondInReverse() {
+      Rdata pointer = catalogZone.pointer(question.getName());
+      if (pointer == null) {
+        return fail(Answer.NOT_AUTHORITATIVE);
+      }
+      ResponseWriter response = authoritativeWriter();
+      if (question.getType() == Type.PTR || question.getType() == Type.ANY) {
+        response.add(Section.ANSWER, question.getName(), catalogZone.ttlSeconds(), pointer);
+      }
+      return finish(response, Rcode.NOERROR);
+    }
+
+    /// Follows aliases as long as they stay within the zones of this server.
+    private byte[] respondFrom(Zone first) {
+      ResponseWriter response = authoritativeWriter();
+      var aliases = new ArrayList<Name>();
+      Name name = question.getName();
+      Zone zone = first;
+      while (true) {
+        Name owner = name;
+        int ttl = zone.ttlSeconds();
+        switch (lookup(zone, owner, question.getType())) {
+          case Answer.Records(var records) -> {
+            offer(records, record -> response.add(Section.ANSWER, owner, ttl, record));
+            return finish(response, Rcode.NOERROR);
+          }
+          case Answer.NoData() -> {
+            return finishNegative(response, zone, Rcode.NOERROR);
+          }
+          case Answer.NoSuchName() -> {
+            return finishNegative(response, zone, Rcode.NXDOMAIN);
+          }
+          case Answer.Failure failure -> {
+            return fail(failure);
+          }
+          case Answer.Alias(var candidates) -> {
+            Rdata alias = first(candidates);
+            aliases.add(owner);
+            Name target = alias.target();
+            Zone next = target == null ? null : zoneOf(target);
+            if (!response.add(Section.ANSWER, owner, ttl, alias)
+                || target == null
+                || next == null
+                || question.getType() == Type.CNAME
+                || question.getType() == Type.ANY
+                || aliases.contains(target)
+                || aliases.size() == ALIASES_MAX) {
+              return finish(response, Rcode.NOERROR);
+            }
+            name = target;
+            zone = next;
+          }
+        }
+      }
+    }
+
+    private Rdata first(RecordSet records) {
+      var first = new ArrayList<Rdata>(1);
+      offer(records, record -> !first.add(record));
+      return first.getFirst();
+    }
+
+    private void offer(RecordSet records, Predicate<Rdata> sink) {
+      records.offer(sink, Responder.this::tierOf, random, System.nanoTime());
+    }
+
+    private byte[] finishNegative(ResponseWriter response, Zone zone, int rcode) {
+      response.add(Section.AUTHORITY, zone.origin(), 0, startOfAuthority(zone));
+      return finish(response, rcode);
+    }
+
+    private byte[] fail(Answer.Failure failure) {
+      var reason = new ExtendedErrorCodeOption(failure.extendedCode(), failure.reason());
+      return finish(writer(failure.rcode(), reason), failure.rcode());
+    }
+
+    private ResponseWriter authoritativeWriter() {
+      ResponseWriter response = writer(Rcode.NOERROR, null);
+      response.setAuthoritative();
+      return response;
+    }
+
+    private ResponseWriter writer(int rcode, @Nullable EDNSOption reason) {
+      if (edns == null) {
+        return new ResponseWriter(header, question, null, bytesMax);
+      }
+      var options = new ArrayList<EDNSOption>();
+      List<EDNSOption> subnets = edns.getOptions(EDNSOption.Code.CLIENT_SUBNET);
+      if (!subnets.isEmpty() && subnets.getFirst() instanceof ClientSubnetOption subnet) {
+        // Scope 0: the response is the same for every subnet (RFC 7871).
+        options.add(new ClientSubnetOption(subnet.getSourcePrefixLength(), 0, subnet.getAddress()));
+      }
+      if (reason != null) {
+        options.add(reason);
+      }
+      var own =
+          new OPTRecord(udpBytesMax, rcode >> 4, 0, edns.getFlags() & ExtendedFlags.DO, options);
+      return new ResponseWriter(header, question, own, bytesMax);
+    }
+  }
+}

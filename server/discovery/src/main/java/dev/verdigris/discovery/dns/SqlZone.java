@@ -1,0 +1,176 @@
+package dev.verdigris.discovery.dns;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.HealthProblem;
+import dev.verdigris.discovery.dns.SqlZoneRecords.InvalidException;
+import dev.verdigris.live.EventStream;
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.live.ParameterExpander;
+import dev.verdigris.live.Start;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.ExtendedErrorCodeOption;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+
+/// A zone whose records are the rows of a live query, which a virtual thread keeps in memory.
+///
+/// While the query fails, the zone answers SERVFAIL and is a health problem. The query is retried,
+/// because its tables may arrive later by replication.
+final class SqlZone implements Zone, AutoCloseable {
+  private static final System.Logger LOG = Component.logger(SqlZone.class);
+
+  /// A zone with more rows fails.
+  static final int ROWS_MAX = 250_000;
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private static final Answer UNAVAILABLE =
+      new Answer.Failure(
+          Rcode.SERVFAIL,
+          ExtendedErrorCodeOption.NOT_READY,
+          "the query of this zone has no result yet; see `verdigris health`");
+
+  private final DnsConfig.SqlZone config;
+  private final Name origin;
+  private final LiveQueries liveQueries;
+  private final int rowsMax;
+  private final Thread thread;
+  private volatile @Nullable SqlZoneTable table;
+  private volatile @Nullable HealthProblem problem;
+  private volatile int recordCount;
+  private volatile int invalidRowCount;
+  private volatile boolean closed;
+
+  private SqlZone(DnsConfig.SqlZone config, LiveQueries liveQueries, int rowsMax) {
+    this.config = config;
+    this.origin = Names.child(config.name(), Name.root);
+    this.liveQueries = liveQueries;
+    this.rowsMax = rowsMax;
+    this.thread = Thread.ofVirtual().name("dns-zone").unstarted(this::run);
+  }
+
+  static SqlZone start(DnsConfig.SqlZone config, LiveQueries liveQueries, int rowsMax) {
+    var zone = new SqlZone(config, liveQueries, rowsMax);
+    zone.thread.start();
+    return zone;
+  }
+
+  DnsConfig.SqlZone config() {
+    return config;
+  }
+
+  @Override
+  public Name origin() {
+    return origin;
+  }
+
+  @Override
+  public int ttlSeconds() {
+    return config.ttlSeconds();
+  }
+
+  @Override
+  public Answer lookup(Name name, int type) {
+    SqlZoneTable current = table;
+    return current == null ? UNAVAILABLE : current.lookup(name, type);
+  }
+
+  /// Returns why the zone cannot be served, or null.
+  @Nullable HealthProblem problem() {
+    return problem;
+  }
+
+  int recordCount() {
+    return recordCount;
+  }
+
+  int invalidRowCount() {
+    return invalidRowCount;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    try {
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        try {
+          subscribe();
+        } catch (InvalidException | RuntimeException failure) {
+          fail(String.valueOf(failure.getMessage()));
+        }
+        Thread.sleep(RETRY_DELAY);
+      }
+    } catch (InterruptedException _) {
+      // The zone was closed.
+    }
+  }
+
+  /// Reads the live query until its stream ends. The last records are served until the next
+  /// subscription has a result or fails.
+  private void subscribe() throws InvalidException, InterruptedException {
+    var wakeUps = new Semaphore(0);
+    var loader = new SqlZoneLoader(origin, rowsMax);
+    try (EventStream events =
+        liveQueries
+            .subscribe(
+                config.query(),
+                statement -> new ParameterExpander(statement).text(),
+                new Start.Rows())
+            .events()) {
+      while (!closed) {
+        wakeUps.drainPermits();
+        byte[] lines = events.next(wakeUps::release);
+        if (lines != null) {
+          loader.accept(lines);
+          publish(loader);
+        } else if (events.isEnded()) {
+          return;
+        } else {
+          wakeUps.acquire();
+        }
+      }
+    }
+  }
+
+  private void publish(SqlZoneLoader loader) {
+    if (!loader.isComplete()) {
+      return;
+    }
+    loader.table().publish();
+    recordCount = loader.table().size();
+    invalidRowCount = loader.invalidRowCount();
+    if (table == null) {
+      LOG.log(Level.INFO, "serving a DNS zone zone={0} records={1}", config.name(), recordCount);
+    }
+    problem = null;
+    table = loader.table();
+  }
+
+  private void fail(String cause) {
+    if (closed) {
+      return;
+    }
+    table = null;
+    recordCount = 0;
+    invalidRowCount = 0;
+    String reason = "the query of the DNS zone " + config.name() + " failed: " + cause;
+    HealthProblem previous = problem;
+    if (previous == null || !previous.reason().equals(reason)) {
+      LOG.log(Level.WARNING, "cannot load a DNS zone zone={0} reason={1}", config.name(), cause);
+      problem = new HealthProblem(previous == null ? Instant.now() : previous.since(), reason);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.verdigris.discovery.frontend;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.NodeView;
+import java.util.stream.LongStream;
+
+/// Groups nodes by their round-trip time. Nodes in one tier count as equally near, so that the
+/// noise of a local network does not send all traffic to one instance.
+public final class LatencyTiers {
+  /// The exclusive upper bounds of the tiers. One more tier has no bound.
+  private static final long[] BOUNDS_NANOS =
+      LongStream.of(6, 15, 50, 100, 200).map(millis -> millis * 1_000_000).toArray();
+
+  /// The tier of a node that has not been measured yet, after all others.
+  public static final int UNMEASURED = BOUNDS_NANOS.length + 1;
+
+  private LatencyTiers() {}
+
+  /// Returns the tier of a node; 0 is the nearest. An external node is never measured, and counts
+  /// as near so that it is not left without traffic.
+  public static int of(Catalog catalog, String node) {
+    long nanos = catalog.roundTripNanos(node);
+    if (nanos != Catalog.UNKNOWN_ROUND_TRIP) {
+      return of(nanos);
+    }
+    NodeView view = catalog.node(node);
+    return view != null && view.liveness() == NodeLiveness.EXTERNAL ? 0 : UNMEASURED;
+  }
+
+  /// Returns the tier of a measured round-trip time.
+  public static int of(long nanos) {
+    int tier = 0;
+    while (tier < BOUNDS_NANOS.length && nanos >= BOUNDS_NANOS[tier]) {
+      tier++;
+    }
+    return tier;
+  }
+}

@@ -1,0 +1,58 @@
+package dev.verdigris.discovery.xds;
+
+import dev.verdigris.discovery.model.Instance;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+
+/// The endpoints of a service that share a latency tier and a weight, which are sent as one
+/// locality. Envoy obeys the weights of endpoints, but gRPC's round robin only those of localities.
+///
+/// @param priority the rank of `tier` among the tiers of the service, starting at 0 without gaps
+/// @param weight the weight of each endpoint, at least 1
+record EndpointGroup(
+    String datacenter, int tier, int priority, int weight, List<Address> addresses) {
+
+  record Address(String ip, int port) {}
+
+  /// Groups instances that have an IP address. Clients reject an address that occurs twice and the
+  /// weight 0, so such instances are left out; if all weights are 0, they count as 1.
+  static List<EndpointGroup> of(
+      List<Instance> instances, String datacenter, ToIntFunction<String> tierOfNode) {
+    boolean hasWeights = instances.stream().anyMatch(instance -> instance.weight() > 0);
+    var seen = new HashSet<Address>();
+    var byTier = new TreeMap<Integer, SortedMap<Integer, List<Address>>>();
+    for (Instance instance : instances) {
+      int weight = hasWeights ? instance.weight() : 1;
+      var address = new Address(text(instance), instance.service().port());
+      if (weight > 0 && seen.add(address)) {
+        byTier
+            .computeIfAbsent(tierOfNode.applyAsInt(instance.node().name()), _ -> new TreeMap<>())
+            .computeIfAbsent(weight, _ -> new ArrayList<>())
+            .add(address);
+      }
+    }
+    var groups = new ArrayList<EndpointGroup>();
+    byTier.forEach(
+        (tier, byWeight) -> {
+          int priority = byTier.headMap(tier).size();
+          byWeight.forEach(
+              (weight, addresses) ->
+                  groups.add(new EndpointGroup(datacenter, tier, priority, weight, addresses)));
+        });
+    return groups;
+  }
+
+  /// Returns the IP address without an IPv6 zone, which means nothing on another host.
+  private static String text(Instance instance) {
+    InetAddress ip = Objects.requireNonNull(instance.ip());
+    String text = ip.getHostAddress();
+    int zone = text.indexOf('%');
+    return zone < 0 ? text : text.substring(0, zone);
+  }
+}
