@@ -28,6 +28,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.versions.Chunks;
+import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.FreshChanges;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.NewIdentity;
@@ -37,8 +38,10 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
@@ -80,6 +83,7 @@ public final class Engine implements AutoCloseable {
   private final Merger merger;
   private final RemoteWrites remote;
   private final MemberTable members;
+  private final EpochTable epochs;
   private final TombstoneGcStateTable gcStateTable;
   private final LogPruner pruner;
   private final Reaper reaper;
@@ -115,6 +119,7 @@ public final class Engine implements AutoCloseable {
         new RemoteWrites(
             sql, tables, sites, merger, log, new UnknownSchemaRegistry(tables, objects));
     members = new MemberTable(sql);
+    epochs = new EpochTable(sql, sites);
     gcStateTable = new TombstoneGcStateTable(sql);
     pruner = new LogPruner(sql);
     reaper = new Reaper(sql, tables);
@@ -146,6 +151,7 @@ public final class Engine implements AutoCloseable {
       Layout.create(connection, actorIfNew);
     }
     var engine = new Engine(connection);
+    engine.epochs.create();
     engine.tables.refresh();
     if (Layout.hasLegacyTriggers(connection)) {
       engine.recreateTriggers();
@@ -284,6 +290,32 @@ public final class Engine implements AutoCloseable {
     rows.reset();
     keys.begin(clock);
     orphans.begin(clock);
+  }
+
+  /// Draws the epoch in which this process writes. Call it once, before the first write.
+  ///
+  /// @param random differs between any two processes, also on copies of one database
+  public EpochState.Current beginEpoch(Timestamp now, long random) {
+    long previousId = Epoch.LEGACY_ID;
+    for (Epoch epoch : epochs.load()) {
+      keys.addEpoch(epoch);
+      previousId = epoch.actor().equals(actor()) ? epoch.id() : previousId;
+    }
+    long id = Epoch.nextId(previousId, now, random);
+    keys.beginEpoch(id);
+    return new EpochState.Current(id, epochs.localHead() + 1);
+  }
+
+  public EpochTable epochs() {
+    return epochs;
+  }
+
+  /// Stores the epochs that peers have reported.
+  public void saveEpochs(List<Epoch> reported) {
+    for (Epoch epoch : reported) {
+      epochs.save(epoch);
+      keys.addEpoch(epoch);
+    }
   }
 
   // Local writes.

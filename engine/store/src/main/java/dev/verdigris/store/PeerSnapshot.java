@@ -7,6 +7,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
@@ -115,6 +116,7 @@ public final class PeerSnapshot {
             previousDatabase,
             connection -> {
               try (var sql = new EngineSql(connection)) {
+                replica.apply(List.of(), new EpochTable(sql, new Sites(sql)).load());
                 SortedMap<ActorId, ActorVersions> versionVector =
                     new VersionVectorTables(sql, new Sites(sql)).load();
                 versionVector.forEach(

@@ -10,7 +10,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -60,14 +62,27 @@ public final class Replica implements AutoCloseable {
   ///     unknown.
   public static void assignNewActor(Path file, ActorId newActor, long lastPreviousVersion) {
     try (Connection connection = Connections.writer(ReplicaConfig.file(file, null))) {
-      connection.exec("BEGIN IMMEDIATE");
-      Engine engine = Engine.open(connection, newActor);
-      if (!engine.actor().equals(newActor)) { // A backup has no previous actor.
-        engine.changeActor(newActor, lastPreviousVersion);
-      }
-      connection.exec("COMMIT");
+      assignNewActor(connection, newActor, lastPreviousVersion);
       connection.checkpoint(Checkpoint.Mode.PASSIVE); // Syncs the change to disk, or throws.
     }
+  }
+
+  /// Like [#assignNewActor(Path, ActorId, long)], for the result of [#image].
+  public static byte[] assignNewActor(byte[] image, ActorId newActor, long lastPreviousVersion) {
+    try (Connection connection = Connections.writer(ReplicaConfig.image(image))) {
+      assignNewActor(connection, newActor, lastPreviousVersion);
+      return Connections.image(connection);
+    }
+  }
+
+  private static void assignNewActor(
+      Connection connection, ActorId newActor, long lastPreviousVersion) {
+    connection.exec("BEGIN IMMEDIATE");
+    Engine engine = Engine.open(connection, newActor);
+    if (!engine.actor().equals(newActor)) { // A backup has no previous actor.
+      engine.changeActor(newActor, lastPreviousVersion);
+    }
+    connection.exec("COMMIT");
   }
 
   public ActorId actor() {
@@ -89,6 +104,16 @@ public final class Replica implements AutoCloseable {
   /// block the others.
   public RemoteResult apply(List<Changeset> batch) {
     return core.merger().apply(batch);
+  }
+
+  /// Like [#apply(List)], and stores `epochs` in the same transaction.
+  public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
+    return core.merger().apply(batch, epochs);
+  }
+
+  /// Returns the stored epochs, and the one in which this replica writes.
+  public EpochState loadEpochs() {
+    return core.transactions().epochs();
   }
 
   /// Runs the `ON DELETE` action for rows whose parent was deleted concurrently, if the node that

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// The location and settings of a database.
 ///
 /// @param actorIfNew the actor ID of a new database, a random UUIDv4; null if the database must
-///     already exist. An existing database keeps its own ID.
+///     already exist. An existing database keeps its own ID, and this value supplies the
+///     random bits of its next [epoch][dev.verdigris.model.Epoch], so it must be new each time.
 /// @param cacheKib the page cache size, at least 64. A larger cache saves reads if the working set
 ///     exceeds it. In a [Store], it is divided among the connections.
 /// @param durability what a commit waits for

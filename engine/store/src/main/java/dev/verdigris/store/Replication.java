@@ -4,7 +4,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -34,10 +36,20 @@ public interface Replication {
 
   /// Queues a batch of remote changesets for merging. Does not block.
   ///
+  /// @param epochs stored in the same transaction
   /// @param onCompletion called on the writer thread with the result, or with null if the whole
   ///     batch failed and the database is unchanged
   /// @throws StoreException if the queue is full; `onCompletion` is not called
-  void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion);
+  void apply(
+      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion);
+
+  /// Queues a batch that comes without epochs.
+  default void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
+    apply(batch, List.of(), onCompletion);
+  }
+
+  /// Returns the stored epochs, and the one in which this process writes.
+  EpochState loadEpochs();
 
   /// Tries again to merge the parked versions.
   ///

@@ -5,6 +5,8 @@ import dev.verdigris.crr.conflicts.ConflictTable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -254,8 +256,14 @@ public final class Store
   }
 
   @Override
-  public void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
-    clusterWrites.merge(batch, onCompletion);
+  public void apply(
+      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
+    clusterWrites.merge(batch, epochs, onCompletion);
+  }
+
+  @Override
+  public EpochState loadEpochs() {
+    return writer.callLocal(Deadline.NONE, replica -> replica.transactions().epochs());
   }
 
   @Override

@@ -4,7 +4,6 @@ import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.parser.Sql;
@@ -13,13 +12,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 
 /// Generates keys that fit in 32 bits, for tables declared with PostgreSQL's `SERIAL` or `integer
 /// ... IDENTITY`, whose clients cannot handle larger ones.
 ///
-/// Each node counts through its own slot of [#SLOT_SIZE] numbers per table. If the slot is
-/// exhausted, or there are more nodes than slots, the node falls back to ordinary 64-bit keys.
+/// Each node counts through a slot of [#SLOT_SIZE] numbers per table: that of its epoch, and then
+/// that of its actor. If both are exhausted, or there are more nodes than slots, the node falls
+/// back to ordinary 64-bit keys. A node that has never had a peer uses only its actor's slot, so
+/// that its keys increase across restarts.
 final class Int32KeyGenerator {
   static final int SLOT_SIZE = 1 << 20;
   static final long NONE = -1;
@@ -34,14 +34,15 @@ final class Int32KeyGenerator {
 
   private final Map<Integer, Long> last = new HashMap<>();
   private final Set<Integer> dirtyTables = new HashSet<>();
-  private long slot = NONE;
+  private long epochSlot = NONE;
+  private long actorSlot = NONE;
   private boolean isSlotValid;
 
   Int32KeyGenerator(EngineSql sql) {
     this.sql = sql;
   }
 
-  /// Must be called when a new actor becomes known.
+  /// Must be called when a new actor or epoch becomes known.
   void invalidateSlot() {
     isSlotValid = false;
   }
@@ -67,17 +68,23 @@ final class Int32KeyGenerator {
 
   /// Returns the table's next key, or [#NONE] if there is none. A client may already have inserted
   /// that key explicitly.
-  long next(ReplicatedTable table, ActorId self, SortedSet<ActorId> knownActors) {
+  long next(ReplicatedTable table, SlotOwners owners) {
     if (!isSlotValid) {
-      slot = KeySlots.slotOf(self, knownActors, BITS, SLOT_SIZE);
+      epochSlot = owners.hadPeersAtStart() ? owners.epochSlot(BITS, SLOT_SIZE) : NONE;
+      actorSlot = owners.actorSlot(BITS, SLOT_SIZE);
       isSlotValid = true;
     }
+    long key = nextInSlot(table, epochSlot);
+    return key != NONE ? key : nextInSlot(table, actorSlot);
+  }
+
+  private long nextInSlot(ReplicatedTable table, long slot) {
     if (slot < 0) {
       return NONE;
     }
     long previous = last.computeIfAbsent(table.id(), this::stored);
     if (previous < slot || previous >= slot + SLOT_SIZE) {
-      previous = lastUsed(table);
+      previous = lastUsed(table, slot);
     }
     if (previous + 1 >= slot + SLOT_SIZE) {
       return NONE;
@@ -94,9 +101,9 @@ final class Int32KeyGenerator {
     return value;
   }
 
-  /// Returns the greatest key in this node's slot that any live or deleted row has, however it was
+  /// Returns the greatest key in a slot that any live or deleted row has, however it was
   /// assigned.
-  private long lastUsed(ReplicatedTable table) {
+  private long lastUsed(ReplicatedTable table, long slot) {
     String key = quoted(table.keys().getFirst());
     String inSlot = " WHERE " + key + " >= ?1 AND " + key + " < ?2";
     var row =

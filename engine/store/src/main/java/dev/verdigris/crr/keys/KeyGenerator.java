@@ -7,6 +7,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.KeylessInserts;
 import dev.verdigris.sql.KeylessInserts.Completed;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -53,12 +53,11 @@ public final class KeyGenerator {
 
   private final EngineSql sql;
   private final Tables tables;
-  private final ActorId self;
+  private final SlotOwners owners;
 
   /// Insert targets by table ID. The value is null for tables whose keys are never generated.
   private final Map<Integer, @Nullable Target> targets = new HashMap<>();
 
-  private final SortedSet<ActorId> knownActors = new TreeSet<>();
   private @Nullable HybridClock clock;
   private final Deque<Long> replayKeys = new ArrayDeque<>();
   private @Nullable List<Long> recorded;
@@ -76,7 +75,7 @@ public final class KeyGenerator {
   public KeyGenerator(EngineSql sql, Tables tables, ActorId self) {
     this.sql = sql;
     this.tables = tables;
-    this.self = self;
+    this.owners = new SlotOwners(self);
     this.int32Keys = new Int32KeyGenerator(sql);
     // The function is innocuous because user triggers call it.
     sql.connection().createFunction(FUNCTION, 1, Set.of(FunctionFlag.INNOCUOUS), this::generate);
@@ -104,10 +103,27 @@ public final class KeyGenerator {
 
   /// Registers another actor, so that its slot is avoided.
   public void addActor(ActorId actor) {
-    if (knownActors.add(actor)) {
-      slot = NO_SLOT;
-      int32Keys.invalidateSlot();
+    if (owners.addActor(actor)) {
+      invalidateSlots();
     }
+  }
+
+  /// Registers an epoch, so that its slot is avoided.
+  public void addEpoch(Epoch epoch) {
+    if (owners.addEpoch(epoch)) {
+      invalidateSlots();
+    }
+  }
+
+  /// Sets the epoch of this process, which determines the slots that it prefers.
+  public void beginEpoch(long id) {
+    owners.beginEpoch(id, sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_member)") != 0);
+    invalidateSlots();
+  }
+
+  private void invalidateSlots() {
+    slot = NO_SLOT;
+    int32Keys.invalidateSlot();
   }
 
   /// Rewrites a newly prepared client insert into `table`, so that SQLite never assigns a rowid
@@ -285,14 +301,14 @@ public final class KeyGenerator {
     if (table != null && int32Keys.appliesTo(table)) {
       long key;
       do {
-        key = int32Keys.next(table, self, knownActors);
+        key = int32Keys.next(table, owners);
       } while (key != Int32KeyGenerator.NONE && isTaken(table, key));
       if (key != Int32KeyGenerator.NONE) {
         return key;
       }
     }
     if (slot == NO_SLOT) {
-      slot = KeySlots.slotOf(self, knownActors);
+      slot = owners.slot();
     }
     do {
       last = nextInSlot(last, slot, Objects.requireNonNull(clock));

@@ -1,6 +1,7 @@
 package dev.verdigris.crr.keys;
 
 import dev.verdigris.model.ActorId;
+import java.util.Collection;
 import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -10,7 +11,8 @@ import java.util.TreeSet;
 ///
 /// Slots depend only on actor IDs. In ID order, each actor takes the first free position from its
 /// own pseudorandom sequence. Actors that know each other therefore agree on the slots without
-/// coordination.
+/// coordination. Copies of one database share their actor's slot, so a node prefers the
+/// [slot of its epoch][#slotOfEpoch].
 final class KeySlots {
   /// The number of low key bits that distinguish keys within one second.
   static final int BITS = 22;
@@ -39,6 +41,26 @@ final class KeySlots {
       taken.add(slotStart(findFreeSlot(earlier, taken, bits, slotSize)));
     }
     return findFreeSlot(actor, taken, bits, slotSize);
+  }
+
+  /// Returns the first number of the slot of one run of a node, which copies of its database do not
+  /// share. It avoids the slots of all actors and of the epochs that began earlier.
+  ///
+  /// @param epochs the IDs of the newest epochs of other actors
+  /// @return a negative number if no slot is free
+  static long slotOfEpoch(
+      long epochId, SortedSet<ActorId> actors, Collection<Long> epochs, int bits, int slotSize) {
+    var taken = new TreeSet<Long>();
+    for (ActorId actor : actors) {
+      taken.add(slotStart(findFreeSlot(actor, taken, bits, slotSize)));
+    }
+    for (long earlier : new TreeSet<>(epochs).headSet(epochId)) {
+      long slot = findFreeSlot(new ActorId(earlier, 0), taken, bits, slotSize);
+      if (slot >= 0) {
+        taken.add(slot);
+      }
+    }
+    return findFreeSlot(new ActorId(epochId, 0), taken, bits, slotSize);
   }
 
   private static long slotStart(long slot) {

@@ -54,6 +54,9 @@ public final class NewIdentity {
   public static void assign(
       EngineSql sql, Tables tables, ActorId newActor, long lastOldActorVersion) {
     var sites = new Sites(sql);
+    var epochs = new EpochTable(sql, sites);
+    epochs.create();
+    epochs.close();
     ActorId former = sites.actor(Sites.OWN);
     long head = new VersionVectorTables(sql, sites).load(Sites.OWN).head().value();
     sql.get("UPDATE __vg_site SET site_id = ?1 WHERE ordinal = " + Sites.OWN)

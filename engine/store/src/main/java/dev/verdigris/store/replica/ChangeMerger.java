@@ -3,6 +3,7 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.Collections;
@@ -26,14 +27,19 @@ public final class ChangeMerger {
   /// Merges a batch, then applies the cluster schema changes and foreign key actions that result
   /// from it. A version that cannot be merged is parked and does not block the others.
   public RemoteResult apply(List<Changeset> batch) {
-    RemoteResult result = merge(batch);
+    return apply(batch, List.of());
+  }
+
+  /// Like [#apply(List)], and stores `epochs` in the same transaction.
+  public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
+    RemoteResult result = merge(batch, epochs);
     if (schema.isClusterSchemaChangedBy(result.touched().tables())) {
       result = result.and(schema.applyClusterSchema(false));
     }
     return result.and(orphans.resolveLocallyWritten());
   }
 
-  private RemoteResult merge(List<Changeset> batch) {
+  private RemoteResult merge(List<Changeset> batch, List<Epoch> epochs) {
     return transactions.runWithRetries(
         MergeRetryPolicy.optimistic(),
         retryPolicy -> {
@@ -42,6 +48,7 @@ public final class ChangeMerger {
           Engine.ApplyResult merged =
               transactions.inMergeMode(() -> engine.apply(pending, batch, retryPolicy));
           engine.save(pending);
+          engine.saveEpochs(epochs);
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
           transactions.commit();

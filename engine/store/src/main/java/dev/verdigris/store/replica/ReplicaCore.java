@@ -1,6 +1,8 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReplicaConfig;
@@ -8,6 +10,7 @@ import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.time.HybridClock;
 import java.util.List;
+import java.util.Objects;
 
 /// The connection that writes a database, and the components that operate on it.
 ///
@@ -24,10 +27,14 @@ public final class ReplicaCore implements AutoCloseable {
   private final TombstoneCollector tombstones;
   private final StorageControl storage;
 
-  private ReplicaCore(Connection connection, Engine engine, HybridClock clock) {
+  private ReplicaCore(Connection connection, Engine engine, HybridClock clock, ActorId seed) {
     var authorizer = new ClientSqlAuthorizer(engine.tables());
     this.engine = engine;
-    this.transactions = new TransactionManager(connection, engine, authorizer, clock);
+    Timestamp now = clock.wallTime();
+    long random = seed.high() ^ seed.low() ^ now.ntp64();
+    this.transactions =
+        new TransactionManager(
+            connection, engine, authorizer, clock, engine.beginEpoch(now, random));
     this.localWrites = new LocalWrites(transactions, engine, authorizer);
     this.schema = new SchemaManager(transactions, engine, authorizer);
     this.orphans = new OrphanActions(localWrites, engine);
@@ -45,7 +52,11 @@ public final class ReplicaCore implements AutoCloseable {
       connection.exec("BEGIN IMMEDIATE");
       Engine engine = Engine.open(connection, config.actorIfNew());
       connection.exec("COMMIT");
-      return new ReplicaCore(connection, engine, clock);
+      return new ReplicaCore(
+          connection,
+          engine,
+          clock,
+          Objects.requireNonNullElse(config.actorIfNew(), engine.actor()));
     } catch (Throwable e) {
       connection.close();
       throw e;

@@ -6,8 +6,10 @@ import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
@@ -33,6 +35,7 @@ public final class TransactionManager {
   private final HybridClock clock;
   private final ActorId actor;
   private final VersionVector versionVector;
+  private final EpochState.Current epoch;
   private final AtomicLong schemaGeneration = new AtomicLong();
   private Runnable beforeCommit = () -> {};
   private @Nullable FeedQueue feed;
@@ -40,7 +43,12 @@ public final class TransactionManager {
   private boolean hasUncommittedSchemaChange;
 
   TransactionManager(
-      Connection connection, Engine engine, ClientSqlAuthorizer authorizer, HybridClock clock) {
+      Connection connection,
+      Engine engine,
+      ClientSqlAuthorizer authorizer,
+      HybridClock clock,
+      EpochState.Current epoch) {
+    this.epoch = epoch;
     this.connection = connection;
     this.engine = engine;
     this.authorizer = authorizer;
@@ -55,6 +63,16 @@ public final class TransactionManager {
 
   public ActorId actor() {
     return actor;
+  }
+
+  /// Reads the stored epochs.
+  public EpochState epochs() {
+    List<Epoch> stored = engine.epochs().load();
+    return new EpochState(
+        stored.stream()
+            .filter(other -> other.id() != epoch.id() || !other.actor().equals(actor))
+            .toList(),
+        epoch);
   }
 
   /// Returns the version vector as of the last commit.
@@ -168,6 +186,9 @@ public final class TransactionManager {
       engine.forEachCaptured(feed::touch);
     }
     Timestamp timestamp = clock.now();
+    if (version.value() == epoch.first()) {
+      engine.epochs().open(epoch.id(), epoch.first());
+    }
     Seq lastSeq = engine.record(version, timestamp);
     if (engine.tables().haveConflicts()) {
       resolveConflicts(() -> engine.maintainConstraints(version));

@@ -2,6 +2,7 @@ package dev.verdigris.store.writer;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaChange;
@@ -34,14 +35,15 @@ public final class ClusterWrites {
   }
 
   /// See [dev.verdigris.store.Replication#apply].
-  public void merge(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
+  public void merge(
+      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
     writer.addRemote(
         new Writer.ExclusiveJob() {
           @Override
           public void run(ReplicaCore replica) {
             RemoteResult result = null;
             try {
-              result = replica.merger().apply(batch);
+              result = replica.merger().apply(batch, epochs);
               disk.commitSucceeded();
               commits.updateVersionVector(result.updatedVersions());
               if (result.schema() != null) {

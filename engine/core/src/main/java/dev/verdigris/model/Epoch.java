@@ -1,0 +1,37 @@
+package dev.verdigris.model;
+
+/// The versions that one run of an actor is known to have written.
+///
+/// Each process that opens a database draws a new epoch ID. Two copies of a database therefore
+/// write in different epochs, and a version number that both use lies in two of them.
+///
+/// @param id Unix seconds in the high 32 of 62 bits, and 30 random bits. IDs increase within one
+///     database. [#LEGACY_ID] stands for everything written before the database had epochs
+/// @param first the first version of the run
+/// @param last the last version known so far; it only increases
+public record Epoch(ActorId actor, long id, long first, long last) {
+  /// The most epochs kept per actor. Those with the lowest IDs are dropped.
+  public static final int PER_ACTOR_MAX = 32;
+
+  /// The highest ID and the highest version: 2⁶² - 1.
+  public static final long VALUE_MAX = (1L << 62) - 1;
+
+  public static final long LEGACY_ID = 0;
+
+  private static final int RANDOM_BITS = 30;
+  private static final long RANDOM_MASK = (1L << RANDOM_BITS) - 1;
+
+  public Epoch {
+    if (id < 0 || id > VALUE_MAX || first < 1 || last < first || last > VALUE_MAX) {
+      throw new IllegalArgumentException(
+          "invalid epoch: id=" + id + " first=" + first + " last=" + last);
+    }
+  }
+
+  /// Returns the ID for a run that starts now. It follows `previousId` even if the clock was set
+  /// back.
+  public static long nextId(long previousId, Timestamp now, long random) {
+    long seconds = Math.max(now.ntp64() >>> Integer.SIZE, (previousId >>> RANDOM_BITS) + 1);
+    return Math.min(seconds, VALUE_MAX >>> RANDOM_BITS) << RANDOM_BITS | (random & RANDOM_MASK);
+  }
+}

@@ -1,0 +1,127 @@
+package dev.verdigris.crr.versions;
+
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.sqlite.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Stores the [Epoch]s of all actors, within the caller's transaction.
+///
+/// The epoch in which the local actor wrote last is *open*: it ends at the local head. A process
+/// therefore writes to this table only in its first local transaction. Release 0.1.0 ignores the
+/// table, and what it writes counts as part of the open epoch.
+public final class EpochTable {
+  private final EngineSql sql;
+  private final Sites sites;
+
+  public EpochTable(EngineSql sql, Sites sites) {
+    this.sql = sql;
+    this.sites = sites;
+  }
+
+  /// Creates the table if the database does not have it yet.
+  public void create() {
+    sql.connection()
+        .exec(
+            """
+            CREATE TABLE IF NOT EXISTS __vg_epoch(actor BLOB NOT NULL, id INTEGER NOT NULL,
+              first INTEGER NOT NULL, last INTEGER NOT NULL, is_open INTEGER NOT NULL,
+              PRIMARY KEY (actor, id)) WITHOUT ROWID
+            """);
+  }
+
+  /// Returns all epochs, ordered by ID within each actor. Local versions from before the first
+  /// recorded epoch form the [legacy epoch][Epoch#LEGACY_ID].
+  public List<Epoch> load() {
+    ActorId self = sites.actor(Sites.OWN);
+    long head = localHead();
+    var epochs = new ArrayList<Epoch>();
+    boolean hasLocalEpoch = false;
+    Statement rows =
+        sql.get("SELECT actor, id, first, last, is_open FROM __vg_epoch ORDER BY actor, id");
+    while (rows.step()) {
+      ActorId actor = ActorId.ofBytes(Objects.requireNonNull(rows.columnBlob(0)));
+      boolean isLocal = actor.equals(self);
+      long last = Math.max(rows.columnLong(3), isLocal && rows.columnLong(4) != 0 ? head : 0);
+      epochs.add(new Epoch(actor, rows.columnLong(1), rows.columnLong(2), last));
+      hasLocalEpoch |= isLocal;
+    }
+    rows.reset();
+    if (!hasLocalEpoch && head > 0) {
+      epochs.add(new Epoch(self, Epoch.LEGACY_ID, 1, head));
+    }
+    return epochs;
+  }
+
+  /// Returns the last version of the local actor.
+  public long localHead() {
+    return new VersionVectorTables(sql, sites).load(Sites.OWN).head().value();
+  }
+
+  /// Opens a local epoch. Call it before the epoch's first version is logged.
+  public void open(long id, long first) {
+    close();
+    insert(new Epoch(sites.actor(Sites.OWN), id, first, first), true);
+  }
+
+  /// Ends the open epoch at the local head.
+  void close() {
+    long head = localHead();
+    if (head == 0) {
+      return;
+    }
+    byte[] self = sites.actor(Sites.OWN).toBytes();
+    sql.get("UPDATE __vg_epoch SET last = max(last, ?2), is_open = 0 WHERE actor = ?1 AND is_open")
+        .bindBlob(1, self)
+        .bindLong(2, head)
+        .run();
+    sql.get(
+            "INSERT INTO __vg_epoch SELECT ?1, ?2, 1, ?3, 0 "
+                + "WHERE NOT EXISTS (SELECT 1 FROM __vg_epoch WHERE actor = ?1)")
+        .bindBlob(1, self)
+        .bindLong(2, Epoch.LEGACY_ID)
+        .bindLong(3, head)
+        .run();
+  }
+
+  /// Merges an epoch that a peer reported.
+  public void save(Epoch epoch) {
+    bind(
+            sql.get(
+                "UPDATE __vg_epoch SET first = min(first, ?3), last = max(last, ?4) "
+                    + "WHERE actor = ?1 AND id = ?2"),
+            epoch)
+        .run();
+    if (sql.connection().changes() == 0) {
+      insert(epoch, false);
+    }
+  }
+
+  private void insert(Epoch epoch, boolean isOpen) {
+    bind(
+            sql.get(
+                "INSERT INTO __vg_epoch VALUES (?1, ?2, ?3, ?4, ?5) "
+                    + "ON CONFLICT DO UPDATE SET is_open = ?5"),
+            epoch)
+        .bindLong(5, isOpen ? 1 : 0)
+        .run();
+    sql.get(
+            "DELETE FROM __vg_epoch WHERE actor = ?1 AND id <= (SELECT id FROM __vg_epoch "
+                + "WHERE actor = ?1 ORDER BY id DESC LIMIT 1 OFFSET ?2)")
+        .bindBlob(1, epoch.actor().toBytes())
+        .bindLong(2, Epoch.PER_ACTOR_MAX)
+        .run();
+  }
+
+  private static Statement bind(Statement statement, Epoch epoch) {
+    return statement
+        .bindBlob(1, epoch.actor().toBytes())
+        .bindLong(2, epoch.id())
+        .bindLong(3, epoch.first())
+        .bindLong(4, epoch.last());
+  }
+}
