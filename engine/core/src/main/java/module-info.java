@@ -5,6 +5,7 @@ module dev.verdigris.core {
   exports dev.verdigris.versionvector;
   exports dev.verdigris.broadcast;
   exports dev.verdigris.crdt;
+  exports dev.verdigris.fork;
   exports dev.verdigris.hash;
   exports dev.verdigris.intake;
   exports dev.verdigris.model;

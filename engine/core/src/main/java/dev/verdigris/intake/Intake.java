@@ -41,8 +41,10 @@ public final class Intake {
   private final SeenSet seenSet;
   private final ApplyQueue queue = new ApplyQueue();
 
-  /// The items of the [Effect.Apply] in progress; empty if there is none.
+  /// The items of the [Effect.Apply] in progress.
   private List<ApplyQueue.Item> applying = List.of();
+
+ private boolean isApplying;
 
   /// The number of changesets queued or being applied per sync session. Zero counts are removed.
   private final TreeMap<SyncId, Integer> unapplied = new TreeMap<>();
@@ -174,19 +176,28 @@ public final class Intake {
       }
     }
     applying = List.of();
-    return credits;
+ isApplying = false;
+ return credits;
   }
 
   /// Ends a step: reports dropped changesets, and starts the next batch unless one is in progress.
   public void flush(Consumer<? super Effect> out) {
+    flush(false, out);
+  }
+
+  /// Like [#flush(Consumer)].
+  ///
+  /// @param needsBatch whether to start a batch even if it is empty
+  public void flush(boolean needsBatch, Consumer<? super Effect> out) {
     if (unreportedDrops > 0) {
       dropped += unreportedDrops;
       out.accept(
           new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.INTAKE, unreportedDrops)));
       unreportedDrops = 0;
     }
-    if (applying.isEmpty() && !queue.isEmpty()) {
-      applying = queue.takeBatch(config);
+    if (!isApplying && (needsBatch || !queue.isEmpty())) {
+      isApplying = true;
+      applying = queue.isEmpty() ? List.of() : queue.takeBatch(config);
       var batch = new ArrayList<Changeset>(applying.size());
       for (ApplyQueue.Item item : applying) {
         batch.add(item.changeset());

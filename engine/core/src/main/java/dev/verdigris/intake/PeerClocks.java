@@ -46,20 +46,16 @@ public final class PeerClocks {
   }
 
   /// Checks the local clock. Call this periodically.
-  ///
-  /// @return the new time if the hybrid clock was reset, otherwise null
-  public @Nullable Timestamp checkLocalClock(Consumer<? super Effect> out) {
+  public void checkLocalClock(Consumer<? super Effect> out) {
     boolean unset = clock.isUnset();
     if (unset && !localIsUnset) {
       out.accept(new Effect.EmitEvent(new Event.ClockUnset(clock.wallTime())));
     }
     localIsUnset = unset;
     HybridClock.SetBack reset = clock.resetIfFarAhead();
-    if (reset == null) {
-      return null;
-    }
-    out.accept(new Effect.EmitEvent(new Event.ClockSetBack(reset.from(), reset.to())));
-    return reset.to();
+    if (reset != null) {
+ out.accept(new Effect.EmitEvent(new Event.ClockSetBack(reset.from(), reset.to())));
+ }
   }
 
   /// Records a peer's current time. A clock that is ahead is reported once until it recovers. A

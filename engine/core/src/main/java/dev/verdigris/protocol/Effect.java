@@ -1,5 +1,7 @@
 package dev.verdigris.protocol;
 
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
@@ -19,9 +21,24 @@ public sealed interface Effect {
 
   /// Merges the changesets into the database in order. The result is [Input.Applied] or
   /// [Input.ApplyFailed]. At most one batch is in progress at a time.
-  record Apply(List<Changeset> batch) implements Effect {
+  ///
+  /// @param epochs to be stored in the same transaction; if there are any, `batch` may be empty
+  record Apply(List<Changeset> batch, List<Epoch> epochs) implements Effect {
     public Apply {
       batch = List.copyOf(batch);
+      epochs = List.copyOf(epochs);
+    }
+
+    public Apply(List<Changeset> batch) {
+      this(batch, List.of());
+    }
+  }
+
+  /// Reads contested versions and merges their surviving changes again, as versions of `newActor`.
+  /// The results are any number of [Input.VersionsReloaded] and then one [Input.Reissued].
+  record Reissue(List<Need> contested, ActorId newActor) implements Effect {
+    public Reissue {
+      contested = List.copyOf(contested);
     }
   }
 

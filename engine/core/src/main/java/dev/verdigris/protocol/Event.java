@@ -44,6 +44,11 @@ public sealed interface Event {
   /// assign the same version numbers to different transactions.
   record DuplicateActorId(Identity other) implements Event {}
 
+  /// Two copies of an actor's database have been in use, so its version numbers may be ambiguous.
+  ///
+  /// @param isSelf whether it is this node's actor, which must then end
+  record ActorForked(ActorId actor, boolean isSelf) implements Event {}
+
   record LeftCluster() implements Event {}
 
   /// This node has applied everything that its peers had when it met them. Emitted once per start.

@@ -1,5 +1,6 @@
 package dev.verdigris.protocol;
 
+import org.jspecify.annotations.Nullable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -53,10 +54,15 @@ public sealed interface Input {
   /// changes again.
   record ApplyFailed() implements Input {}
 
-  /// The version vector was reloaded from the database at an operator's request. This input is
-  /// ordered with [Applied].
+  /// The last [Effect.Reissue] has ended.
   ///
-  /// @param versions the state of every actor except the local one
+  /// @param lastChunk the end of the last new version, to be broadcast; null if there is none
+  record Reissued(boolean succeeded, Changeset.@Nullable Full lastChunk) implements Input {}
+
+  /// Version vector entries have changed without an [Effect.Apply]: an operator had them reloaded,
+  /// or versions were reissued. This input is ordered with [Applied].
+  ///
+  /// @param versions the new state of actors other than the local one
   record VersionsReloaded(SortedMap<ActorId, ActorVersions> versions) implements Input {
     public VersionsReloaded {
       versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));

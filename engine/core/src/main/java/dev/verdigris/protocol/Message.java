@@ -1,5 +1,6 @@
 package dev.verdigris.protocol;
 
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -50,18 +51,23 @@ public sealed interface Message {
   /// @param requested rumors that the recipient should send to the sender
   /// @param appliedWatermark the sender's [GcWatermarks#appliedWatermark]; 0 if it is omitted or no
   ///     node has a GC watermark
+  /// @param epochs the epochs of the rumors, as far as the sender knows them
   record Push(
       ActorId sender,
       ClusterId cluster,
       List<Rumor> rumors,
       List<RumorId> advertised,
       List<RumorId> requested,
-      long appliedWatermark)
-      implements Message {
+      long appliedWatermark, List<Epoch> epochs) implements Message {
     public Push {
       rumors = List.copyOf(rumors);
       advertised = List.copyOf(advertised);
       requested = List.copyOf(requested);
+      epochs = List.copyOf(epochs);
+    }
+
+    public Push(ActorId sender, ClusterId cluster, List<Rumor> rumors, List<RumorId> advertised, List<RumorId> requested, long appliedWatermark) {
+      this(sender, cluster, rumors, advertised, requested, appliedWatermark, List.of());
     }
 
     public Push(
@@ -78,7 +84,11 @@ public sealed interface Message {
     }
 
     public Push withAppliedWatermark(long seconds) {
-      return new Push(sender, cluster, rumors, advertised, requested, seconds);
+      return new Push(sender, cluster, rumors, advertised, requested, seconds, epochs);
+    }
+
+    public Push withEpochs(List<Epoch> others) {
+      return new Push(sender, cluster, rumors, advertised, requested, appliedWatermark, others);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.verdigris.protocol;
 
+import org.jspecify.annotations.Nullable;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -19,8 +21,23 @@ import java.util.List;
 public sealed interface SyncMessage {
   /// @param clock the sender's hybrid time, which keeps the clocks synchronized
   /// @param digest the digest of the sender's [SyncState]
-  record Start(ActorId from, ClusterId cluster, Timestamp clock, long digest)
-      implements SyncMessage {}
+  /// @param epochDigest null if the sender does not support [Epochs]
+  record Start(ActorId from, ClusterId cluster, Timestamp clock, long digest, @Nullable EpochDigest epochDigest) implements SyncMessage {
+    public Start(ActorId from, ClusterId cluster, Timestamp clock, long digest) {
+      this(from, cluster, clock, digest, null);
+    }
+
+    public Start withEpochDigest(EpochDigest other) {
+      return new Start(from, cluster, clock, digest, other);
+    }
+  }
+
+  /// Epochs that the client may be missing. Any number of these precede the server's state.
+  record Epochs(List<Epoch> epochs) implements SyncMessage {
+    public Epochs {
+      epochs = List.copyOf(epochs);
+    }
+  }
 
   /// @param snapshotBytes the approximate size of the database snapshot that the server offers; 0
   ///     if it offers none

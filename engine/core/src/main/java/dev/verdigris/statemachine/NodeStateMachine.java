@@ -1,5 +1,8 @@
 package dev.verdigris.statemachine;
 
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.broadcast.Broadcast;
 import dev.verdigris.intake.Intake;
 import dev.verdigris.intake.PeerClocks;
@@ -54,6 +57,7 @@ public final class NodeStateMachine {
   private final Swim swim;
   private final Broadcast broadcast;
   private final Intake intake;
+ private final ForkDetector forks;
   private final LagTracker lag;
   private final PeerLag peerLag;
   private final Stability stability;
@@ -83,7 +87,7 @@ public final class NodeStateMachine {
       List<PersistedMember> persistedMembers,
       HybridClock clock,
       RandomGenerator random) {
-    this(config, self, versionsByActor, persistedMembers, TombstoneGcState.NEW, clock, random);
+    this(config, self, versionsByActor, persistedMembers, TombstoneGcState.NEW, EpochState.NONE, clock, random);
   }
 
   /// @param self a new identity for this start
@@ -95,8 +99,7 @@ public final class NodeStateMachine {
       Identity self,
       SortedMap<ActorId, ActorVersions> versionsByActor,
       List<PersistedMember> persistedMembers,
-      TombstoneGcState gcState,
-      HybridClock clock,
+      TombstoneGcState gcState, EpochState epochs, HybridClock clock,
       RandomGenerator random) {
     this.persistedMembers = List.copyOf(persistedMembers);
     this.versionVector = new VersionVectorView(versionsByActor);
@@ -111,7 +114,8 @@ public final class NodeStateMachine {
             new Broadcast.Roster(swim::peers, swim::zone),
             random);
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
-    lag = new LagTracker(self.actor(), this.versionVector, clock);
+    forks = new ForkDetector(self.actor(), epochs, this.versionVector, swim::peerCount, clock, random);
+ lag = new LagTracker(self.actor(), this.versionVector, clock);
     peerLag = new PeerLag(localState);
     stability = new Stability(config.stability(), self, gcState, clock);
     catchUp =
@@ -127,8 +131,9 @@ public final class NodeStateMachine {
 
   /// Starts the protocols. Call this once, before [#handle].
   public void start(Moment now, Consumer<? super Effect> out) {
-    checkClock(out);
+    clocks.checkLocalClock(out);
     lag.start(now);
+ forks.start(now);
     catchUp.start(now);
     swim.start(persistedMembers, now, out);
     runBootstrap(now, out);
@@ -148,7 +153,7 @@ public final class NodeStateMachine {
   public void handle(Input input, Moment now, Consumer<? super Effect> out) {
     switch (input) {
       case Input.Received(Message.SwimPacket packet) -> onSwimPacket(packet, now, out);
-      case Input.Received(Message.Push push) -> onPush(push, now);
+      case Input.Received(Message.Push push) -> onPush(push, now, out);
       case Input.TimerFired(var key) -> onTimer(key, now, out);
       case Input.Committed(var localVersions, var changes) -> {
         updateVersions(swim.self().actor(), localVersions, now, out);
@@ -162,13 +167,20 @@ public final class NodeStateMachine {
       case Input.VersionsReloaded(var versionsByActor) ->
           versionsByActor.forEach(
               (actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
-      case Input.ApplyFailed _ -> grantCredits(intake.onBatchFinished(true), now, out);
+      case Input.ApplyFailed _ -> finishBatch(true, now, out);
+      case Input.Reissued(var succeeded, var lastChunk) -> {
+        forks.onReissued(succeeded, now);
+        if (lastChunk != null) { // peers detect the gap before it and sync at once
+          broadcast.originate(lastChunk, now);
+        }
+      }
       case Input.InitialCausalLengthRaised(var causalLength) ->
           stability.onInitialCausalLengthRaised(causalLength, now, out);
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first.from(), now, out);
+ forks.sendEpochs(id, first.epochDigest(), out);
         }
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
@@ -193,12 +205,18 @@ public final class NodeStateMachine {
       case Input.Leave _ -> leave(now, out);
     }
     // Each protocol ends the step by flushing its accumulated output as a batch.
-    if (!isMembershipInput(input)) {
-      intake.flush(out);
-      broadcast.flush(now, effect -> out.accept(withWatermark(effect)));
+    boolean needsBatch = forks.needsBatch(now);
+    if (needsBatch || !isMembershipInput(input)) {
+      intake.flush(needsBatch, withEpochs(out));
+      broadcast.flush(now, effect -> out.accept(forks.withEpochs(withWatermark(effect))));
     }
+    forks.flush(now, out);
     flushSync(now, out);
     rebroadcastLatestVersion(out);
+  }
+
+  private Consumer<Effect> withEpochs(Consumer<? super Effect> out) {
+    return effect -> out.accept(forks.withEpochs(effect));
   }
 
   /// Adds the applied watermark to a push if peers need it to accept the changes.
@@ -224,12 +242,7 @@ public final class NodeStateMachine {
     swim.receive(packet, now, out);
   }
 
-  private void checkClock(Consumer<? super Effect> out) {
-    Timestamp resetTo = clocks.checkLocalClock(out);
-    if (resetTo != null) {
-      syncClient.onClockReset(resetTo);
-    }
-  }
+  
 
   private void originate(Changeset.Full chunk, Moment now) {
     InvariantViolationError.check(
@@ -238,7 +251,7 @@ public final class NodeStateMachine {
     broadcast.originate(chunk, now);
   }
 
-  private void onPush(Message.Push push, Moment now) {
+  private void onPush(Message.Push push, Moment now, Consumer<? super Effect> out) {
     if (!push.cluster().equals(swim.self().cluster())) {
       otherClusterPushes++;
       return;
@@ -247,7 +260,8 @@ public final class NodeStateMachine {
       stalePushes++;
       return;
     }
-    for (Message.Rumor rumor : push.rumors()) {
+    forks.onEpochs(push.epochs(), now, out);
+ for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
       switch (intake.offerPushed(rumor.changeset())) {
@@ -271,7 +285,7 @@ public final class NodeStateMachine {
       case TimerKey.Swim swimKey -> {
         if (swimKey instanceof TimerKey.ProbeNext) {
           catchUp.tick();
-          checkClock(out);
+          clocks.checkLocalClock(out);
         }
         swim.timerFired(swimKey, now, out);
       }
@@ -284,7 +298,7 @@ public final class NodeStateMachine {
       }
       case TimerKey.PushDue _ -> broadcast.timerFired();
       case TimerKey.SyncRound _ ->
-          syncClient.onRoundTimer(swim.peers(), intake.hasPending(), now, out);
+          syncClient.onRoundTimer(swim.peers(), intake.hasPending(), now, withEpochs(out));
       case TimerKey.SyncTimeout(var id) -> {
         switch (id.role()) {
           case CLIENT ->
@@ -307,18 +321,19 @@ public final class NodeStateMachine {
     if (!changed.isEmpty()) {
       syncClient.recordProgress();
     }
-    grantCredits(intake.onBatchFinished(false), now, out);
+    finishBatch(false, now, out);
   }
 
-  private void grantCredits(
-      SortedMap<SyncId, Integer> bytes, Moment now, Consumer<? super Effect> out) {
-    bytes.forEach((session, freed) -> syncClient.grantCredit(session, freed, now, out));
+  private void finishBatch(boolean failed, Moment now, Consumer<? super Effect> out) {
+    forks.onBatchFinished(failed, now);
+    intake.onBatchFinished(failed).forEach((session, freed) -> syncClient.grantCredit(session, freed, now, out));
   }
 
   private void updateVersions(
       ActorId actor, ActorVersions actorVersions, Moment now, Consumer<? super Effect> out) {
     boolean moreMissing = versionVector.update(actor, actorVersions);
     lag.onVersionsChanged(actor, now);
+ forks.onVersionsChanged(actor, now);
     catchUp.onVersionsChanged(actor);
     if (moreMissing) {
       syncClient.scheduleEarlyRound(now, out);
@@ -335,15 +350,28 @@ public final class NodeStateMachine {
           if (changeset instanceof Changeset.Full full) {
             broadcast.onSeen(full);
           }
-          if (syncClient.acceptChangeset(id, changeset, now, out)
+          if (syncClient.acceptChangeset(id, changeset, now, reportingLostHistory(now, out))
               && !intake.offerSynced(id, changeset)) {
             syncClient.grantCredit(id, Effect.GrantSyncCredit.costOf(changeset), now, out);
           }
+        } else if (message instanceof SyncMessage.Epochs(var epochs)) {
+          forks.onEpochs(epochs, now, out);
         } else {
           syncClient.onMessage(id, message, now, out);
         }
       }
     }
+  }
+
+  /// Passes [Event.HistoryLost] to the fork detector, which emits it when the actor can end.
+  private Consumer<Effect> reportingLostHistory(Moment now, Consumer<? super Effect> out) {
+    return effect -> {
+      if (effect instanceof Effect.EmitEvent(Event.HistoryLost lost)) {
+        forks.onHistoryLost(lost, now);
+      } else {
+        out.accept(effect);
+      }
+    };
   }
 
   private void observe(
@@ -363,6 +391,7 @@ public final class NodeStateMachine {
       case SyncMessage.Changes(Changeset.Full full) -> clocks.observeChange(full.timestamp());
       case SyncMessage.Changes(Changeset.Cleared _),
           SyncMessage.Start _,
+ SyncMessage.Epochs _,
           SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
           SyncMessage.Removals _,
@@ -433,7 +462,7 @@ public final class NodeStateMachine {
       catchUp.tick();
     }
     catchUp.flush(swim::peers, now, out);
-    syncClient.flush(swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, out);
+    syncClient.flush(swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
   }
 
   /// Returns this node's current identity.
@@ -495,6 +524,11 @@ public final class NodeStateMachine {
                 .anyMatch(member -> !stability.isRemoved(member.identity().actor())));
   }
 
+  /// Returns the fork detector. The caller must not modify it.
+  public ForkDetector forks() {
+    return forks;
+  }
+
   /// Returns the tombstone GC tracker. The caller must not modify it.
   public Stability stability() {
     return stability;
@@ -509,7 +543,7 @@ public final class NodeStateMachine {
   /// Returns whether anything is waiting for [Input.Applied]. If not, and that input reports no
   /// gap, the driver may defer it until just before the next input.
   public boolean awaitsApplied() {
-    return intake.awaitsApplied();
+    return intake.awaitsApplied() || forks.awaitsApplied();
   }
 
   public ProtocolStats stats() {

@@ -63,8 +63,8 @@ public final class SyncClient {
 
   private final SyncConfig config;
   private final ActorId self;
-  private Timestamp startTime;
-  private final DbVersion headAtStart;
+  
+  
   private ClusterId cluster;
   private final CachedSyncState localState;
   private final LagTracker lag;
@@ -109,9 +109,9 @@ public final class SyncClient {
       RandomGenerator random) {
     this.config = config;
     this.self = self.actor();
-    this.startTime = self.generation();
+    
     this.cluster = self.cluster();
-    this.headAtStart = localState.get(self.actor()).head();
+    
     this.localState = localState;
     this.lag = lag;
     this.stability = stability;
@@ -308,6 +308,7 @@ public final class SyncClient {
           SyncMessage.Rejected _,
           SyncMessage.RequestDone _,
           SyncMessage.Start _,
+ SyncMessage.Epochs _,
           SyncMessage.Request _,
           SyncMessage.Changes _,
           SyncMessage.WantSnapshot _,
@@ -436,33 +437,24 @@ public final class SyncClient {
     return sessions.values().stream().anyMatch(session -> session.isReceivingSnapshot);
   }
 
-  /// Checks whether the local database has lost versions of its own actor. If the peer claims a
-  /// later version than the local head, this requests that version as evidence, because a claim
-  /// alone must not retire an actor. In the first sync with a peer, it requests the first version
-  /// since startup, because new writes may already have reused all the lost numbers.
+  /// Checks whether the peer claims a later version of this actor than the local head, and requests
+  /// that version as evidence. This covers versions whose epoch no node knows, because a node of
+  /// release 0.1.0 wrote or relayed them.
   private void checkForLostHistory(
       SyncId id,
       ClientSession session,
       ActorVersions peerViewOfSelf,
       Consumer<? super Effect> out) {
     DbVersion last = peerViewOfSelf.head();
-    DbVersion first = headAtStart.next();
-    boolean isLater = last.isAfter(localState.get(self).head());
-    boolean isFirstSync = !peerSelector.completedAt().containsKey(session.peer);
-    if (last.isAfter(lostVersionReported)
-        && (isLater || isFirstSync && peerViewOfSelf.contains(first))) {
-      Need evidence = Needs.evidenceFor(self, isLater ? last : first, peerViewOfSelf);
+    if (last.isAfter(lostVersionReported) && last.isAfter(localState.get(self).head())) {
+      Need evidence = Needs.evidenceFor(self, last, peerViewOfSelf);
       session.requested.add(evidence);
       // Requested from every peer, even if another request for it is in flight.
       request(id, session, List.of(evidence), out);
     }
   }
 
-  /// Records that the clock was reset to `newTime`. Local versions written from now on may be older
-  /// than the original start time, which must not count as lost history.
-  public void onClockReset(Timestamp newTime) {
-    startTime = newTime;
-  }
+  
 
   /// Returns whether a peer's copy of a local version is one that this node does not have. A
   /// cleared version counts too, because the peer would not accept another version with that
@@ -471,7 +463,7 @@ public final class SyncClient {
     DbVersion localHead = localState.get(self).head();
     return switch (ownChangeset) {
       case Changeset.Full full ->
-          full.version().isAfter(localHead) || startTime.isAfter(full.timestamp());
+          full.version().isAfter(localHead) ;
       case Changeset.Cleared(_, var versions) -> versions.last().isAfter(localHead);
     };
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.wire;
 
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
@@ -102,8 +103,11 @@ public final class MessageCodec {
     }
     writeIds(rumors, actors, push.advertised());
     writeIds(rumors, actors, push.requested());
-    if (push.appliedWatermark() > 0) {
+    if (push.appliedWatermark() > 0 || !push.epochs().isEmpty()) {
       rumors.counter(push.appliedWatermark(), "applied watermark");
+    }
+    if (!push.epochs().isEmpty()) {
+      EpochCodec.write(rumors, actors, push.epochs());
     }
     var out = new WireWriter(rumors.size() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     out.u8(WireFormat.PUSH);
@@ -170,7 +174,8 @@ public final class MessageCodec {
     List<RumorId> requested = readIds(in, actors);
     // The field is optional: most pushes omit it, as do all from the first release.
     long appliedWatermark = in.remaining() > 0 ? in.counter("applied watermark") : 0;
-    return new Push(sender, cluster, rumors, advertised, requested, appliedWatermark);
+    List<Epoch> epochs = in.remaining() > 0 ? EpochCodec.read(in, actors) : List.of();
+    return new Push(sender, cluster, rumors, advertised, requested, appliedWatermark, epochs);
   }
 
   /// @return null if the rumor kind is unknown

@@ -1,5 +1,6 @@
 package dev.verdigris.wire;
 
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -31,12 +32,20 @@ public final class SyncCodec {
   public static byte[] encode(SyncMessage message) {
     var out = new WireWriter(CAPACITY_BYTES, WireFormat.SYNC_BYTES_MAX);
     switch (message) {
-      case SyncMessage.Start(var from, var cluster, var clock, var digest) -> {
+      case SyncMessage.Start(var from, var cluster, var clock, var digest, var epochDigest) -> {
         out.u8(WireFormat.SYNC_START);
         SwimCodec.writeActor(out, from);
         out.varint(cluster.packed());
         out.fixed64(clock.ntp64());
         out.fixed64(digest);
+        if (epochDigest != null) {
+          out.fixed64(epochDigest.all());
+          out.fixed64(epochDigest.settled());
+        }
+      }
+      case SyncMessage.Epochs(var epochs) -> {
+        out.u8(WireFormat.SYNC_EPOCHS);
+        EpochCodec.writeWithActors(out, epochs);
       }
       case SyncMessage.State(var clock, var state, var snapshotBytes) -> {
         out.u8(WireFormat.SYNC_STATE);
@@ -98,6 +107,7 @@ public final class SyncCodec {
     int kind = in.u8("kind");
     return switch (kind) {
       case WireFormat.SYNC_START -> known(readStart(in), in);
+ case WireFormat.SYNC_EPOCHS -> known(new SyncMessage.Epochs(EpochCodec.readWithActors(in)), in);
       case WireFormat.SYNC_STATE -> {
         Timestamp clock = readClock(in);
         SyncState state = SyncStateCodec.read(in);
@@ -147,7 +157,9 @@ public final class SyncCodec {
     ActorId from = SwimCodec.readActor(in);
     ClusterId cluster = SwimCodec.readCluster(in);
     Timestamp clock = readClock(in);
-    return new SyncMessage.Start(from, cluster, clock, in.fixed64("digest"));
+    long digest = in.fixed64("digest");
+    EpochDigest epochDigest = in.remaining() > 0 ? new EpochDigest(in.fixed64("epoch digest"), in.fixed64("epoch digest")) : null;
+    return new SyncMessage.Start(from, cluster, clock, digest, epochDigest);
   }
 
   private static Timestamp readClock(WireReader in) throws MalformedMessageException {

@@ -65,6 +65,9 @@ public final class WireFormat {
   /// The maximum size of a snapshot part, both compressed and uncompressed.
   public static final int SNAPSHOT_PART_BYTES_MAX = 1024 * 1024;
 
+  /// The most epochs in a push or a sync message.
+  public static final int EPOCHS_PER_MESSAGE_MAX = 4_096;
+
   /// The most needs in a sync request.
   public static final int NEEDS_PER_REQUEST_MAX = 4_096;
 
@@ -102,6 +105,7 @@ public final class WireFormat {
   static final int SYNC_WANT_SNAPSHOT = 24;
   static final int SYNC_SNAPSHOT_PART = 25;
   static final int SYNC_SNAPSHOT_DONE = 26;
+  static final int SYNC_EPOCHS = 27;
   static final int SYNC_CATCHING_UP = 40;
   static final int SYNC_REMOVALS = 41;
 

@@ -202,7 +202,7 @@ class HostilePeerTest {
           timers.add(key);
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch) -> {
+        case Effect.Apply(var batch, _) -> {
           assertThat(applying).as("only one batch is applied at a time").isNull();
           applying = batch;
         }
@@ -230,7 +230,8 @@ class HostilePeerTest {
             Effect.SaveGcState _,
             Effect.AllowTombstoneGc _,
             Effect.RaiseInitialCausalLength _,
-            Effect.JoinCompleted _ -> {}
+            Effect.Reissue _,
+ Effect.JoinCompleted _ -> {}
       }
     }
 

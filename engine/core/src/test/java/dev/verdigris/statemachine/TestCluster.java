@@ -146,7 +146,7 @@ final class TestCluster {
               });
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch) ->
+        case Effect.Apply(var batch, _) ->
             schedule(
                 Duration.ofMillis(1),
                 unlessRestarted(
@@ -187,7 +187,8 @@ final class TestCluster {
             Effect.SaveGcState _,
             Effect.AllowTombstoneGc _,
             Effect.RaiseInitialCausalLength _,
-            Effect.JoinCompleted _ -> {}
+            Effect.Reissue _,
+ Effect.JoinCompleted _ -> {}
         case Effect.EmitEvent(var event) -> events.add(event);
       }
     }

@@ -294,25 +294,6 @@ class SyncClientTest {
   }
 
   @Test
-  void reusedVersionNumbersAreDetectedByTimestamp() {
-    store(SELF, upTo(9)); // All written since the node started.
-    flush(PEERS);
-    receiveClaimAboutSelf(FIRST, upTo(2));
-    assertThat(requested()).containsExactly(evidenceRequest(1));
-    Changeset.Full old = Samples.completeVersion(SELF, 1);
-    var writtenSinceStart =
-        new Changeset.Full(
-            SELF, old.version(), old.changes(), old.seqs(), old.lastSeq(), START_TIME);
-    assertThat(receiveChangeset(FIRST, writtenSinceStart)).isTrue();
-    assertThat(historyLostEvents()).isEmpty();
-    receiveClaimAboutSelf(SECOND, upTo(2));
-    assertThat(receiveChangeset(SECOND, old)).isFalse();
-    assertThat(historyLostEvents())
-        .containsExactly(
-            new Event.HistoryLost(PEERS.getFirst().actor(), new DbVersion(1), new DbVersion(9)));
-  }
-
-  @Test
   void unprovenClaimOfLaterLocalVersionsIsIgnored() {
     store(SELF, upTo(3));
     flush(PEERS);

@@ -1,5 +1,7 @@
 package dev.verdigris.wire;
 
+import dev.verdigris.protocol.EpochDigest;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
@@ -56,7 +58,9 @@ final class GoldenMessages {
           CLOCK,
           new ClusterId(2, 7));
 
-  private GoldenMessages() {}
+  private static final long EPOCH_ID = Epoch.nextId(0, CLOCK, 0x1234_5678);
+
+ private GoldenMessages() {}
 
   static Map<String, Message> messages() {
     var cases = new LinkedHashMap<String, Message>();
@@ -118,6 +122,10 @@ final class GoldenMessages {
                 new Message.Rumor(full(A, 1, newRow(0)), RelayInstruction.NONE),
                 new Message.Rumor(full(B, 70_000, newRow(0)), new RelayInstruction.Hops(15)))));
     cases.put(
+        "push/epoch",
+        ((Message.Push) Objects.requireNonNull(cases.get("push/one-cell")))
+            .withEpochs(List.of(new Epoch(A, EPOCH_ID, 1, 1))));
+    cases.put(
         "push/slice",
         new Message.Push(
             A,
@@ -149,6 +157,16 @@ final class GoldenMessages {
   static Map<String, SyncMessage> syncMessages() {
     var cases = new LinkedHashMap<String, SyncMessage>();
     cases.put("start/plain", new SyncMessage.Start(A, new ClusterId(300), CLOCK, -2));
+    cases.put(
+        "start/epochs",
+        new SyncMessage.Start(A, new ClusterId(300), CLOCK, -2, new EpochDigest(-3, 4)));
+    cases.put(
+        "epochs/two-actors",
+        new SyncMessage.Epochs(
+            List.of(
+                new Epoch(A, Epoch.LEGACY_ID, 1, 5),
+                new Epoch(A, EPOCH_ID, 6, 300),
+                new Epoch(B, EPOCH_ID + 1, 1, 1))));
     cases.put("state/empty", new SyncMessage.State(CLOCK, new SyncState(new TreeMap<>())));
     cases.put("state/gaps-and-partials", new SyncMessage.State(CLOCK, state()));
     cases.put("equal/plain", new SyncMessage.Equal(CLOCK));

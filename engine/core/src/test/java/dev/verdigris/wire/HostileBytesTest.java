@@ -92,7 +92,7 @@ class HostileBytesTest {
     for (Sample sample : samples) {
       for (int length = 0; length < sample.bytes().length; length++) {
         byte[] truncated = Arrays.copyOf(sample.bytes(), length);
-        if (omitsOnlyWatermark(truncated, sample.bytes())
+        if (omitsOnlyWatermarkOrEpochs(truncated, sample.bytes()) || omitsOnlyEpochDigest(truncated, sample.bytes())
             || omitsOnlySnapshotSize(truncated, sample.bytes())) {
           continue;
         }
@@ -124,12 +124,22 @@ class HostileBytesTest {
     }
   }
 
-  /// The applied watermark is an optional trailing field of a push.
-  private static boolean omitsOnlyWatermark(byte[] truncated, byte[] whole) {
+  /// The epoch digest is an optional trailing field of a start message.
+  private static boolean omitsOnlyEpochDigest(byte[] truncated, byte[] whole) {
+    try {
+      return SyncCodec.decode(whole) instanceof Decoded.Known<SyncMessage>(SyncMessage.Start(var from, var cluster, var clock, var digest, _), _)
+          && SyncCodec.decode(truncated).equals(new Decoded.Known<SyncMessage>(new SyncMessage.Start(from, cluster, clock, digest), 0));
+    } catch (MalformedMessageException _) {
+      return false;
+    }
+  }
+
+  /// The applied watermark and the epochs are optional trailing fields of a push.
+  private static boolean omitsOnlyWatermarkOrEpochs(byte[] truncated, byte[] whole) {
     try {
       return MessageCodec.decode(whole) instanceof Decoded.Known<Message>(Message.Push push, _)
-          && MessageCodec.decode(truncated)
-              .equals(new Decoded.Known<Message>(push.withAppliedWatermark(0), 0));
+          && MessageCodec.decode(truncated) instanceof Decoded.Known<Message>(Message.Push shorter, _)
+          && (shorter.equals(push.withEpochs(List.of())) || shorter.equals(push.withEpochs(List.of()).withAppliedWatermark(0)));
     } catch (MalformedMessageException _) {
       return false;
     }

@@ -1,5 +1,7 @@
 package dev.verdigris.wire;
 
+import dev.verdigris.protocol.EpochDigest;
+import dev.verdigris.model.Epoch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorVersions;
@@ -41,15 +43,28 @@ class NewerSenderTest {
   void trailingFieldsAreSkipped() throws MalformedMessageException {
     for (long seed = 0; seed < 500; seed++) {
       var random = new RandomMessages(seed);
-      Message message = random.message();
+      Message message = withAllFields(random.message());
       assertThat(MessageCodec.decode(withFutureFields(MessageCodec.encode(message))))
           .as("seed %d", seed)
           .isEqualTo(new Decoded.Known<>(message, 0));
-      SyncMessage sync = random.syncMessage();
+      SyncMessage sync = withAllFields(random.syncMessage());
       assertThat(SyncCodec.decode(withFutureFields(SyncCodec.encode(sync))))
           .as("seed %d", seed)
           .isEqualTo(new Decoded.Known<>(sync, 0));
     }
+  }
+
+  /// A later release writes all optional fields before it appends its own.
+  private static Message withAllFields(Message message) {
+    return message instanceof Message.Push push
+        ? push.withEpochs(List.of(new Epoch(push.sender(), 1, 2, 3)))
+        : message;
+  }
+
+  private static SyncMessage withAllFields(SyncMessage message) {
+    return message instanceof SyncMessage.Start start
+        ? start.withEpochDigest(new EpochDigest(1, 2))
+        : message;
   }
 
   private static byte[] withFutureFields(byte[] bytes) {

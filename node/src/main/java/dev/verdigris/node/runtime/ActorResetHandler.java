@@ -28,6 +28,10 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
     if (event instanceof Event.HistoryLost) {
       endActor(initialHead);
       termination.requestActorEnd();
+    } else if (event instanceof Event.ActorForked(_, var isSelf) && isSelf
+        || event instanceof Event.DuplicateActorId) {
+      endActor(Long.MAX_VALUE);
+      termination.requestActorEnd();
     } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
       try {
         lock.markStale(gcWatermark);

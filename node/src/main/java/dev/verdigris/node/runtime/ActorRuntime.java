@@ -221,6 +221,7 @@ final class ActorRuntime implements NodeContext {
         store.versionVector(),
         store.loadMembers(),
         store.loadGcState(),
+ store.loadEpochs(),
         clock,
         random);
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Input;
@@ -40,10 +41,10 @@ final class ChangeApplier {
   }
 
   /// Queues a batch for the writer. Called on the event loop; does not block.
-  void apply(List<Changeset> batch) {
+  void apply(List<Changeset> batch, List<Epoch> epochs) {
     long queuedAt = System.nanoTime();
     try {
-      store.apply(batch, result -> onApplied(batch, queuedAt, result));
+      store.apply(batch, epochs, result -> onApplied(batch, queuedAt, result));
     } catch (StoreException rejected) {
       LOG.log(Level.WARNING, "changes not applied reason={0}", rejected.getMessage());
       Throwable cause = store.failure();

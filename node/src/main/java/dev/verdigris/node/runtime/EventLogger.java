@@ -43,10 +43,18 @@ final class EventLogger {
       case Event.DuplicateActorId(var other) ->
           LOG.log(
               Level.ERROR,
-              "another node is using the same actor ID on a copy of this database, and peers accept"
-                  + " writes from only one of the two; stop the copy (see"
-                  + " docs/operations/recovery.md) {0}",
+              "another node runs on a copy of this database with the same actor ID; restarting as a"
+                  + " new actor, which keeps the writes of both {0}",
               memberFields(other));
+      case Event.ActorForked(var actor, var isSelf) ->
+          LOG.log(
+              isSelf ? Level.ERROR : Level.WARNING,
+              isSelf
+                  ? "this database was restored from an old image, or another node runs on a copy of"
+                      + " it; restarting as a new actor, which keeps the writes of both actor={0}"
+                  : "two copies of a database used the same version numbers; the transactions of"
+                      + " both will be reissued actor={0}",
+              actor);
       case Event.CaughtUp(var after, var peers) ->
           LOG.log(
               peers.isEmpty() ? Level.DEBUG : Level.INFO,

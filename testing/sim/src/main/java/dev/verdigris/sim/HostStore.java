@@ -1,5 +1,7 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -58,7 +60,11 @@ interface HostStore extends AutoCloseable {
   @Nullable Commit transact(List<Workload.Sql> statements);
 
   /// Applies remote changesets and returns the version vector entries that changed.
-  SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch);
+  SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs);
+
+  default EpochState loadEpochs() {
+    return EpochState.NONE;
+  }
 
   /// Returns and clears the local commits that [#apply] made to resolve rows whose foreign key
   /// parent was deleted remotely.

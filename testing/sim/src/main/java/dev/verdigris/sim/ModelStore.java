@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -86,7 +87,7 @@ final class ModelStore implements HostStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
+  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
     var updated = new TreeMap<ActorId, ActorVersions>();
     for (Changeset changeset : batch) {
       ActorVersions before = get(changeset.actor());

@@ -1,5 +1,10 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.fork.Reissuer;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -129,7 +134,11 @@ final class SimProcess {
         stats.intake().waitingBytes());
   }
 
-  /// Returns the node's current identity.
+  ForkDetector forks() {
+ return node.forks();
+ }
+
+ /// Returns the node's current identity.
   Identity self() {
     return node.self();
   }
@@ -251,7 +260,8 @@ final class SimProcess {
       case Effect.Send(var to, var message) -> send(to, message);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
       case Effect.StopTimer(var key) -> stopTimer(key);
-      case Effect.Apply(var batch) -> apply(batch);
+      case Effect.Apply(var batch, var epochs) -> apply(batch, epochs);
+ case Effect.Reissue reissue -> write(0, () -> reissue(reissue));
       case Effect.OpenSync(var session, var to, var first) -> openSync(session, to, first);
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
       case Effect.ServeChanges(var session, var needs) -> serve(session, needs);
@@ -331,7 +341,25 @@ final class SimProcess {
         });
   }
 
-  private void apply(List<Changeset> batch) {
+  private void reissue(Effect.Reissue reissue) {
+    var versions = new ArrayList<Changeset.Full>();
+    var reissuer = new Reissuer(reissue.newActor(), versions::add);
+    reissue.contested().forEach(need -> host.store.read(need, reissuer::add));
+    DbVersion head = reissuer.finish();
+    for (Changeset.Full version : versions) {
+      SortedMap<ActorId, ActorVersions> updated = host.store.apply(List.of(version), List.of());
+      updated.forEach(host.checker::updated);
+      host.store.takeOrphanCommits().forEach(this::committed);
+      handle(new Input.VersionsReloaded(updated));
+    }
+    var chunks = new ArrayList<Changeset>();
+    if (!versions.isEmpty()) {
+      host.store.read(new Need.Whole(reissue.newActor(), VersionRange.single(head)), chunks::add);
+    }
+    handle(new Input.Reissued(true, !chunks.isEmpty() && chunks.getLast() instanceof Changeset.Full last ? last : null));
+  }
+
+  private void apply(List<Changeset> batch, List<Epoch> epochs) {
     write(
         rowsOf(batch),
         () -> {
@@ -342,7 +370,7 @@ final class SimProcess {
             return;
           }
           SortedMap<ActorId, ActorVersions> updated =
-              host.store.apply(world.worldConfig.bugInjection().filterBatch(host.index, batch));
+              host.store.apply(world.worldConfig.bugInjection().filterBatch(host.index, batch), epochs);
           updated.forEach(host.checker::updated);
           host.store.takeOrphanCommits().forEach(this::committed);
           world.worldConfig.observer().applied(host, updated);

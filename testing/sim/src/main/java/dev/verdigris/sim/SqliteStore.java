@@ -1,5 +1,7 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -245,8 +247,13 @@ final class SqliteStore implements HostStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
-    RemoteResult result = replica().apply(batch);
+  public EpochState loadEpochs() {
+    return replica().loadEpochs();
+  }
+
+  @Override
+  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
+    RemoteResult result = replica().apply(batch, epochs);
     hasParked = result.hasParked();
     LazyAssert.check(
         result.schema() == null || result.schema().commit() == null,

@@ -119,7 +119,8 @@ public final class InvariantChecker {
           Effect.SaveGcState _,
           Effect.AllowTombstoneGc _,
           Effect.RaiseInitialCausalLength _,
-          Effect.JoinCompleted _ -> {}
+          Effect.Reissue _,
+ Effect.JoinCompleted _ -> {}
       case Effect.EmitEvent(var event) -> {
         if (event instanceof Event.ClockSetBack) {
           lastCommit = Timestamp.ZERO;

@@ -70,7 +70,8 @@ public final class Traffic {
           case SyncMessage.Changes(var changeset) -> changeset.estimatedBytes();
           case SyncMessage.State(_, var state, _) ->
               (long) VECTOR_ENTRY_BYTES * state.actors().size();
-          case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
+          case SyncMessage.Epochs(var epochs) -> (long) VECTOR_ENTRY_BYTES * epochs.size();
+ case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
           case SyncMessage.Start _,
               SyncMessage.Watermarks _,
               SyncMessage.CatchingUp _,
