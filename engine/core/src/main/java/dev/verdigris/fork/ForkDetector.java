@@ -52,6 +52,7 @@ public final class ForkDetector {
   private @Nullable Moment saveAt;
 
   private boolean isSelfForked;
+ private boolean isReportedAsRecovering;
 
   /// The event that ends this actor. It waits until the epochs are stored, so that the next actor
   /// knows the contested versions.
@@ -258,6 +259,12 @@ public final class ForkDetector {
     }
     if (!isSelfForked) {
       reissues.flush(now, out);
+    }
+    boolean isRecovering = isSelfForked || reissues.isRecovering();
+    if (isRecovering != isReportedAsRecovering) {
+      isReportedAsRecovering = isRecovering;
+      List<ActorId> unresolved = isRecovering ? stats().unresolved() : List.of();
+      out.accept(new Effect.EmitEvent(new Event.ForkRecovery(unresolved)));
     }
   }
 

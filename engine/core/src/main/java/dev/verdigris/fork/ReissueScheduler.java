@@ -42,6 +42,7 @@ final class ReissueScheduler {
 
   private @Nullable Moment dueAt;
   private @Nullable Job running;
+ private boolean isRecovering;
 
   private record Job(ActorId actor, RangeSet versions) {}
 
@@ -82,7 +83,11 @@ final class ReissueScheduler {
 
   /// Schedules a reissue if the actor has contested versions that are stored and not yet reissued.
   void schedule(ActorId actor, Moment now) {
-    if (dueAt == null && isContested(actor) && !pending(actor).isEmpty()) {
+    if (!isContested(actor) || pending(actor).isEmpty()) {
+      return;
+    }
+    isRecovering = true;
+    if (dueAt == null) {
       long spread = Math.min(SPREAD_PER_PEER.toNanos() * peerCount.getAsInt(), SPREAD_MAX.toNanos());
       dueAt = now.plus(DELAY_MIN.plusNanos(random.nextLong(spread + 1)));
     }
@@ -90,7 +95,8 @@ final class ReissueScheduler {
 
   /// Starts the next reissue if it is due and none is running.
   void flush(Moment now, Consumer<? super Effect> out) {
-    if (dueAt == null || running != null || dueAt.isAfter(now)) {
+    isRecovering &= dueAt != null || running != null;
+ if (dueAt == null || running != null || dueAt.isAfter(now)) {
       return;
     }
     List<ActorId> waiting = unresolved();
@@ -122,6 +128,11 @@ final class ReissueScheduler {
       dueAt = null;
     }
     schedule(job.actor(), now);
+  }
+
+  /// Returns whether a reissue is scheduled or running, other than the check after a start.
+  boolean isRecovering() {
+    return isRecovering;
   }
 
   /// Returns the actors that have versions waiting to be reissued.

@@ -49,6 +49,15 @@ public sealed interface Event {
   /// @param isSelf whether it is this node's actor, which must then end
   record ActorForked(ActorId actor, boolean isSelf) implements Event {}
 
+  /// This node has begun or finished recovering from forks.
+  ///
+  /// @param unresolved the forked actors; empty if the recovery is complete
+  record ForkRecovery(List<ActorId> unresolved) implements Event {
+    public ForkRecovery {
+      unresolved = List.copyOf(unresolved);
+    }
+  }
+
   record LeftCluster() implements Event {}
 
   /// This node has applied everything that its peers had when it met them. Emitted once per start.

@@ -1,5 +1,9 @@
 package dev.verdigris.node.runtime;
 
+import java.util.List;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.node.health.ProblemRegistry;
+import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.protocol.Effect;
@@ -10,7 +14,7 @@ import java.lang.System.Logger.Level;
 
 /// Ends the current actor, or fails the node, when continuing would be unsafe, and records this in
 /// the lock file for the next start.
-record ActorResetHandler(DatabaseLock lock, Termination termination) {
+record ActorResetHandler(DatabaseLock lock, Termination termination, ProblemRegistry problems) {
   private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
 
   /// Executes an effect, and ends the actor if the effect announces an event that requires it.
@@ -30,8 +34,14 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
       termination.requestActorEnd();
     } else if (event instanceof Event.ActorForked(_, var isSelf) && isSelf
         || event instanceof Event.DuplicateActorId) {
+      problems.raise(
+          ProblemCode.DUPLICATE_ACTOR,
+          "another copy of this database has used the same actor ID; the node is restarting as a"
+              + " new actor");
       endActor(Long.MAX_VALUE);
       termination.requestActorEnd();
+    } else if (event instanceof Event.ForkRecovery(var unresolved)) {
+      reportRecovery(unresolved);
     } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
       try {
         lock.markStale(gcWatermark);
@@ -43,6 +53,19 @@ record ActorResetHandler(DatabaseLock lock, Termination termination) {
                 + " reason={0}",
             String.valueOf(failure.getMessage()));
       }
+    }
+  }
+
+  private void reportRecovery(List<ActorId> unresolved) {
+    if (unresolved.isEmpty()) {
+      problems.clear(ProblemCode.DUPLICATE_ACTOR);
+    } else {
+      problems.raise(
+          ProblemCode.DUPLICATE_ACTOR,
+          "two copies of a database have written as actor "
+              + unresolved.getFirst()
+              + "; nodes may differ until their transactions have been reissued, which is"
+              + " automatic");
     }
   }
 

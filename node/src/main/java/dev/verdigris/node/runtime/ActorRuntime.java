@@ -96,7 +96,7 @@ final class ActorRuntime implements NodeContext {
     Path database = settings.storage().database();
     var resets =
         new ActorResetHandler(
-            resources.add("database lock", DatabaseLock.acquire(database)), termination);
+            resources.add("database lock", DatabaseLock.acquire(database)), termination, problems);
     NativeLibraries.prepare(database);
 
     // The transport is prepared on another thread while this one opens the database.

@@ -75,6 +75,11 @@ final class EventLogger {
                         + " the removal actor={0}"
                   : "member removed; tombstone collection no longer waits for it actor={0}",
               member);
+      case Event.ForkRecovery(var unresolved) -> {
+        if (unresolved.isEmpty()) {
+          LOG.log(Level.INFO, "finished recovering from a fork");
+        }
+      }
       case Event.LeftCluster _ -> LOG.log(Level.INFO, "left the cluster");
       case Event.ChangesDropped(var queue, var count) ->
           LOG.log(

@@ -27,6 +27,7 @@ final class EventCounters {
           Event.SyncEnded _,
           Event.ClockDrift _,
           Event.HistoryLost _,
+ Event.ForkRecovery _,
  Event.ActorForked _,
           Event.NodeStale _,
           Event.StalenessReported _,

@@ -173,6 +173,7 @@ final class FleetObserver implements SimObserver {
           Event.SyncEnded _,
           Event.ClockDrift _,
           Event.HistoryLost _,
+ Event.ForkRecovery _,
  Event.ActorForked _,
           Event.NodeStale _,
           Event.StalenessReported _,
