@@ -52,7 +52,7 @@ public final class ForkDetector {
   private @Nullable Moment saveAt;
 
   private boolean isSelfForked;
- private boolean isReportedAsRecovering;
+  private boolean isReportedAsRecovering;
 
   /// The event that ends this actor. It waits until the epochs are stored, so that the next actor
   /// knows the contested versions.

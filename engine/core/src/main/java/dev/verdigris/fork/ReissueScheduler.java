@@ -42,7 +42,7 @@ final class ReissueScheduler {
 
   private @Nullable Moment dueAt;
   private @Nullable Job running;
- private boolean isRecovering;
+  private boolean isRecovering;
 
   private record Job(ActorId actor, RangeSet versions) {}
 
@@ -88,7 +88,8 @@ final class ReissueScheduler {
     }
     isRecovering = true;
     if (dueAt == null) {
-      long spread = Math.min(SPREAD_PER_PEER.toNanos() * peerCount.getAsInt(), SPREAD_MAX.toNanos());
+      long spread =
+          Math.min(SPREAD_PER_PEER.toNanos() * peerCount.getAsInt(), SPREAD_MAX.toNanos());
       dueAt = now.plus(DELAY_MIN.plusNanos(random.nextLong(spread + 1)));
     }
   }
@@ -96,7 +97,7 @@ final class ReissueScheduler {
   /// Starts the next reissue if it is due and none is running.
   void flush(Moment now, Consumer<? super Effect> out) {
     isRecovering &= dueAt != null || running != null;
- if (dueAt == null || running != null || dueAt.isAfter(now)) {
+    if (dueAt == null || running != null || dueAt.isAfter(now)) {
       return;
     }
     List<ActorId> waiting = unresolved();

@@ -38,7 +38,8 @@ public final class Reissuer {
     if (!(changeset instanceof Changeset.Full chunk)) {
       return;
     }
-    if (source != null && (!source.version().equals(chunk.version()) || bytes >= VERSION_BYTES_MAX)) {
+    if (source != null
+        && (!source.version().equals(chunk.version()) || bytes >= VERSION_BYTES_MAX)) {
       flush();
     }
     source = chunk;

@@ -44,7 +44,7 @@ public final class Intake {
   /// The items of the [Effect.Apply] in progress.
   private List<ApplyQueue.Item> applying = List.of();
 
- private boolean isApplying;
+  private boolean isApplying;
 
   /// The number of changesets queued or being applied per sync session. Zero counts are removed.
   private final TreeMap<SyncId, Integer> unapplied = new TreeMap<>();
@@ -176,8 +176,8 @@ public final class Intake {
       }
     }
     applying = List.of();
- isApplying = false;
- return credits;
+    isApplying = false;
+    return credits;
   }
 
   /// Ends a step: reports dropped changesets, and starts the next batch unless one is in progress.

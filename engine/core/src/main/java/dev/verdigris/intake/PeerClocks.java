@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Advances the hybrid clock from incoming timestamps and detects clock skew, both on peers and on
 /// this node.
@@ -54,8 +53,8 @@ public final class PeerClocks {
     localIsUnset = unset;
     HybridClock.SetBack reset = clock.resetIfFarAhead();
     if (reset != null) {
- out.accept(new Effect.EmitEvent(new Event.ClockSetBack(reset.from(), reset.to())));
- }
+      out.accept(new Effect.EmitEvent(new Event.ClockSetBack(reset.from(), reset.to())));
+    }
   }
 
   /// Records a peer's current time. A clock that is ahead is reported once until it recovers. A

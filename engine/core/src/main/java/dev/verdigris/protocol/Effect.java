@@ -1,9 +1,9 @@
 package dev.verdigris.protocol;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.verdigris.protocol;
 
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -10,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// An input from the driver to the state machine: a received message, the result of an [Effect], an
 /// expired timer or an operator command.

@@ -1,9 +1,9 @@
 package dev.verdigris.protocol;
 
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import java.util.List;
 
@@ -58,7 +58,9 @@ public sealed interface Message {
       List<Rumor> rumors,
       List<RumorId> advertised,
       List<RumorId> requested,
-      long appliedWatermark, List<Epoch> epochs) implements Message {
+      long appliedWatermark,
+      List<Epoch> epochs)
+      implements Message {
     public Push {
       rumors = List.copyOf(rumors);
       advertised = List.copyOf(advertised);
@@ -66,7 +68,13 @@ public sealed interface Message {
       epochs = List.copyOf(epochs);
     }
 
-    public Push(ActorId sender, ClusterId cluster, List<Rumor> rumors, List<RumorId> advertised, List<RumorId> requested, long appliedWatermark) {
+    public Push(
+        ActorId sender,
+        ClusterId cluster,
+        List<Rumor> rumors,
+        List<RumorId> advertised,
+        List<RumorId> requested,
+        long appliedWatermark) {
       this(sender, cluster, rumors, advertised, requested, appliedWatermark, List.of());
     }
 

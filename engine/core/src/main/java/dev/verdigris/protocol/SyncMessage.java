@@ -1,13 +1,13 @@
 package dev.verdigris.protocol;
 
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Timestamp;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The messages of a sync session, exchanged in order on one bidirectional stream.
 ///
@@ -22,7 +22,13 @@ public sealed interface SyncMessage {
   /// @param clock the sender's hybrid time, which keeps the clocks synchronized
   /// @param digest the digest of the sender's [SyncState]
   /// @param epochDigest null if the sender does not support [Epochs]
-  record Start(ActorId from, ClusterId cluster, Timestamp clock, long digest, @Nullable EpochDigest epochDigest) implements SyncMessage {
+  record Start(
+      ActorId from,
+      ClusterId cluster,
+      Timestamp clock,
+      long digest,
+      @Nullable EpochDigest epochDigest)
+      implements SyncMessage {
     public Start(ActorId from, ClusterId cluster, Timestamp clock, long digest) {
       this(from, cluster, clock, digest, null);
     }

@@ -1,9 +1,7 @@
 package dev.verdigris.statemachine;
 
-import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.EpochState;
-import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.broadcast.Broadcast;
+import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.intake.Intake;
 import dev.verdigris.intake.PeerClocks;
 import dev.verdigris.model.ActorId;
@@ -15,6 +13,8 @@ import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.MemberRemovals;
@@ -57,7 +57,7 @@ public final class NodeStateMachine {
   private final Swim swim;
   private final Broadcast broadcast;
   private final Intake intake;
- private final ForkDetector forks;
+  private final ForkDetector forks;
   private final LagTracker lag;
   private final PeerLag peerLag;
   private final Stability stability;
@@ -87,7 +87,15 @@ public final class NodeStateMachine {
       List<PersistedMember> persistedMembers,
       HybridClock clock,
       RandomGenerator random) {
-    this(config, self, versionsByActor, persistedMembers, TombstoneGcState.NEW, EpochState.NONE, clock, random);
+    this(
+        config,
+        self,
+        versionsByActor,
+        persistedMembers,
+        TombstoneGcState.NEW,
+        EpochState.NONE,
+        clock,
+        random);
   }
 
   /// @param self a new identity for this start
@@ -99,7 +107,9 @@ public final class NodeStateMachine {
       Identity self,
       SortedMap<ActorId, ActorVersions> versionsByActor,
       List<PersistedMember> persistedMembers,
-      TombstoneGcState gcState, EpochState epochs, HybridClock clock,
+      TombstoneGcState gcState,
+      EpochState epochs,
+      HybridClock clock,
       RandomGenerator random) {
     this.persistedMembers = List.copyOf(persistedMembers);
     this.versionVector = new VersionVectorView(versionsByActor);
@@ -114,8 +124,9 @@ public final class NodeStateMachine {
             new Broadcast.Roster(swim::peers, swim::zone),
             random);
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
-    forks = new ForkDetector(self.actor(), epochs, this.versionVector, swim::peerCount, clock, random);
- lag = new LagTracker(self.actor(), this.versionVector, clock);
+    forks =
+        new ForkDetector(self.actor(), epochs, this.versionVector, swim::peerCount, clock, random);
+    lag = new LagTracker(self.actor(), this.versionVector, clock);
     peerLag = new PeerLag(localState);
     stability = new Stability(config.stability(), self, gcState, clock);
     catchUp =
@@ -133,7 +144,7 @@ public final class NodeStateMachine {
   public void start(Moment now, Consumer<? super Effect> out) {
     clocks.checkLocalClock(out);
     lag.start(now);
- forks.start(now);
+    forks.start(now);
     catchUp.start(now);
     swim.start(persistedMembers, now, out);
     runBootstrap(now, out);
@@ -180,7 +191,7 @@ public final class NodeStateMachine {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first.from(), now, out);
- forks.sendEpochs(id, first.epochDigest(), out);
+          forks.sendEpochs(id, first.epochDigest(), out);
         }
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
@@ -242,8 +253,6 @@ public final class NodeStateMachine {
     swim.receive(packet, now, out);
   }
 
-  
-
   private void originate(Changeset.Full chunk, Moment now) {
     InvariantViolationError.check(
         chunk.actor().equals(swim.self().actor()),
@@ -261,7 +270,7 @@ public final class NodeStateMachine {
       return;
     }
     forks.onEpochs(push.epochs(), now, out);
- for (Message.Rumor rumor : push.rumors()) {
+    for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
       switch (intake.offerPushed(rumor.changeset())) {
@@ -326,14 +335,16 @@ public final class NodeStateMachine {
 
   private void finishBatch(boolean failed, Moment now, Consumer<? super Effect> out) {
     forks.onBatchFinished(failed, now);
-    intake.onBatchFinished(failed).forEach((session, freed) -> syncClient.grantCredit(session, freed, now, out));
+    intake
+        .onBatchFinished(failed)
+        .forEach((session, freed) -> syncClient.grantCredit(session, freed, now, out));
   }
 
   private void updateVersions(
       ActorId actor, ActorVersions actorVersions, Moment now, Consumer<? super Effect> out) {
     boolean moreMissing = versionVector.update(actor, actorVersions);
     lag.onVersionsChanged(actor, now);
- forks.onVersionsChanged(actor, now);
+    forks.onVersionsChanged(actor, now);
     catchUp.onVersionsChanged(actor);
     if (moreMissing) {
       syncClient.scheduleEarlyRound(now, out);
@@ -391,7 +402,7 @@ public final class NodeStateMachine {
       case SyncMessage.Changes(Changeset.Full full) -> clocks.observeChange(full.timestamp());
       case SyncMessage.Changes(Changeset.Cleared _),
           SyncMessage.Start _,
- SyncMessage.Epochs _,
+          SyncMessage.Epochs _,
           SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
           SyncMessage.Removals _,
@@ -462,7 +473,8 @@ public final class NodeStateMachine {
       catchUp.tick();
     }
     catchUp.flush(swim::peers, now, out);
-    syncClient.flush(swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
+    syncClient.flush(
+        swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
   }
 
   /// Returns this node's current identity.

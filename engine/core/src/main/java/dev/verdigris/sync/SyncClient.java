@@ -63,8 +63,7 @@ public final class SyncClient {
 
   private final SyncConfig config;
   private final ActorId self;
-  
-  
+
   private ClusterId cluster;
   private final CachedSyncState localState;
   private final LagTracker lag;
@@ -109,9 +108,9 @@ public final class SyncClient {
       RandomGenerator random) {
     this.config = config;
     this.self = self.actor();
-    
+
     this.cluster = self.cluster();
-    
+
     this.localState = localState;
     this.lag = lag;
     this.stability = stability;
@@ -308,7 +307,7 @@ public final class SyncClient {
           SyncMessage.Rejected _,
           SyncMessage.RequestDone _,
           SyncMessage.Start _,
- SyncMessage.Epochs _,
+          SyncMessage.Epochs _,
           SyncMessage.Request _,
           SyncMessage.Changes _,
           SyncMessage.WantSnapshot _,
@@ -454,16 +453,13 @@ public final class SyncClient {
     }
   }
 
-  
-
   /// Returns whether a peer's copy of a local version is one that this node does not have. A
   /// cleared version counts too, because the peer would not accept another version with that
   /// number.
   private boolean provesLostHistory(Changeset ownChangeset) {
     DbVersion localHead = localState.get(self).head();
     return switch (ownChangeset) {
-      case Changeset.Full full ->
-          full.version().isAfter(localHead) ;
+      case Changeset.Full full -> full.version().isAfter(localHead);
       case Changeset.Cleared(_, var versions) -> versions.last().isAfter(localHead);
     };
   }

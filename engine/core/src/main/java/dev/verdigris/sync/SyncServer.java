@@ -167,7 +167,7 @@ public final class SyncServer {
         serveNext(id, session, now, out);
       }
       case SyncMessage.Start _,
- SyncMessage.Epochs _,
+          SyncMessage.Epochs _,
           SyncMessage.State _,
           SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,

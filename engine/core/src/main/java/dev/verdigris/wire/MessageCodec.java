@@ -1,9 +1,9 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.protocol.MemberUpdate;

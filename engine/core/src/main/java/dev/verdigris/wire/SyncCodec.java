@@ -1,12 +1,12 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
@@ -107,7 +107,8 @@ public final class SyncCodec {
     int kind = in.u8("kind");
     return switch (kind) {
       case WireFormat.SYNC_START -> known(readStart(in), in);
- case WireFormat.SYNC_EPOCHS -> known(new SyncMessage.Epochs(EpochCodec.readWithActors(in)), in);
+      case WireFormat.SYNC_EPOCHS ->
+          known(new SyncMessage.Epochs(EpochCodec.readWithActors(in)), in);
       case WireFormat.SYNC_STATE -> {
         Timestamp clock = readClock(in);
         SyncState state = SyncStateCodec.read(in);
@@ -158,7 +159,10 @@ public final class SyncCodec {
     ClusterId cluster = SwimCodec.readCluster(in);
     Timestamp clock = readClock(in);
     long digest = in.fixed64("digest");
-    EpochDigest epochDigest = in.remaining() > 0 ? new EpochDigest(in.fixed64("epoch digest"), in.fixed64("epoch digest")) : null;
+    EpochDigest epochDigest =
+        in.remaining() > 0
+            ? new EpochDigest(in.fixed64("epoch digest"), in.fixed64("epoch digest"))
+            : null;
     return new SyncMessage.Start(from, cluster, clock, digest, epochDigest);
   }
 

@@ -1,13 +1,12 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.protocol.EpochDigest;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.PartialVersion;
@@ -17,6 +16,7 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
@@ -60,7 +60,7 @@ final class GoldenMessages {
 
   private static final long EPOCH_ID = Epoch.nextId(0, CLOCK, 0x1234_5678);
 
- private GoldenMessages() {}
+  private GoldenMessages() {}
 
   static Map<String, Message> messages() {
     var cases = new LinkedHashMap<String, Message>();

@@ -92,7 +92,8 @@ class HostileBytesTest {
     for (Sample sample : samples) {
       for (int length = 0; length < sample.bytes().length; length++) {
         byte[] truncated = Arrays.copyOf(sample.bytes(), length);
-        if (omitsOnlyWatermarkOrEpochs(truncated, sample.bytes()) || omitsOnlyEpochDigest(truncated, sample.bytes())
+        if (omitsOnlyWatermarkOrEpochs(truncated, sample.bytes())
+            || omitsOnlyEpochDigest(truncated, sample.bytes())
             || omitsOnlySnapshotSize(truncated, sample.bytes())) {
           continue;
         }
@@ -127,8 +128,15 @@ class HostileBytesTest {
   /// The epoch digest is an optional trailing field of a start message.
   private static boolean omitsOnlyEpochDigest(byte[] truncated, byte[] whole) {
     try {
-      return SyncCodec.decode(whole) instanceof Decoded.Known<SyncMessage>(SyncMessage.Start(var from, var cluster, var clock, var digest, _), _)
-          && SyncCodec.decode(truncated).equals(new Decoded.Known<SyncMessage>(new SyncMessage.Start(from, cluster, clock, digest), 0));
+      return SyncCodec.decode(whole)
+              instanceof
+              Decoded.Known<SyncMessage>(
+                  SyncMessage.Start(var from, var cluster, var clock, var digest, _),
+                  _)
+          && SyncCodec.decode(truncated)
+              .equals(
+                  new Decoded.Known<SyncMessage>(
+                      new SyncMessage.Start(from, cluster, clock, digest), 0));
     } catch (MalformedMessageException _) {
       return false;
     }
@@ -138,8 +146,10 @@ class HostileBytesTest {
   private static boolean omitsOnlyWatermarkOrEpochs(byte[] truncated, byte[] whole) {
     try {
       return MessageCodec.decode(whole) instanceof Decoded.Known<Message>(Message.Push push, _)
-          && MessageCodec.decode(truncated) instanceof Decoded.Known<Message>(Message.Push shorter, _)
-          && (shorter.equals(push.withEpochs(List.of())) || shorter.equals(push.withEpochs(List.of()).withAppliedWatermark(0)));
+          && MessageCodec.decode(truncated)
+              instanceof Decoded.Known<Message>(Message.Push shorter, _)
+          && (shorter.equals(push.withEpochs(List.of()))
+              || shorter.equals(push.withEpochs(List.of()).withAppliedWatermark(0)));
     } catch (MalformedMessageException _) {
       return false;
     }

@@ -1,12 +1,12 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.protocol.EpochDigest;
-import dev.verdigris.model.Epoch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;

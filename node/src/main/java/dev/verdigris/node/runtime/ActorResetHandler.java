@@ -1,9 +1,8 @@
 package dev.verdigris.node.runtime;
 
-import java.util.List;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.protocol.Effect;
@@ -11,6 +10,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.List;
 
 /// Ends the current actor, or fails the node, when continuing would be unsafe, and records this in
 /// the lock file for the next start.

@@ -221,7 +221,7 @@ final class ActorRuntime implements NodeContext {
         store.versionVector(),
         store.loadMembers(),
         store.loadGcState(),
- store.loadEpochs(),
+        store.loadEpochs(),
         clock,
         random);
   }

@@ -1,7 +1,7 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.RemoteResult;

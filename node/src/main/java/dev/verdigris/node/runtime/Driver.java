@@ -66,7 +66,9 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.Send(var to, Message.SwimPacket packet) ->
           transport.sendDatagram(Addresses.socket(to), MessageCodec.encode(packet));
       case Effect.Send(var to, Message.Push push) -> push(to, push);
-      case Effect.Apply(var batch) -> applier.apply(batch);
+      case Effect.Apply(var batch, var epochs) -> applier.apply(batch, epochs);
+      case Effect.Reissue reissue ->
+          Thread.ofVirtual().name("reissue").start(new ReissueTask(reissue, store, inbox));
       case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
       case Effect.SendSync(var id, var message) -> sessions.send(id, message);
       case Effect.ServeChanges(var id, var needs) -> sessions.serve(id, needs);

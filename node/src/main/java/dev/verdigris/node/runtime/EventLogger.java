@@ -50,8 +50,9 @@ final class EventLogger {
           LOG.log(
               isSelf ? Level.ERROR : Level.WARNING,
               isSelf
-                  ? "this database was restored from an old image, or another node runs on a copy of"
-                      + " it; restarting as a new actor, which keeps the writes of both actor={0}"
+                  ? "this database was restored from an old image, or another node runs on a copy"
+                        + " of it; restarting as a new actor, which keeps the writes of both"
+                        + " actor={0}"
                   : "two copies of a database used the same version numbers; the transactions of"
                       + " both will be reissued actor={0}",
               actor);
@@ -72,7 +73,7 @@ final class EventLogger {
               isSelf ? Level.WARNING : Level.INFO,
               isSelf
                   ? "an operator removed this node from the cluster, but it is running; revoking"
-                        + " the removal actor={0}"
+                      + " the removal actor={0}"
                   : "member removed; tombstone collection no longer waits for it actor={0}",
               member);
       case Event.ForkRecovery(var unresolved) -> {

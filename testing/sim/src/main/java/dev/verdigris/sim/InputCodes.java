@@ -25,7 +25,7 @@ final class InputCodes {
       case Input.Applied(var versionVector, _) -> kind(24, versionVector.size());
       case Input.VersionsReloaded(var versionVector) -> kind(35, versionVector.size());
       case Input.Reissued(var succeeded, _) -> kind(37, succeeded ? 1 : 0);
- case Input.ApplyFailed _ -> kind(31, 0);
+      case Input.ApplyFailed _ -> kind(31, 0);
       case Input.SyncAccepted(_, var first, _) -> kind(25, first.digest() & 0xffff);
       case Input.SyncReceived(_, var message) -> of(message);
       case Input.SyncServed _ -> kind(26, 0);
@@ -61,7 +61,7 @@ final class InputCodes {
   private static long of(SyncMessage message) {
     return switch (message) {
       case SyncMessage.Start(_, _, _, var digest, _) -> kind(40, digest & 0xffff);
- case SyncMessage.Epochs(var epochs) -> kind(49, epochs.size());
+      case SyncMessage.Epochs(var epochs) -> kind(49, epochs.size());
       case SyncMessage.State(_, var state, _) -> kind(41, state.actors().size());
       case SyncMessage.Equal _ -> kind(42, 0);
       case SyncMessage.Rejected(var reason) -> kind(43, reason.name().length());

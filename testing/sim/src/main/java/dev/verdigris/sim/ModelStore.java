@@ -1,10 +1,10 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SeqRange;

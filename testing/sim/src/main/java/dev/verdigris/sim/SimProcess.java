@@ -2,13 +2,13 @@ package dev.verdigris.sim;
 
 import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.fork.Reissuer;
-import dev.verdigris.model.VersionRange;
-import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
@@ -135,10 +135,10 @@ final class SimProcess {
   }
 
   ForkDetector forks() {
- return node.forks();
- }
+    return node.forks();
+  }
 
- /// Returns the node's current identity.
+  /// Returns the node's current identity.
   Identity self() {
     return node.self();
   }
@@ -261,7 +261,7 @@ final class SimProcess {
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
       case Effect.StopTimer(var key) -> stopTimer(key);
       case Effect.Apply(var batch, var epochs) -> apply(batch, epochs);
- case Effect.Reissue reissue -> write(0, () -> reissue(reissue));
+      case Effect.Reissue reissue -> write(0, () -> reissue(reissue));
       case Effect.OpenSync(var session, var to, var first) -> openSync(session, to, first);
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
       case Effect.ServeChanges(var session, var needs) -> serve(session, needs);
@@ -356,7 +356,10 @@ final class SimProcess {
     if (!versions.isEmpty()) {
       host.store.read(new Need.Whole(reissue.newActor(), VersionRange.single(head)), chunks::add);
     }
-    handle(new Input.Reissued(true, !chunks.isEmpty() && chunks.getLast() instanceof Changeset.Full last ? last : null));
+    handle(
+        new Input.Reissued(
+            true,
+            !chunks.isEmpty() && chunks.getLast() instanceof Changeset.Full last ? last : null));
   }
 
   private void apply(List<Changeset> batch, List<Epoch> epochs) {
@@ -370,7 +373,8 @@ final class SimProcess {
             return;
           }
           SortedMap<ActorId, ActorVersions> updated =
-              host.store.apply(world.worldConfig.bugInjection().filterBatch(host.index, batch), epochs);
+              host.store.apply(
+                  world.worldConfig.bugInjection().filterBatch(host.index, batch), epochs);
           updated.forEach(host.checker::updated);
           host.store.takeOrphanCommits().forEach(this::committed);
           world.worldConfig.observer().applied(host, updated);

@@ -1,13 +1,13 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.protocol.EpochState;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;

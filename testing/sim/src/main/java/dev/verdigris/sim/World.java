@@ -140,7 +140,7 @@ final class World {
             host.versionVector(),
             host.store.loadMembers(),
             host.store.loadGcState(),
- host.store.loadEpochs(),
+            host.store.loadEpochs(),
             clock,
             random);
     var process = new SimProcess(this, host, node);

@@ -120,7 +120,7 @@ public final class InvariantChecker {
           Effect.AllowTombstoneGc _,
           Effect.RaiseInitialCausalLength _,
           Effect.Reissue _,
- Effect.JoinCompleted _ -> {}
+          Effect.JoinCompleted _ -> {}
       case Effect.EmitEvent(var event) -> {
         if (event instanceof Event.ClockSetBack) {
           lastCommit = Timestamp.ZERO;

@@ -71,7 +71,7 @@ public final class Traffic {
           case SyncMessage.State(_, var state, _) ->
               (long) VECTOR_ENTRY_BYTES * state.actors().size();
           case SyncMessage.Epochs(var epochs) -> (long) VECTOR_ENTRY_BYTES * epochs.size();
- case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
+          case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
           case SyncMessage.Start _,
               SyncMessage.Watermarks _,
               SyncMessage.CatchingUp _,
