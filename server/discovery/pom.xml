@@ -80,6 +80,14 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
       <!-- The generated xDS classes, which check the encoding of XdsMessages. -->
       <groupId>io.envoyproxy.controlplane</groupId>
       <artifactId>api</artifactId>

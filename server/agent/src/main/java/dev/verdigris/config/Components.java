@@ -3,6 +3,7 @@ package dev.verdigris.config;
 import dev.verdigris.backup.component.BackupSection;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.consul.component.ConsulSection;
+import dev.verdigris.discovery.DiscoverySection;
 import dev.verdigris.http.component.ApiSection;
 import dev.verdigris.metrics.component.TelemetrySection;
 import dev.verdigris.postgres.component.PostgresSection;
@@ -29,6 +30,7 @@ final class Components {
           new BackupSection(),
           new TemplatesSection(),
           new ConsulSection(),
+          new DiscoverySection(),
           new PathsSection());
 
   private Components() {}

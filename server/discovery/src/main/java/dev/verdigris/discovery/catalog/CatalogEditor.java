@@ -112,6 +112,12 @@ public final class CatalogEditor {
     return entry == null ? Map.of() : Collections.unmodifiableMap(entry.checks);
   }
 
+  /// Returns the checks that are stored for one instance.
+  public List<Check> checksOf(String node, String serviceId) {
+    NodeEntry entry = entries.get(node);
+    return entry == null ? List.of() : entry.checksOf(serviceId);
+  }
+
   private NodeEntry entry(String name) {
     return entries.computeIfAbsent(name, NodeEntry::new);
   }

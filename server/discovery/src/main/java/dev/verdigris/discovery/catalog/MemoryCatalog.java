@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +65,7 @@ public final class MemoryCatalog implements Catalog {
   /// The changes to one service in one edit.
   private record ServiceDelta(Set<Instance> removed, List<Instance> added) {
     ServiceDelta() {
-      this(Collections.newSetFromMap(new java.util.IdentityHashMap<>()), new ArrayList<>());
+      this(Collections.newSetFromMap(new IdentityHashMap<>()), new ArrayList<>());
     }
   }
 

@@ -32,7 +32,7 @@ final class CheckParser {
   /// Reads a check that is registered separately.
   static CheckDefinition standalone(Fields json, boolean allowScripts)
       throws InvalidDefinitionException {
-    String name = json.name("Name");
+    String name = json.name("Name", DefinitionLimits.CHECK_NAME_CHARS_MAX);
     String id = id(json, name);
     if (id.isEmpty()) {
       throw new InvalidDefinitionException(json.pathOf("Name") + " is required");
@@ -44,7 +44,7 @@ final class CheckParser {
   static CheckDefinition embedded(
       Fields json, Service service, String defaultId, boolean allowScripts)
       throws InvalidDefinitionException {
-    String name = json.name("Name");
+    String name = json.name("Name", DefinitionLimits.CHECK_NAME_CHARS_MAX);
     String serviceId = json.name("ServiceID");
     if (!serviceId.isEmpty() && !serviceId.equals(service.id())) {
       throw json.invalid("ServiceID", "the ID of the enclosing service", serviceId);
@@ -58,8 +58,8 @@ final class CheckParser {
   }
 
   private static String id(Fields json, String absent) throws InvalidDefinitionException {
-    String checkId = json.name("CheckID");
-    String id = json.name("ID");
+    String checkId = json.name("CheckID", DefinitionLimits.CHECK_NAME_CHARS_MAX);
+    String id = json.name("ID", DefinitionLimits.CHECK_NAME_CHARS_MAX);
     return !checkId.isEmpty() ? checkId : id.isEmpty() ? absent : id;
   }
 
@@ -114,7 +114,7 @@ final class CheckParser {
   private static Probe probe(Fields json, String id, boolean allowScripts)
       throws InvalidDefinitionException {
     String http = json.text("HTTP", TEXT_MAX);
-    String tcp = json.name("TCP");
+    String tcp = json.name("TCP", TEXT_MAX);
     String grpc = json.text("GRPC", TEXT_MAX);
     Duration ttl = json.duration("TTL");
     var arguments = new ArrayList<>(json.texts("Args", DefinitionLimits.ELEMENTS_MAX, TEXT_MAX));

@@ -7,8 +7,11 @@ public final class DefinitionLimits {
   /// The size of a request or a file.
   public static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
-  /// The length of a name, an ID, a tag or an address.
+  /// The length of a name, an ID or an address.
   public static final int NAME_CHARS_MAX = 255;
+
+  /// The length of the name or ID of a check, whose defaults contain those of its service.
+  public static final int CHECK_NAME_CHARS_MAX = 300;
 
   public static final int TAG_CHARS_MAX = 1024;
   public static final int TAGS_MAX = 256;

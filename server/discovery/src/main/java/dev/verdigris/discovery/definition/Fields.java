@@ -76,7 +76,11 @@ final class Fields {
 
   /// Returns a string without control characters, which is empty if the field is absent.
   String name(String key) throws InvalidDefinitionException {
-    String name = text(key, DefinitionLimits.NAME_CHARS_MAX);
+    return name(key, DefinitionLimits.NAME_CHARS_MAX);
+  }
+
+  String name(String key, int charsMax) throws InvalidDefinitionException {
+    String name = text(key, charsMax);
     if (name.chars().anyMatch(Character::isISOControl) || !name.equals(name.strip())) {
       throw invalid(key, "free of control characters and surrounding spaces", name);
     }

@@ -36,6 +36,10 @@ public final class Names {
     return text.length() <= DefinitionLimits.NAME_CHARS_MAX && HOST_NAME.matcher(text).matches();
   }
 
+  public static String hostAndPort(String host, int port) {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
   public static boolean isMetaKey(String key) {
     return key.length() <= DefinitionLimits.META_KEY_CHARS_MAX
         && META_KEY.matcher(key).matches()

@@ -48,7 +48,12 @@ public sealed interface Probe {
   /// @param service the name to ask `grpc.health.v1` about; empty for the whole server
   /// @param tls null for plaintext
   record Grpc(Schedule schedule, String host, int port, String service, @Nullable Tls tls)
-      implements Periodic {}
+      implements Periodic {
+    /// Returns the value of the `GRPC` field.
+    public String target() {
+      return Names.hostAndPort(host, port) + (service.isEmpty() ? "" : "/" + service);
+    }
+  }
 
   /// @param arguments the program and its arguments; no shell is involved
   record Script(Schedule schedule, List<String> arguments) implements Periodic {}

@@ -1,0 +1,88 @@
+package dev.verdigris.discovery;
+
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.component.Component;
+import dev.verdigris.discovery.admin.ServiceRequest;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.StoreException;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The component of a node without `[discovery]`. If the node had discovery in an earlier run, this
+/// withdraws its rows: the node is alive, so peers would serve them although nothing checks them.
+final class DisabledDiscovery implements Component<DiscoveryConfig> {
+  private static final System.Logger LOG = Component.logger(DisabledDiscovery.class);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final NodeContext node;
+
+  DisabledDiscovery(NodeContext node) {
+    this.node = node;
+  }
+
+  /// Returns the file that stores what clients have registered with a node.
+  static Path registrationFile(NodeContext node) {
+    Path database = node.settings().storage().database();
+    return database.resolveSibling(database.getFileName() + "-discovery");
+  }
+
+  @Override
+  public void start() {
+    if (Files.exists(registrationFile(node))) {
+      node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, null);
+      node.catchUp().whenReady(this::withdraw);
+    }
+  }
+
+  private void withdraw() {
+    try {
+      node.store()
+          .transact(
+              Deadline.after(TIMEOUT),
+              session -> {
+                var rows = new CatalogRows(session::prepare);
+                if (rows.hasOwnTables()) {
+                  rows.nodes().stream()
+                      .filter(row -> node.actor().equals(row.owner()))
+                      .forEach(row -> rows.deleteNode(row.node().name()));
+                }
+                return true;
+              });
+    } catch (StoreException | SqliteException failure) {
+      LOG.log(
+          Level.WARNING,
+          "cannot remove this node from the catalog reason={0}",
+          failure.getMessage());
+    }
+  }
+
+  @Override
+  public void reload(DiscoveryConfig config) {
+    if (config.isEnabled()) {
+      LOG.log(Level.WARNING, "restart required to enable [discovery]");
+    }
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(
+        new AdminRoute<ServiceRequest>(
+            ServiceRequest::fromJson,
+            (_, _) -> {
+              throw new IOException(
+                  "service discovery is not enabled; add [discovery] to the configuration and"
+                      + " restart the node");
+            }));
+  }
+
+  @Override
+  public void stop() {}
+}

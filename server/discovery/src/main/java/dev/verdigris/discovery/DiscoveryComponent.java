@@ -1,0 +1,290 @@
+package dev.verdigris.discovery;
+
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.HealthProblem;
+import dev.verdigris.component.Metric;
+import dev.verdigris.discovery.admin.ServiceCommands;
+import dev.verdigris.discovery.admin.ServiceRequest;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.discovery.frontend.FrontEndType;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.registry.DefinitionFiles;
+import dev.verdigris.discovery.registry.LocalRegistry;
+import dev.verdigris.discovery.registry.RegistryCounters;
+import dev.verdigris.discovery.registry.RegistrySettings;
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.runtime.NodeContext;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the catalog, this node's registrations and the front ends, for one actor.
+final class DiscoveryComponent implements Component<DiscoveryConfig> {
+  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+  private final NodeContext node;
+  private final DiscoveryConfig initial;
+  private final MemoryCatalog catalog;
+  private final List<X509Certificate> authorities;
+  private final LocalRegistry registry;
+  private final DefinitionFiles files;
+  private final List<FrontEnd<?>> frontEnds = new ArrayList<>();
+  private final ShutdownStack created = new ShutdownStack();
+  private final ShutdownStack started = new ShutdownStack();
+
+  /// A front end and the configuration that it has applied.
+  private static final class FrontEnd<C> {
+    private final FrontEndType<C> type;
+    private final Component<C> component;
+    private C config;
+
+    FrontEnd(FrontEndType<C> type, DiscoveryContext context, DiscoveryConfig initial) {
+      this.type = type;
+      this.config = initial.frontEnd(type.type());
+      this.component = type.create(context, config);
+    }
+
+    void reload(DiscoveryConfig all) throws ReloadFailedException {
+      C next = all.frontEnd(type.type());
+      if (!next.equals(config)) {
+        component.reload(next);
+        config = next;
+      }
+    }
+  }
+
+  DiscoveryComponent(ComponentContext context, DiscoveryConfig config) {
+    this(context.node(), config);
+    var shared = new DiscoveryContext(context, catalog, registry);
+    for (FrontEndType<?> type : FrontEnds.ALL) {
+      FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
+      created.add("discovery front end", frontEnd.component);
+      frontEnds.add(frontEnd);
+    }
+  }
+
+  /// Creates the component without front ends.
+  DiscoveryComponent(NodeContext node, DiscoveryConfig config) {
+    this.node = node;
+    this.initial = config;
+    String name = config.host().name();
+    this.catalog =
+        new MemoryCatalog(
+            localNode(
+                node, name == null ? hostName() : name, config.host().datacenter(), config.host()));
+    this.authorities = readAuthorities(config.checkCaFile());
+    this.registry = new LocalRegistry(node, catalog, settings(node, authorities, config.limits()));
+    this.files = new DefinitionFiles(registry, node.problems());
+  }
+
+  private static Node localNode(
+      NodeContext node, String name, String datacenter, DiscoveryConfig.Host host) {
+    String address =
+        host.address() == null
+            ? NetUtil.toAddressString(node.gossipAddress().getAddress())
+            : host.address();
+    return new Node(
+        name,
+        Node.idOf(name),
+        address,
+        datacenter,
+        Map.of("lan", address, "wan", address),
+        host.meta());
+  }
+
+  private static String hostName() {
+    String name;
+    try {
+      name =
+          Files.exists(HOST_NAME)
+              ? Files.readString(HOST_NAME).strip()
+              : InetAddress.getLocalHost().getHostName();
+    } catch (IOException _) {
+      name = "";
+    }
+    if (!Names.isNodeName(name)) {
+      throw new IllegalArgumentException(
+          "the host name \"" + name + "\" cannot be a node name; set discovery.node_name");
+    }
+    return name;
+  }
+
+  private static List<X509Certificate> readAuthorities(@Nullable Path file) {
+    try {
+      return file == null ? List.of() : CertificateFiles.readCertificates(file);
+    } catch (TlsException invalid) {
+      throw new IllegalArgumentException(
+          "discovery.check_ca_file cannot be used: " + invalid.getMessage(), invalid);
+    }
+  }
+
+  private static RegistrySettings settings(
+      NodeContext node, List<X509Certificate> authorities, DiscoveryConfig.Limits limits) {
+    return new RegistrySettings(
+        DisabledDiscovery.registrationFile(node),
+        authorities,
+        limits.servicesMax(),
+        limits.checksMax(),
+        limits.removeAfter(),
+        limits.deregisterAfterMin());
+  }
+
+  Catalog catalog() {
+    return catalog;
+  }
+
+  LocalRegistry registry() {
+    return registry;
+  }
+
+  @Override
+  public synchronized void start() throws IOException, TlsException {
+    boolean isStarted = false;
+    try {
+      node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, CatalogTables.INSTANCES_SELECT);
+      started.add("service registry", registry).start();
+      started
+          .add("service definition files", files)
+          .configure(initial.services(), initial.servicePaths());
+      registry.startPublishing();
+      for (FrontEnd<?> each : frontEnds) {
+        each.component.start();
+        started.add("discovery front end", each.component::stop);
+      }
+      isStarted = true;
+    } finally {
+      if (!isStarted) {
+        started.close();
+      }
+    }
+  }
+
+  @Override
+  public synchronized void reload(DiscoveryConfig config) throws ReloadFailedException {
+    if (!config.isEnabled()) {
+      Component.logger(DiscoveryComponent.class)
+          .log(Level.WARNING, "restart required to disable [discovery]");
+      return;
+    }
+    catalog.setLocalNode(
+        localNode(node, catalog.localNode().name(), initial.host().datacenter(), config.host()));
+    registry.reconfigure(settings(node, authorities, config.limits()));
+    files.configure(config.services(), config.servicePaths());
+    for (FrontEnd<?> each : frontEnds) {
+      each.reload(config);
+    }
+  }
+
+  @Override
+  public void stop() {
+    started.close();
+  }
+
+  @Override
+  public void close() {
+    created.close();
+  }
+
+  private <T> List<T> withFrontEnds(List<T> own, Function<Component<?>, List<T>> part) {
+    var all = new ArrayList<>(own);
+    frontEnds.forEach(each -> all.addAll(part.apply(each.component)));
+    return all;
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    RegistryCounters counters = registry.counters();
+    return withFrontEnds(
+        List.of(
+            Metric.gauge(
+                "verdigris_discovery_ready",
+                "1 once the catalog is loaded and lookups are served.",
+                () -> catalog.isReady() ? 1 : 0),
+            Metric.gauge(
+                "verdigris_discovery_isolated",
+                "1 while most nodes are unreachable and their last known instances are served.",
+                () -> registry.membership().isIsolated() ? 1 : 0),
+            Metric.gauge(
+                "verdigris_discovery_failed_nodes",
+                "Nodes in the catalog that are down.",
+                () -> registry.membership().downSince().size()),
+            Metric.gauge(
+                "verdigris_discovery_services",
+                "Service names in the catalog.",
+                catalog::serviceCount),
+            Metric.gauge(
+                "verdigris_discovery_instances",
+                "Service instances in the catalog.",
+                catalog::instanceCount),
+            Metric.gauge(
+                "verdigris_discovery_local_instances",
+                "Service instances that are registered with this node.",
+                counters::services),
+            Metric.gauge(
+                "verdigris_discovery_local_checks",
+                "Health checks that are registered with this node.",
+                counters::checks),
+            Metric.counter(
+                "verdigris_discovery_probes_total",
+                "HTTP, TCP, gRPC and script probes that this node has run.",
+                counters::probes),
+            Metric.counter(
+                "verdigris_discovery_status_changes_total",
+                "Changes of status of this node's checks.",
+                counters::statusChanges)),
+        Component::metrics);
+  }
+
+  @Override
+  public List<HealthProblem> healthProblems() {
+    return withFrontEnds(registry.problems(), Component::healthProblems);
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return withFrontEnds(
+        List.<AdminRoute<?>>of(
+            new AdminRoute<ServiceRequest>(
+                ServiceRequest::fromJson, new ServiceCommands(catalog, registry))),
+        Component::adminRoutes);
+  }
+
+  @Override
+  public Map<String, Object> stats() {
+    var stats = new LinkedHashMap<String, Object>();
+    frontEnds.forEach(each -> stats.putAll(each.component.stats()));
+    return stats;
+  }
+
+  @Override
+  public List<InetSocketAddress> addresses() {
+    return withFrontEnds(List.of(), Component::addresses);
+  }
+
+  @Override
+  public void awaitResponsive() throws InterruptedException {
+    for (FrontEnd<?> each : frontEnds) {
+      each.component.awaitResponsive();
+    }
+  }
+}

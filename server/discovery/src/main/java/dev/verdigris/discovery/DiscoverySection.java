@@ -1,0 +1,149 @@
+package dev.verdigris.discovery;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.schema.SchemaText;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// The `[discovery]` configuration section, which enables service discovery. It includes the keys of
+/// the front ends.
+public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
+  private static final long REGISTRATIONS_MAX = 1_000_000;
+  private static final long REGISTRATIONS_DEFAULT = 10_000;
+
+  /// As in Consul, so that a definition written for it does not remove a slow starter sooner.
+  private static final Duration DEREGISTER_AFTER_MIN = Duration.ofMinutes(1);
+
+  private static final Key<String> NODE_NAME =
+      Key.of("discovery.node_name", DiscoverySection::name);
+  private static final Key<String> DATACENTER =
+      Key.of("discovery.datacenter", DiscoverySection::datacenter).orElse(Node.DEFAULT_DATACENTER);
+  private static final Key<String> ADVERTISE_ADDR =
+      Key.of("discovery.advertise_addr", DiscoverySection::host).reloadable();
+  private static final Key<List<String>> NODE_META =
+      Key.of("discovery.node_meta", ServicesSection.PAIRS).orElse(List.of()).reloadable();
+  private static final Key<List<Path>> SERVICE_PATHS =
+      Key.of("discovery.service_paths", Types.listOf(Types.PATH)).orElse(List.of()).reloadable();
+  private static final Key<Path> CHECK_CA_FILE = Key.of("discovery.check_ca_file", Types.PATH);
+  private static final Key<Duration> REMOVE_AFTER =
+      Key.of(
+              "discovery.remove_failed_nodes_after",
+              Types.seconds(1, Duration.ofDays(3650).toSeconds()))
+          .orElse(Duration.ofHours(72))
+          .reloadable();
+  private static final Key<Long> MAX_SERVICES = limit("discovery.max_services");
+  private static final Key<Long> MAX_CHECKS = limit("discovery.max_checks");
+
+  private static Key<Long> limit(String path) {
+    return Key.of(path, Types.number(1, REGISTRATIONS_MAX))
+        .orElse(REGISTRATIONS_DEFAULT)
+        .reloadable();
+  }
+
+  private static String name(Setting setting) throws InvalidValueException {
+    String text = Types.TEXT.read(setting);
+    if (!Names.isNodeName(text)) {
+      throw new InvalidValueException(
+          setting, "a host name: letters, digits, - and _, and dots between them");
+    }
+    return text;
+  }
+
+  private static String datacenter(Setting setting) throws InvalidValueException {
+    String text = Types.TEXT.read(setting);
+    if (!Names.isNodeName(text) || text.contains(".")) {
+      throw new InvalidValueException(setting, "at most 63 letters, digits, - and _");
+    }
+    return text.toLowerCase(Locale.ROOT);
+  }
+
+  private static String host(Setting setting) throws InvalidValueException {
+    String text = Types.TEXT.read(setting);
+    if (!Names.isHost(text)) {
+      throw new InvalidValueException(
+          setting, "an IP address or host name that clients can connect to, without a port");
+    }
+    return text;
+  }
+
+  @Override
+  public Class<DiscoveryConfig> type() {
+    return DiscoveryConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    var keys =
+        new ArrayList<Key<?>>(
+            List.of(
+                NODE_NAME,
+                DATACENTER,
+                ADVERTISE_ADDR,
+                NODE_META,
+                SERVICE_PATHS,
+                CHECK_CA_FILE,
+                REMOVE_AFTER,
+                MAX_SERVICES,
+                MAX_CHECKS));
+    keys.addAll(ServicesSection.keys());
+    FrontEnds.ALL.forEach(frontEnd -> keys.addAll(frontEnd.keys()));
+    return keys;
+  }
+
+  @Override
+  public void check(Values values) {
+    ServicesSection.read(values);
+    FrontEnds.ALL.forEach(frontEnd -> frontEnd.check(values));
+  }
+
+  @Override
+  public DiscoveryConfig read(Values values) {
+    var frontEnds = new HashMap<Class<?>, Object>();
+    FrontEnds.ALL.forEach(frontEnd -> frontEnds.put(frontEnd.type(), frontEnd.read(values)));
+    return new DiscoveryConfig(
+        values.has("discovery"),
+        new DiscoveryConfig.Host(
+            values.find(NODE_NAME).orElse(null),
+            values.find(ADVERTISE_ADDR).orElse(null),
+            values.get(DATACENTER),
+            ServicesSection.toMap(values.get(NODE_META))),
+        ServicesSection.read(values),
+        values.get(SERVICE_PATHS),
+        values.find(CHECK_CA_FILE).orElse(null),
+        new DiscoveryConfig.Limits(
+            values.get(MAX_SERVICES).intValue(),
+            values.get(MAX_CHECKS).intValue(),
+            values.get(REMOVE_AFTER),
+            DEREGISTER_AFTER_MIN),
+        Map.copyOf(frontEnds));
+  }
+
+  @Override
+  public List<SchemaText> tables(DiscoveryConfig config) {
+    return config.isEnabled()
+        ? List.of(new SchemaText("[discovery]", CatalogTables.SCHEMA))
+        : List.of();
+  }
+
+  @Override
+  public Component<DiscoveryConfig> create(ComponentContext context, DiscoveryConfig config) {
+    return config.isEnabled()
+        ? new DiscoveryComponent(context, config)
+        : new DisabledDiscovery(context.node());
+  }
+}

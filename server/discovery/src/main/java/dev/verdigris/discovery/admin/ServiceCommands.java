@@ -1,0 +1,134 @@
+package dev.verdigris.discovery.admin;
+
+import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.definition.CheckDefinition;
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.registry.LocalRegistry;
+import dev.verdigris.discovery.registry.RegistryException;
+import dev.verdigris.discovery.registry.RegistryException.Reason;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Executes a [ServiceRequest]. Thread-safe.
+public final class ServiceCommands implements AdminHandler<ServiceRequest> {
+  private final Catalog catalog;
+  private final LocalRegistry registry;
+
+  public ServiceCommands(Catalog catalog, LocalRegistry registry) {
+    this.catalog = catalog;
+    this.registry = registry;
+  }
+
+  @Override
+  public void handle(ServiceRequest request, Replies replies)
+      throws IOException, InvalidDefinitionException, RegistryException {
+    String self = catalog.localNode().name();
+    switch (request) {
+      case ServiceRequest.Register(var document) -> {
+        Definitions definitions = Definitions.file(document, false);
+        if (definitions.equals(Definitions.NONE)) {
+          throw new InvalidDefinitionException("the document defines no service and no check");
+        }
+        registry.registerAll(definitions);
+        for (ServiceDefinition each : definitions.services()) {
+          replies.log("registered service " + each.service().id() + " on node " + self);
+        }
+        for (CheckDefinition each : definitions.checks()) {
+          replies.log("registered check " + each.id() + " on node " + self);
+        }
+      }
+      case ServiceRequest.Deregister(var node, var id) -> {
+        String owner = node.isEmpty() ? self : node;
+        try {
+          registry.deregister(owner, id);
+        } catch (RegistryException rejection) {
+          throw node.isEmpty() ? withOwners(rejection, id) : rejection;
+        }
+        replies.log("deregistered service " + id + " on node " + owner);
+      }
+      case ServiceRequest.RemoveNode(var node) -> {
+        registry.deregisterNode(node);
+        replies.log("removed node " + node + " and its services");
+      }
+      case ServiceRequest.Maintenance(var id, var enable, var reason) -> {
+        if (id.isEmpty()) {
+          registry.setNodeMaintenance(enable, reason);
+        } else {
+          registry.setServiceMaintenance(id, enable, reason);
+        }
+        replies.log(
+            (id.isEmpty() ? "node " + self : "service " + id)
+                + (enable ? " is in maintenance" : " is not in maintenance"));
+      }
+      case ServiceRequest.ListInstances(var service, var node) -> list(service, node, replies);
+    }
+  }
+
+  /// Adds the nodes that have an instance with this ID to the message that this node has none.
+  private RegistryException withOwners(RegistryException rejection, String id) {
+    List<String> owners =
+        catalog.nodes().stream()
+            .map(NodeView::name)
+            .filter(name -> catalog.instance(name, id) != null)
+            .limit(5)
+            .toList();
+    return rejection.reason() != Reason.NOT_FOUND || owners.isEmpty()
+        ? rejection
+        : new RegistryException(
+            Reason.NOT_FOUND,
+            rejection.getMessage()
+                + "; specify its node with --node "
+                + String.join(" or ", owners));
+  }
+
+  private void list(String service, String node, Replies replies)
+      throws IOException, RegistryException {
+    if (!catalog.isReady()) {
+      throw new RegistryException(
+          Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again");
+    }
+    for (ServiceView view :
+        service.isEmpty() ? catalog.services() : List.of(catalog.service(service))) {
+      for (Instance each : view.instances()) {
+        if (node.isEmpty() || each.node().name().equalsIgnoreCase(node)) {
+          replies.json(json(each));
+        }
+      }
+    }
+  }
+
+  private static Map<String, Object> json(Instance instance) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("service", instance.service().name());
+    json.put("id", instance.service().id());
+    json.put("node", instance.node().name());
+    json.put("datacenter", instance.node().datacenter());
+    json.put("address", instance.address());
+    json.put("port", (long) instance.service().port());
+    json.put("tags", instance.service().tags());
+    json.put("meta", instance.service().meta());
+    json.put("status", instance.status().label());
+    json.put("checks", instance.allChecks().stream().map(ServiceCommands::json).toList());
+    return json;
+  }
+
+  private static Map<String, Object> json(Check check) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("id", check.id());
+    json.put("type", check.type());
+    json.put("status", check.status().label());
+    json.put("output", check.output());
+    json.put("notes", check.notes());
+    json.put("changed_at", check.changedAtMillis());
+    return json;
+  }
+}

@@ -1,0 +1,67 @@
+package dev.verdigris.discovery.admin;
+
+import dev.verdigris.admin.AdminRequest;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An admin request in the group `Service`.
+public sealed interface ServiceRequest extends AdminRequest {
+  /// Registers the services and checks in a definition file, all or none.
+  ///
+  /// @param document the parsed content of the file
+  record Register(Object document) implements ServiceRequest {}
+
+  /// @param node empty for the node that receives the request
+  record Deregister(String node, String id) implements ServiceRequest {}
+
+  /// Removes a failed or external node.
+  record RemoveNode(String node) implements ServiceRequest {}
+
+  /// @param id empty for the whole node
+  record Maintenance(String id, boolean enable, String reason) implements ServiceRequest {}
+
+  /// @param service empty for all services
+  /// @param node empty for all nodes
+  record ListInstances(String service, String node) implements ServiceRequest {}
+
+  @Override
+  default Object toJson() {
+    Map<String, Object> command =
+        switch (this) {
+          case Register(var document) -> Map.of("Register", document);
+          case Deregister(var node, var id) -> Map.of("Deregister", Map.of("node", node, "id", id));
+          case RemoveNode(var node) -> Map.of("RemoveNode", Map.of("node", node));
+          case Maintenance(var id, var enable, var reason) ->
+              Map.of("Maintenance", Map.of("id", id, "enable", enable, "reason", reason));
+          case ListInstances(var service, var node) ->
+              Map.of("List", Map.of("service", service, "node", node));
+        };
+    return Map.of("Service", command);
+  }
+
+  /// Returns the request that `json` encodes, or null if it encodes another.
+  static @Nullable ServiceRequest fromJson(Object json) {
+    if (!(json instanceof Map<?, ?> request
+        && request.get("Service") instanceof Map<?, ?> command
+        && command.size() == 1
+        && command.values().iterator().next() instanceof Map<?, ?> fields)) {
+      return null;
+    }
+    return switch (String.valueOf(command.keySet().iterator().next())) {
+      case "Register" -> new Register(fields);
+      case "Deregister" -> new Deregister(text(fields, "node"), text(fields, "id"));
+      case "RemoveNode" -> new RemoveNode(text(fields, "node"));
+      case "Maintenance" ->
+          fields.get("enable") instanceof Boolean enable
+              ? new Maintenance(text(fields, "id"), enable, text(fields, "reason"))
+              : null;
+      case "List" -> new ListInstances(text(fields, "service"), text(fields, "node"));
+      default -> null;
+    };
+  }
+
+  private static String text(Map<?, ?> fields, String key) {
+    return Objects.toString(fields.get(key), "");
+  }
+}

@@ -1,0 +1,195 @@
+package dev.verdigris.discovery.checks;
+
+import dev.verdigris.discovery.definition.GoDuration;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.model.Status;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs probes at their intervals. The public methods are thread-safe.
+public final class ProbeRunner implements AutoCloseable {
+  /// The number of network probes in progress. Further ones wait, which lengthens their interval.
+  static final int CONNECTIONS_MAX = 512;
+
+  /// The same limit for scripts.
+  static final int SCRIPTS_MAX = 32;
+
+  /// A check's first probe runs at once, or within this time if many checks start together.
+  private static final Duration START_SPREAD_MAX = Duration.ofSeconds(1);
+
+  /// Probes are started in steps of this length, so that many share one wake-up.
+  private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final EventLoopGroup group =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("discovery-checks", true), NioIoHandler.newFactory());
+  private final EventLoop loop = group.next();
+  private final Connector connector;
+  private final Slots connections = new Slots(CONNECTIONS_MAX);
+  private final Slots scripts = new Slots(SCRIPTS_MAX);
+  private final Set<Task> tasks = new HashSet<>();
+  private long lastAddedNanos = System.nanoTime() - TICK_NANOS;
+
+  /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the JVM
+  public ProbeRunner(List<X509Certificate> authorities) {
+    connector = new Connector(loop, authorities);
+  }
+
+  /// Starts to run a probe repeatedly.
+  ///
+  /// @param onResult called on the event loop; must not block
+  /// @return an action that stops the probe. A result may still arrive afterwards
+  public Runnable start(Probe.Periodic probe, Consumer<ProbeResult> onResult) {
+    var task = new Task(probe, onResult);
+    connector.post(
+        () -> {
+          tasks.add(task);
+          long now = System.nanoTime();
+          boolean isBurst = now - lastAddedNanos < TICK_NANOS;
+          lastAddedNanos = now;
+          task.schedule(
+              isBurst ? ThreadLocalRandom.current().nextLong(START_SPREAD_MAX.toNanos()) : 0);
+        });
+    return () -> connector.post(task::cancel);
+  }
+
+  /// Admits a limited number of tasks, and queues the others. Each task is queued at most once.
+  private final class Slots {
+    private final Queue<Task> waiting = new ArrayDeque<>();
+    private int free;
+
+    Slots(int count) {
+      free = count;
+    }
+
+    void acquire(Task task) {
+      if (free > 0) {
+        free--;
+        task.run();
+      } else {
+        waiting.add(task);
+      }
+    }
+
+    void release() {
+      Task next = waiting.poll();
+      if (next == null) {
+        free++;
+      } else {
+        connector.post(next::run);
+      }
+    }
+  }
+
+  private final class Task {
+    private final Probe.Periodic probe;
+    private final Consumer<ProbeResult> onResult;
+    private final Slots slots;
+    private @Nullable Future<?> timer;
+    private @Nullable Attempt attempt;
+    private boolean hasRun;
+    private boolean isCancelled;
+
+    Task(Probe.Periodic probe, Consumer<ProbeResult> onResult) {
+      this.probe = probe;
+      this.onResult = onResult;
+      this.slots = probe instanceof Probe.Script ? scripts : connections;
+    }
+
+    void schedule(long delayNanos) {
+      long early = Math.floorMod(System.nanoTime() + delayNanos, TICK_NANOS);
+      timer =
+          loop.schedule(
+              () -> slots.acquire(this), Math.max(0, delayNanos - early), TimeUnit.NANOSECONDS);
+    }
+
+    void run() {
+      if (isCancelled) {
+        slots.release();
+        return;
+      }
+      var current = new Attempt(subject(), this::finish);
+      attempt = current;
+      Duration timeout = probe.schedule().timeout();
+      timer =
+          loop.schedule(
+              () -> current.fail("timed out after " + GoDuration.format(timeout)),
+              timeout.toNanos(),
+              TimeUnit.NANOSECONDS);
+      try {
+        switch (probe) {
+          case Probe.Http http -> HttpProbe.start(connector, http, current);
+          case Probe.Grpc grpc -> GrpcProbe.start(connector, grpc, current);
+          case Probe.Script script -> ScriptProbe.start(connector, script, current);
+          case Probe.Tcp tcp ->
+              connector.connect(
+                  new Connector.Target(tcp.host(), tcp.port(), tcp.tls(), false),
+                  current,
+                  _ -> current.finish(Status.PASSING, "Success", ""));
+        }
+      } catch (RuntimeException failure) {
+        current.fail(failure);
+      }
+    }
+
+    private String subject() {
+      return switch (probe) {
+        case Probe.Http http -> HttpProbe.subject(http);
+        case Probe.Grpc grpc -> "gRPC check " + grpc.target();
+        case Probe.Script script -> "script " + script.arguments().getFirst();
+        case Probe.Tcp tcp -> "TCP connect " + Names.hostAndPort(tcp.host(), tcp.port());
+      };
+    }
+
+    private void finish(ProbeResult result) {
+      attempt = null;
+      cancelTimer();
+      slots.release();
+      if (!isCancelled) {
+        onResult.accept(result);
+        // One shortened interval spreads checks that started together over the whole interval.
+        long interval = probe.schedule().interval().toNanos();
+        schedule(hasRun ? interval : ThreadLocalRandom.current().nextLong(interval / 4, interval));
+        hasRun = true;
+      }
+    }
+
+    void cancel() {
+      isCancelled = true;
+      tasks.remove(this);
+      cancelTimer();
+      if (attempt != null) {
+        attempt.fail("cancelled");
+      }
+    }
+
+    private void cancelTimer() {
+      if (timer != null) {
+        timer.cancel(false);
+      }
+    }
+  }
+
+  /// Stops all probes, and kills the scripts that are running.
+  @Override
+  public void close() {
+    var _ = loop.submit(() -> List.copyOf(tasks).forEach(Task::cancel)).awaitUninterruptibly();
+    var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

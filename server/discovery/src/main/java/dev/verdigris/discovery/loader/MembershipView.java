@@ -1,0 +1,16 @@
+package dev.verdigris.discovery.loader;
+
+import dev.verdigris.model.ActorId;
+import java.net.InetSocketAddress;
+import java.util.Map;
+
+/// What this node currently concludes from its membership.
+///
+/// @param active the gossip address of each other member that is alive or suspected
+/// @param downSince the catalog's failed nodes, with the Unix time in milliseconds at which this
+///     node first found them down
+/// @param isIsolated whether this node serves the last known state of nodes that it cannot reach
+public record MembershipView(
+    Map<ActorId, InetSocketAddress> active, Map<String, Long> downSince, boolean isIsolated) {
+  static final MembershipView UNKNOWN = new MembershipView(Map.of(), Map.of(), false);
+}

@@ -1,0 +1,233 @@
+package dev.verdigris.discovery.registry;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.loader.CatalogLoader;
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogReader;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.discovery.tables.CheckRow;
+import dev.verdigris.discovery.tables.NodeRow;
+import dev.verdigris.discovery.tables.Origin;
+import dev.verdigris.discovery.tables.ServiceRow;
+import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.Deadline;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the rows under this node's name equal to its [Registrations], and writes only those that
+/// differ. The same comparison publishes a change, and repairs rows that were lost, deleted by a
+/// peer or edited with SQL. Confined to the registry's thread.
+///
+/// The `actor` column of the node's row decides who owns a name. A node writes only while that
+/// actor is its own or is down, so two nodes with one name never overwrite each other in turn.
+final class Publisher {
+  private static final System.Logger LOG = Component.logger(Publisher.class);
+
+  static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A deregistration request is ignored if the instance was registered this much later. The
+  /// margin allows for the difference between two nodes' clocks.
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
+
+  /// After this time, another owner of the name is a different host, and not this node's previous
+  /// actor whose failure has yet to be detected. Its registrations are then never restored here.
+  private static final Duration TAKEOVER_WAIT_MAX = Duration.ofSeconds(30);
+
+  private final NodeContext node;
+  private final MemoryCatalog catalog;
+  private final CatalogLoader loader;
+  private final CatalogReader reader;
+  private final Registrations registrations;
+  private final Set<CatalogKey> outdated;
+  private final String name;
+  private boolean comparesAll = true;
+  private boolean hasPublished;
+  private @Nullable Long conflictSinceNanos;
+
+  /// The writes of one transaction, and the keys that they touch.
+  private record Plan(List<Consumer<CatalogRows>> writes, Set<CatalogKey> keys) {
+    void add(CatalogKey key, Consumer<CatalogRows> write) {
+      keys.add(key);
+      writes.add(write);
+    }
+  }
+
+  /// @param outdated the keys to compare, which the caller and `registrations` add to
+  Publisher(
+      NodeContext node,
+      MemoryCatalog catalog,
+      CatalogLoader loader,
+      CatalogReader reader,
+      Registrations registrations,
+      Set<CatalogKey> outdated) {
+    this.node = node;
+    this.catalog = catalog;
+    this.loader = loader;
+    this.reader = reader;
+    this.registrations = registrations;
+    this.outdated = outdated;
+    this.name = catalog.localNode().name();
+  }
+
+  /// Makes the next publication compare every row.
+  void invalidateAll() {
+    comparesAll = true;
+  }
+
+  boolean hasConflict() {
+    return conflictSinceNanos != null;
+  }
+
+  /// Writes the rows that differ, unless another node owns the name.
+  ///
+  /// @return the keys of the rows that were written
+  Set<CatalogKey> publish() {
+    Plan plan = reader.read(this::plan);
+    if (!plan.writes().isEmpty()) {
+      node.store()
+          .transact(
+              Deadline.after(WRITE_TIMEOUT),
+              session -> {
+                var rows = new CatalogRows(session::prepare);
+                plan.writes().forEach(write -> write.accept(rows));
+                return true;
+              });
+    }
+    outdated.clear();
+    if (!hasConflict()) {
+      comparesAll = false;
+      hasPublished = true;
+      registrations.forgetEarlierStates();
+    }
+    return plan.keys();
+  }
+
+  private Plan plan(CatalogRows rows) {
+    var plan = new Plan(new ArrayList<>(), new HashSet<>());
+    NodeRow stored = rows.node(name);
+    if (isOwnedByAnother(stored)) {
+      return plan;
+    }
+    var wanted = new NodeRow(catalog.localNode(), node.actor());
+    if (!wanted.equals(stored)) {
+      comparesAll = true;
+      plan.add(CatalogKey.ofNode(name), target -> target.put(wanted));
+    }
+    if (comparesAll) {
+      planAll(rows, plan);
+    }
+    for (CatalogKey key : List.copyOf(outdated)) {
+      if (key.kind() == CatalogKey.Kind.SERVICE) {
+        planService(rows, key, plan);
+      }
+    }
+    // Planning an instance may deregister it, which outdates its checks.
+    for (CatalogKey key : outdated) {
+      if (key.kind() == CatalogKey.Kind.CHECK) {
+        planCheck(rows, key, plan);
+      }
+    }
+    return plan;
+  }
+
+  private void planAll(CatalogRows rows, Plan plan) {
+    List<ServiceRow> services = rows.services(name);
+    List<CheckRow> checks = rows.checks(name);
+    if (registrations.needsRestore()) {
+      registrations.restore(services, checks);
+    }
+    services.forEach(row -> outdated.add(CatalogKey.ofService(name, row.service().id())));
+    checks.forEach(row -> outdated.add(CatalogKey.ofCheck(name, row.check().id())));
+    rows.deregistrations(name).forEach(id -> outdated.add(CatalogKey.ofService(name, id)));
+    registrations.keys().forEach(outdated::add);
+    for (NodeRow row : rows.nodes()) {
+      String formerName = row.node().name();
+      if (node.actor().equals(row.owner()) && !formerName.equals(name)) {
+        plan.add(CatalogKey.ofNode(formerName), target -> target.deleteNode(formerName));
+      }
+    }
+  }
+
+  private void planService(CatalogRows rows, CatalogKey key, Plan plan) {
+    String id = key.id();
+    Long requestedAt = rows.deregistration(name, id);
+    if (requestedAt != null) {
+      Registrations.Registered current = registrations.service(id);
+      if (current != null && shouldObey(current, requestedAt)) {
+        LOG.log(Level.INFO, "deregistering a service at the request of a peer service={0}", id);
+        registrations.remove(id);
+      }
+      plan.add(key, target -> target.deleteDeregistration(name, id));
+    }
+    Registrations.Registered wanted = registrations.service(id);
+    ServiceRow stored = rows.service(name, id);
+    if (wanted == null && stored != null) {
+      plan.add(key, target -> target.deleteService(name, id));
+    } else if (wanted != null && !wanted.row().equals(stored)) {
+      plan.add(key, target -> target.put(name, wanted.row()));
+    }
+  }
+
+  /// A request does not apply to a later registration, such as one that an application makes when
+  /// its host returns, before this node has received the request.
+  private boolean shouldObey(Registrations.Registered service, long requestedAtMillis) {
+    long registeredAt = service.registeredAtMillis();
+    return service.row().origin() == Origin.API
+        && (registeredAt == 0
+            || (hasPublished && registeredAt - CLOCK_SKEW_MAX.toMillis() <= requestedAtMillis));
+  }
+
+  private void planCheck(CatalogRows rows, CatalogKey key, Plan plan) {
+    CheckRow wanted = registrations.checkRow(key.id());
+    if (!Objects.equals(wanted, rows.check(name, key.id()))) {
+      plan.add(
+          key,
+          wanted == null
+              ? target -> target.deleteCheck(name, key.id())
+              : target -> target.put(name, wanted));
+    }
+  }
+
+  private boolean isOwnedByAnother(@Nullable NodeRow stored) {
+    InetSocketAddress other =
+        stored == null || stored.owner() == null
+            ? null
+            : loader.membership().active().get(stored.owner());
+    if (other == null || other.equals(node.gossipAddress())) {
+      if (node.problems().clear(ProblemCode.DUPLICATE_NODE_NAME)) {
+        LOG.log(Level.INFO, "the node name is no longer in use elsewhere name={0}", name);
+      }
+      conflictSinceNanos = null;
+      return false;
+    }
+    if (conflictSinceNanos == null) {
+      conflictSinceNanos = System.nanoTime();
+      LOG.log(
+          Level.ERROR,
+          "another node has the same node name, so this node publishes no services name={0}"
+              + " other={1}",
+          name,
+          other);
+    } else if (System.nanoTime() - conflictSinceNanos > TAKEOVER_WAIT_MAX.toNanos()) {
+      registrations.markComplete();
+    }
+    node.problems()
+        .raise(
+            ProblemCode.DUPLICATE_NODE_NAME,
+            "the node at %s already has the name %s, so this node publishes no services; set a different discovery.node_name"
+                .formatted(Names.hostAndPort(other.getHostString(), other.getPort()), name));
+    comparesAll = true;
+    return true;
+  }
+}
