@@ -37,6 +37,7 @@ public final class SimCluster implements AutoCloseable {
   private final Schedule schedule;
   private final ConvergenceCheck convergence;
   private final Workload workload;
+  private final RenameWorkload renames;
   private final List<Schedule.Entry> starts = new ArrayList<>();
 
   /// Creates a cluster whose nodes all start within the first virtual second.
@@ -73,6 +74,7 @@ public final class SimCluster implements AutoCloseable {
     schedule = world.schedule;
     convergence = new ConvergenceCheck(world, config.convergenceTimeout());
     workload = new Workload(world.seededRandom.stream("workload"));
+    renames = new RenameWorkload(world.seededRandom.stream("renames"));
     RandomGenerator delays = world.seededRandom.stream("starts");
     for (SimHost host : world.hosts) {
       starts.add(
@@ -142,13 +144,24 @@ public final class SimCluster implements AutoCloseable {
             for (int i = 0; i < transactions.size(); i++) {
               write(i % config.nodes(), transactions.get(i));
             }
+            writeAcrossRenames();
           });
       schedule.after(
           at.plus(PARTITION_DURATION),
           () -> {
             List.of(all).forEach(this::heal);
             write(1, workload.afterPartition());
+            writeAcrossRenames();
           });
+    }
+  }
+
+  /// Runs one transaction of [RenameWorkload] on each node, in every second run.
+  private void writeAcrossRenames() {
+    for (SimHost host : world.hosts) {
+      if (seed % 2 == 0 && host.process() != null) {
+        write(host.index, renames.transaction(host.store::query));
+      }
     }
   }
 

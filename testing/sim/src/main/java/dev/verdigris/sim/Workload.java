@@ -60,7 +60,7 @@ final class Workload {
           .toList();
 
   /// A client-created table whose rows are all compared with the model.
-  private static final String JOURNAL =
+  static final String JOURNAL =
       "CREATE TABLE IF NOT EXISTS journal (id INTEGER PRIMARY KEY, entry TEXT)";
 
   /// The journal entry that records a stale row in a newly created table.
