@@ -88,3 +88,66 @@ tests:
         exp_samples:
           - labels: '{instance="b"}'
             value: 1
+  - interval: 1m
+    input_series:
+      - series: verdigris_problem{instance="a", job="v", code="corrupt_database"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="divergence"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="writer_stalled"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="event_loop_stalled"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="duplicate_actor"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="parked_versions"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="not_caught_up"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="isolated"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="a", job="v", code="component_failing"}
+        values: 0x10 1x30
+      - series: verdigris_problem{instance="b", job="v", code="not_caught_up"}
+        values: 1x3 0x37
+      - series: verdigris_gossip_members_missing{instance="a", job="v"}
+        values: 0x10 1x30
+      - series: corro_build_info{instance="b", job="v", version="1"}
+        values: 1x10 stale
+      - series: up{instance="b", job="v"}
+        values: 1x10 0x30
+      - series: up{instance="never-started", job="verdigris"}
+        values: _x11 0x29
+      - series: up{instance="c", job="unrelated"}
+        values: 0x40
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - labels: '{alertname="VerdigrisCorruptDatabase", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisDiverged", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisWriterStalled", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisEventLoopStalled", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisDuplicateActor", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisParkedVersions", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisNotCaughtUp", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisIsolated", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisOtherProblem", instance="a"}'
+            value: 1
+          - labels: '{alertname="VerdigrisMemberMissing"}'
+            value: 1
+          - labels: '{alertname="VerdigrisNodeDown", instance="b"}'
+            value: 1
+          - labels: '{alertname="VerdigrisNodeDown", instance="never-started"}'
+            value: 1

@@ -2,6 +2,102 @@
 groups:
   - name: verdigris
     rules:
+      - alert: VerdigrisNodeDown
+        expr: up == 0 and on (instance, job) (up{job="verdigris"} or max_over_time(corro_build_info[1d]))
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          description: "The process or its host is down or unreachable. Check `systemctl status verdigris` and the node's log."
+
+      - alert: VerdigrisMemberMissing
+        expr: max by (job) (verdigris_gossip_members_missing) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} members of the cluster are down"
+          description: "`verdigris cluster membership-states` lists them. Start them, or run `verdigris cluster remove` for those that are gone for good."
+
+      - alert: VerdigrisCorruptDatabase
+        expr: verdigris_problem{code="corrupt_database"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has a corrupt database"
+          description: "Rebuild the node from its peers or a backup, and check its disk."
+
+      - alert: VerdigrisDiverged
+        expr: verdigris_problem{code="divergence"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has rows that differ from those of its peers"
+          description: "`verdigris cluster verify` lists the rows, and `--repair` repairs them."
+
+      - alert: VerdigrisWriterStalled
+        expr: verdigris_problem{code="writer_stalled"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has a stalled database writer"
+          description: "Writes are waiting. Look for a long migration or vacuum, or a hanging disk."
+
+      - alert: VerdigrisEventLoopStalled
+        expr: verdigris_problem{code="event_loop_stalled"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has a stalled event loop"
+          description: "The node does not replicate. Save a thread dump and restart it."
+
+      - alert: VerdigrisDuplicateActor
+        expr: verdigris_problem{code="duplicate_actor"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} shares its actor ID with another node"
+          description: "A disk was cloned or restored. `verdigris health` shows the details."
+
+      - alert: VerdigrisParkedVersions
+        expr: verdigris_problem{code="parked_versions"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot apply some remote transactions"
+          description: "Its clients do not see them. `verdigris doctor` shows the cause."
+
+      - alert: VerdigrisNotCaughtUp
+        expr: verdigris_problem{code="not_caught_up"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not caught up since it started"
+          description: "Its data may be incomplete. `verdigris sync lag` shows the progress."
+
+      - alert: VerdigrisIsolated
+        expr: verdigris_problem{code="isolated"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is cut off from its cluster"
+          description: "Its writes do not replicate. `verdigris doctor` lists the unreachable peers."
+
+      - alert: VerdigrisOtherProblem
+        expr: verdigris_problem{code!~"corrupt_database|divergence|writer_stalled|event_loop_stalled|duplicate_actor|parked_versions|not_caught_up|isolated|disk_failing|disk_nearly_full"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"
+          description: "`verdigris doctor` shows the cause and the remedy."
+
       - alert: VerdigrisCannotWrite
         expr: verdigris_healthy == 0
         for: 1m

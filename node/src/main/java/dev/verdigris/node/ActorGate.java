@@ -131,7 +131,8 @@ final class ActorGate implements NodeHooks {
             gossip.tls(),
             gossip.memberId(),
             gossip.broadcast(),
-            gossip.link());
+            gossip.link(),
+            gossip.catchUpTimeout());
     return new NodeSettings(initial.storage(), initial.schema(), samePort, initial.tombstoneGc());
   }
 

@@ -37,6 +37,7 @@ public final class NodeBuilder {
   private boolean insecure;
   private Durability durability = Durability.NORMAL;
   private Duration timeout = Duration.ofSeconds(30);
+  private Duration catchUpTimeout = GossipSettings.CATCH_UP_TIMEOUT;
 
   NodeBuilder(Path dataDirectory) {
     this.dataDirectory = dataDirectory;
@@ -131,6 +132,17 @@ public final class NodeBuilder {
     return this;
   }
 
+  /// Sets how long a node that finds no peer waits before it is [ready][VerdigrisNode#awaitReady]
+  /// anyway. The default is one minute, and the maximum one year.
+  public NodeBuilder catchUpTimeout(Duration limit) {
+    if (limit.isNegative() || limit.compareTo(TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "the catch-up timeout must be between zero and one year, not " + limit);
+    }
+    catchUpTimeout = limit;
+    return this;
+  }
+
   /// Opens the database and starts the node. It accepts reads and writes as soon as this method
   /// returns, and catches up with its peers in the background.
   ///
@@ -174,7 +186,8 @@ public final class NodeBuilder {
             tls,
             null,
             gossip.broadcast(),
-            gossip.link()),
+            gossip.link(),
+            catchUpTimeout),
         ReaperConfig.OFF);
   }
 

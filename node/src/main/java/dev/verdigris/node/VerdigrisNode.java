@@ -9,9 +9,11 @@ import dev.verdigris.swim.MemberView;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// All methods are thread-safe and may be called from virtual threads. One JVM can run several
 /// nodes, each with its own data directory.
 public final class VerdigrisNode implements AutoCloseable {
+  /// How often [#awaitReady] checks whether the node has restarted, failed or been closed.
+  private static final long RESTART_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final ActorGate gate;
 
   VerdigrisNode(ActorGate gate) {
@@ -134,6 +139,45 @@ public final class VerdigrisNode implements AutoCloseable {
   /// Returns the other nodes that this node knows, including those that recently went down.
   public List<Member> members() {
     return gate.call((actor, _) -> actor.members().stream().map(VerdigrisNode::toMember).toList());
+  }
+
+  /// Returns whether this node has applied everything that its peers had when it met them. A node
+  /// without peers to contact is caught up immediately after its start.
+  public boolean isCaughtUp() {
+    return gate.call((actor, _) -> actor.catchUp().isCaughtUp());
+  }
+
+  /// Waits until this node has [caught up][#isCaughtUp], or has found no peer within its
+  /// [catch-up timeout][NodeBuilder#catchUpTimeout]. Call this before acting on the absence of rows.
+  ///
+  /// @return false if `timeout` elapsed first
+  public boolean awaitReady(Duration timeout) {
+    long started = System.nanoTime();
+    long remaining = TimeUnit.NANOSECONDS.convert(timeout);
+    long limit = remaining;
+    do {
+      Duration wait = Duration.ofNanos(Math.min(remaining, RESTART_CHECK_NANOS));
+      if (gate.call((actor, _) -> actor.catchUp().awaitReady(wait))) {
+        return true;
+      }
+      remaining = Math.max(limit, 0) - (System.nanoTime() - started);
+    } while (remaining > 0);
+    return false;
+  }
+
+  /// Returns this node's current problems, most severe first. The list is empty if all is well.
+  public List<Problem> problems() {
+    return gate.call(
+        (actor, _) ->
+            actor.problems().list().stream()
+                .map(
+                    problem ->
+                        new Problem(
+                            problem.code().code(),
+                            problem.code().isCritical(),
+                            problem.since(),
+                            problem.message()))
+                .toList());
   }
 
   /// Returns the ID under which this node writes, as 32 hexadecimal digits. It changes when the

@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.model.ActorId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -40,6 +41,17 @@ public final class ClusterCommand extends CommandGroup {
   @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
   void rejoin() {
     send(BasicCommand.REJOIN);
+  }
+
+  @Command(
+      name = "remove",
+      description =
+          "Declare that a node is permanently gone, so that tombstone collection on all nodes stops"
+              + " waiting for it.")
+  void remove(
+      @Parameters(paramLabel = "ACTOR", description = "Actor ID of a member that is down.")
+          ActorId actor) {
+    send(new AdminCommand.RemoveMember(actor));
   }
 
   @Command(

@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "health",
     description =
-        "Show a node's health and replication lag. Fails if the node cannot write to its disk.")
+        "Show a node's health, problems and replication lag. Fails if the node has a critical"
+            + " problem.")
 public final class HealthCommand extends AdminSocketCommand {
   HealthCommand() {
     super(BasicCommand.HEALTH);

@@ -109,9 +109,14 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  /// @return whether the node is reachable
+  /// @return whether the node is reachable and can be examined further
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
+      List<AdminResponse> problems = problems(admin);
+      findings.addAll(ProblemChecks.examine(problems));
+      if (ProblemChecks.preventsOtherChecks(problems)) {
+        return false;
+      }
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
       findings.addAll(
           PeerChecks.examine(
@@ -144,6 +149,14 @@ public final class DoctorCommand implements Callable<Integer> {
           String.valueOf(missingField.getMessage()),
           "run `verdigris doctor` from the same release as the node");
       return true;
+    }
+  }
+
+  private static List<AdminResponse> problems(AdminClient admin) {
+    try {
+      return send(admin, BasicCommand.PROBLEMS).getFirst().list();
+    } catch (ClientException _) {
+      return List.of(); // A 0.1.0 node rejects the request. A lost connection fails the next one.
     }
   }
 

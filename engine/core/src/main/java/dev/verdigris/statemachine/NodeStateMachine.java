@@ -541,6 +541,30 @@ public final class NodeStateMachine {
     return forks;
   }
 
+  /// Returns why an operator must not remove this member, or empty if the removal is allowed.
+  public Optional<String> objectionToRemoving(ActorId actor) {
+    if (actor.equals(swim.self().actor())) {
+      return Optional.of("it is this node; stop it, and run the command on another node");
+    }
+    Optional<MemberView> member =
+        swim.members().stream().filter(known -> known.identity().actor().equals(actor)).findAny();
+    if (member.isPresent() && member.get().liveness().isActive()) {
+      return Optional.of(
+          "it has not been declared down; stop the node at "
+              + member.get().identity().address()
+              + " first");
+    }
+    boolean isKnown =
+        member.isPresent()
+            || stability.state().members().containsKey(actor)
+            || stability.isRemoved(actor)
+            || versionVector.get(actor).head().value() > 0;
+    return isKnown
+        ? Optional.empty()
+        : Optional.of(
+            "this node does not know it; `verdigris cluster membership-states` lists the members");
+  }
+
   /// Returns the tombstone GC tracker. The caller must not modify it.
   public Stability stability() {
     return stability;

@@ -19,6 +19,7 @@ import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.LocalityUpdate;
+import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
@@ -130,7 +131,11 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(11)) {
+    return switch (random.nextInt(13)) {
+      case 11 -> new SyncMessage.CatchingUp(listOf(4, this::actor), random.nextBoolean());
+      case 12 ->
+          new SyncMessage.Removals(
+              MemberRemovals.NONE.with(actor(), random.nextBoolean(), counter(0)));
       case 0 ->
           new SyncMessage.Start(
               actor(), new ClusterId(random.nextInt(3)), timestamp(), random.nextLong());

@@ -15,6 +15,8 @@ import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.connection.CorruptionAlarm;
 import dev.verdigris.store.maintenance.Checkpointer;
 import dev.verdigris.store.maintenance.LogPruningTask;
 import dev.verdigris.store.maintenance.MaintenanceThread;
@@ -67,6 +69,7 @@ public final class Store
   private final ActorId actor;
   private final Path file;
   private final DiskMonitor disk = new DiskMonitor();
+  private final CorruptionAlarm corruption = new CorruptionAlarm();
   private final CommitNotifier commits;
   private final GroupCommit groupCommit;
   private final Writer writer;
@@ -94,7 +97,8 @@ public final class Store
     this.writer =
         new Writer(replica, groupCommit, config.localJobsMax(), commits, disk, listener::stopped);
     this.clusterWrites = new ClusterWrites(writer, commits, disk);
-    this.reads = new ReadService(file, config, transactions::schemaGeneration);
+    this.reads = new ReadService(file, config, transactions::schemaGeneration, corruption::report);
+    replica.connection().onCorruption(corruption::report);
     this.checkpointer = new Checkpointer(file, wal, reads.monitoredReaders(), writer, disk);
     this.pruning = new LogPruningTask(file, writer, replica.storage()::logGrowth);
     this.tombstoneGc =
@@ -360,6 +364,21 @@ public final class Store
   @Override
   public Health health() {
     return disk.health();
+  }
+
+  @Override
+  public void onCorruption(Consumer<SqliteException> listener) {
+    corruption.setListener(listener);
+  }
+
+  @Override
+  public long blockingWriterJob() {
+    return writer.blockingJob();
+  }
+
+  @Override
+  public long parkedVersionCount() {
+    return reads.readInternal(reader -> reader.sql().queryLong("SELECT count(*) FROM __vg_parked"));
   }
 
   @Override

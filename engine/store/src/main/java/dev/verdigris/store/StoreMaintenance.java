@@ -1,6 +1,8 @@
 package dev.verdigris.store;
 
+import dev.verdigris.sqlite.SqliteException;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /// Monitors, reconfigures and compacts a store.
 ///
@@ -11,6 +13,17 @@ public interface StoreMaintenance {
 
   /// Returns the free space on the database's disk. The value is up to one second old.
   DiskSpace diskSpace();
+
+  /// Sets the listener for errors that show the database file to be damaged. It is called on the
+  /// thread of the reader or writer that met the damage, and must not call the store.
+  void onCorruption(Consumer<SqliteException> listener);
+
+  /// Returns a number that identifies the writer's running job if other jobs are waiting for it, or
+  /// else 0. Does not wait for the writer.
+  long blockingWriterJob();
+
+  /// Returns the number of remote versions that are stored but cannot be applied.
+  long parkedVersionCount();
 
   StoreStats stats();
 

@@ -7,6 +7,7 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.health.CatchUpStatus;
+import dev.verdigris.node.health.IntegrityMonitor;
 import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
@@ -57,6 +58,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -68,6 +70,7 @@ import org.jspecify.annotations.Nullable;
 /// The parts of one actor. They are created from top to bottom and closed in reverse order.
 final class ActorRuntime implements NodeContext {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
+  private static final Duration HEALTH_POLL_PERIOD = Duration.ofSeconds(1);
 
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
@@ -85,6 +88,7 @@ final class ActorRuntime implements NodeContext {
   private final Bootstrap bootstrap;
   private final ChangeApplier applier;
   private final Loop loop;
+  private final HealthMonitor healthMonitor;
   private volatile @Nullable Integer memberId;
 
   private ActorRuntime(NodeSettings settings, boolean acceptsSnapshots, ShutdownStack resources)
@@ -105,6 +109,10 @@ final class ActorRuntime implements NodeContext {
         resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
     Store store = storage.store();
+    resources.add(
+        "integrity monitor",
+        IntegrityMonitor.start(store, database, problems, IntegrityMonitor.Schedule.DEFAULT));
+
     TransportPreloader.Prepared preloaded = preloader.get();
     transport = resources.add("transport", preloaded.start().listen());
     gossipAddress = Transports.advertised(gossip, transport);
@@ -138,9 +146,17 @@ final class ActorRuntime implements NodeContext {
                 applier,
                 inbox));
     long initialHead = storage.initialHead();
+    NodeStateMachine machine = newStateMachine(settings, store, gossipAddress, clock);
+    healthMonitor =
+        new HealthMonitor(
+            store,
+            problems,
+            catchUp,
+            () -> inspectNow(ProtocolSample::of),
+            ProtocolSample.of(machine, new Moment(System.nanoTime())));
     loop =
         new Loop(
-            newStateMachine(settings, store, gossipAddress, clock),
+            machine,
             inbox,
             () -> new Moment(System.nanoTime()),
             transport.eventLoop(),
@@ -203,6 +219,7 @@ final class ActorRuntime implements NodeContext {
           submit(new Input.Leave());
           loop.close();
         });
+    resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD);
   }
 
   private static NodeStateMachine newStateMachine(
@@ -229,7 +246,10 @@ final class ActorRuntime implements NodeContext {
   private static ProtocolConfig protocolConfig(NodeSettings settings) {
     ProtocolConfig defaults = QueueSizes.OF_PROCESS.scale(ProtocolConfig.DEFAULT);
     return Transports.adaptProtocolConfig(
-        defaults.with(stability(settings.tombstoneGc())), settings.gossip());
+        defaults
+            .with(stability(settings.tombstoneGc()))
+            .withCatchUpTimeout(settings.gossip().catchUpTimeout()),
+        settings.gossip());
   }
 
   /// The cluster waits for an offline member for as long as any table keeps its tombstones.
@@ -334,18 +354,7 @@ final class ActorRuntime implements NodeContext {
 
   @Override
   public List<PeerBehind> peersBehind() throws InterruptedException {
-    return inspectNow(
-        (machine, now) ->
-            machine.members().stream()
-                .filter(member -> member.liveness().isActive())
-                .map(MemberView::identity)
-                .map(
-                    peer ->
-                        new PeerBehind(
-                            peer.actor(),
-                            peer.address(),
-                            machine.peerLag(peer.actor(), now).orElse(null)))
-                .toList());
+    return inspectNow(ProtocolSample::of).peersBehind();
   }
 
   @Override
@@ -356,6 +365,11 @@ final class ActorRuntime implements NodeContext {
   @Override
   public ProtocolStats protocolStats() throws InterruptedException {
     return inspect(NodeStateMachine::stats);
+  }
+
+  @Override
+  public ProtocolSample protocolSample() throws InterruptedException {
+    return healthMonitor.sample();
   }
 
   @Override
@@ -376,6 +390,17 @@ final class ActorRuntime implements NodeContext {
   @Override
   public void rejoin() throws InterruptedException {
     submit(new Input.Rejoin());
+  }
+
+  @Override
+  public void removeMember(ActorId member) throws InterruptedException {
+    Optional<String> objection = inspect(machine -> machine.objectionToRemoving(member));
+    if (objection.isPresent()) {
+      throw new IllegalArgumentException(
+          "cannot remove " + member.toUuidString() + ": " + objection.get());
+    }
+    submit(new Input.RemoveMember(member));
+    store().saveGcState(inspect(machine -> machine.stability().state()));
   }
 
   @Override

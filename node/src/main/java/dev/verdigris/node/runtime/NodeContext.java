@@ -75,6 +75,10 @@ public interface NodeContext {
 
   ProtocolStats protocolStats() throws InterruptedException;
 
+  /// Returns the current state of replication or, if the event loop does not respond within a
+  /// second, the last state that it reported. Use this where a stall must not prevent a response.
+  ProtocolSample protocolSample() throws InterruptedException;
+
   TransportStats transportStats();
 
   /// Returns how many messages from peers were dropped because the event loop's queue was full.
@@ -85,6 +89,12 @@ public interface NodeContext {
 
   /// Rejoins the cluster with a new identity. The actor ID does not change.
   void rejoin() throws InterruptedException;
+
+  /// Declares that a member is permanently gone, so that no node's tombstone GC waits for it. The
+  /// removal is durable when this method returns, and spreads through sync.
+  ///
+  /// @throws IllegalArgumentException if the actor is this node, is not down, or is unknown
+  void removeMember(ActorId member) throws InterruptedException;
 
   /// Stores a new cluster ID and moves this node to that cluster.
   void moveToCluster(int clusterId) throws InterruptedException;

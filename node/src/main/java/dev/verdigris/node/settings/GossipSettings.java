@@ -2,6 +2,7 @@ package dev.verdigris.node.settings;
 
 import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.statemachine.ProtocolConfig;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -16,13 +17,17 @@ import org.jspecify.annotations.Nullable;
 ///     none
 /// @param broadcast how local changes are pushed to peers
 /// @param link the options of each connection
+/// @param catchUpTimeout how long a node that has just started waits for a peer to catch up with
 public record GossipSettings(
     Endpoints addresses,
     List<String> bootstrap,
     @Nullable TlsFiles tls,
     @Nullable Integer memberId,
     BroadcastConfig.Mode broadcast,
-    Link link) {
+    Link link,
+    Duration catchUpTimeout) {
+  public static final Duration CATCH_UP_TIMEOUT = ProtocolConfig.DEFAULT.catchUpTimeout();
+
   /// The addresses of a node.
   ///
   /// @param bind the UDP address to listen on; port 0 selects a free port
@@ -57,6 +62,7 @@ public record GossipSettings(
         tls,
         null,
         BroadcastConfig.Mode.PLUMTREE,
-        Link.DEFAULT);
+        Link.DEFAULT,
+        CATCH_UP_TIMEOUT);
   }
 }

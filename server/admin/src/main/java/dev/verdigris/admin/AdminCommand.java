@@ -17,6 +17,7 @@ public sealed interface AdminCommand extends AdminRequest
         AdminCommand.Reload,
         AdminCommand.Vacuum,
         AdminCommand.SetClusterId,
+        AdminCommand.RemoveMember,
         AdminCommand.SetLogFilter,
         AdminCommand.DescribeLiveQuery,
         AdminCommand.DescribeVersion,
@@ -29,6 +30,7 @@ public sealed interface AdminCommand extends AdminRequest
             Reload.parse(json),
             Vacuum.parse(json),
             SetClusterId.parse(json),
+            RemoveMember.parse(json),
             SetLogFilter.parse(json),
             DescribeLiveQuery.parse(json),
             DescribeVersion.parse(json),
@@ -100,6 +102,27 @@ public sealed interface AdminCommand extends AdminRequest
       return JsonFields.at(json, GROUP, NAME) instanceof Long id && id >= 0 && id <= 0xffff
           ? new SetClusterId(id.intValue())
           : null;
+    }
+  }
+
+  /// Declares that a member is permanently gone.
+  record RemoveMember(ActorId member) implements AdminCommand {
+    private static final String GROUP = "Cluster";
+    private static final String NAME = "Remove";
+
+    @Override
+    public Object toJson() {
+      return Map.of(GROUP, Map.of(NAME, member.toUuidString()));
+    }
+
+    private static @Nullable RemoveMember parse(Object json) {
+      try {
+        return JsonFields.at(json, GROUP, NAME) instanceof String actor
+            ? new RemoveMember(ActorId.parse(actor))
+            : null;
+      } catch (IllegalArgumentException _) {
+        return null;
+      }
     }
   }
 

@@ -12,6 +12,8 @@ public enum BasicCommand implements AdminCommand {
   STATUS("Status"),
   /// The health and lag of the node; fails if the node is unhealthy.
   HEALTH("Health"),
+  /// Lists the node's problems, even while its event loop or writer is stalled.
+  PROBLEMS("Problems"),
   VERSION("Version"),
   /// Copies the write-ahead log into the database and truncates it.
   CHECKPOINT("Checkpoint"),

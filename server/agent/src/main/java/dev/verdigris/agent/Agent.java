@@ -102,10 +102,16 @@ public final class Agent implements AutoCloseable {
     }
     try {
       int alive = components.node().protocolStats().swim().alive();
-      return switch (components.node().store().health()) {
+      return switch (components.health()) {
         case Health.Healthy _ -> "serving; other nodes up: " + alive;
         case Health.Unhealthy(var since, var reason) ->
-            "cannot write since " + since + ": " + reason;
+            (components.node().store().health() instanceof Health.Healthy
+                    ? "unhealthy"
+                    : "cannot write")
+                + " since "
+                + since
+                + ": "
+                + reason;
       };
     } catch (NodeStoppingException _) {
       return "restarting or shutting down";

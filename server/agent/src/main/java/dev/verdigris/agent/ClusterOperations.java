@@ -57,6 +57,12 @@ record ClusterOperations(NodeContext node) {
     replies.log("rejoining with a new identity");
   }
 
+  void remove(ActorId member, Replies replies) throws IOException, InterruptedException {
+    node.removeMember(member);
+    replies.log(
+        "removed " + member.toUuidString() + "; the other nodes learn of it when they sync");
+  }
+
   void moveTo(int clusterId, Replies replies) throws IOException, InterruptedException {
     node.moveToCluster(clusterId);
     replies.log("moved to cluster " + clusterId);

@@ -5,7 +5,6 @@ import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
-import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
@@ -13,6 +12,8 @@ import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSchema;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
@@ -21,9 +22,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The components of one actor, and the context that they share.
@@ -53,6 +56,7 @@ final class ComponentSet implements ComponentContext {
   static ComponentSet create(
       NodeContext node, Config initial, Config latest, ShutdownStack resources) {
     var set = new ComponentSet(node, latest);
+    node.problems().addSource(set::componentProblems);
     for (Section<?> section : initial.schema().sections()) {
       if (section instanceof ComponentType<?> type) {
         set.add(type, initial, resources);
@@ -139,20 +143,36 @@ final class ComponentSet implements ComponentContext {
 
   @Override
   public List<Metric> componentMetrics() {
-    return all().stream().flatMap(component -> component.metrics().stream()).toList();
+    return Stream.concat(
+            Stream.of(ProblemCode.values()).map(this::problemGauge),
+            all().stream().flatMap(component -> component.metrics().stream()))
+        .toList();
+  }
+
+  private Metric problemGauge(ProblemCode code) {
+    return new Metric(
+        Metric.Kind.GAUGE,
+        "verdigris_problem",
+        "1 while the node has the problem given by `code`, otherwise 0.",
+        Map.of("code", code.code()),
+        () -> node.problems().has(code) ? 1 : 0);
+  }
+
+  private List<NodeProblem> componentProblems() {
+    return all().stream()
+        .flatMap(component -> component.healthProblems().stream())
+        .map(
+            problem ->
+                new NodeProblem(ProblemCode.COMPONENT_FAILING, problem.since(), problem.reason()))
+        .toList();
   }
 
   @Override
   public Health health() {
-    Health database = node.store().health();
-    if (database instanceof Health.Healthy) {
-      for (Entry<?> entry : entries) {
-        List<HealthProblem> problems = entry.component().healthProblems();
-        if (!problems.isEmpty()) {
-          return new Health.Unhealthy(problems.getFirst().since(), problems.getFirst().reason());
-        }
-      }
-    }
-    return database;
+    return node.problems().list().stream()
+        .filter(problem -> problem.code().isCritical())
+        .findFirst()
+        .<Health>map(problem -> new Health.Unhealthy(problem.since(), problem.message()))
+        .orElseGet(Health.Healthy::new);
   }
 }

@@ -3,7 +3,9 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.admin.StatusReply;
 import dev.verdigris.http.component.ApiSettings;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.ProtocolSample;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Health;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,22 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
     }
   }
 
+  /// Returns the node's current problems, without waiting for the event loop or the database.
+  List<Map<String, Object>> problems() {
+    return components.node().problems().list().stream()
+        .map(LifecycleOperations::problemJson)
+        .toList();
+  }
+
+  private static Map<String, Object> problemJson(NodeProblem problem) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("code", problem.code().code());
+    json.put("critical", problem.code().isCritical());
+    json.put("since", problem.since().toString());
+    json.put("message", problem.message());
+    return json;
+  }
+
   void reportVersion(Replies replies) throws IOException {
     replies.json(Map.of("version", components.version()));
   }
@@ -84,7 +103,8 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
 
   private Map<String, @Nullable Object> healthJson(Health health) throws InterruptedException {
     NodeContext node = components.node();
-    ProtocolStats stats = node.protocolStats();
+    ProtocolSample sample = node.protocolSample();
+    ProtocolStats stats = sample.stats();
     var json =
         new LinkedHashMap<String, @Nullable Object>(
             StatsOperations.health(health, node.store().diskSpace()));
@@ -93,8 +113,9 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
     members.put("suspected", stats.swim().suspected());
     members.put("down", stats.swim().down());
     json.put("members", members);
-    json.put("behind", SyncOperations.lag(node.lag(), stats.peers()));
+    json.put("behind", SyncOperations.lag(sample.lag(), stats.peers()));
     json.put("waiting", stats.intake().waiting());
+    json.put("problems", problems());
     return json;
   }
 

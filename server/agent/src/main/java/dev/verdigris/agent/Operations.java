@@ -46,6 +46,7 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.PING -> {}
       case BasicCommand.STATUS -> replies.json(lifecycle.status().toJson());
       case BasicCommand.HEALTH -> lifecycle.checkHealth(replies);
+      case BasicCommand.PROBLEMS -> replies.json(lifecycle.problems());
       case BasicCommand.VERSION -> lifecycle.reportVersion(replies);
       case BasicCommand.CHECKPOINT -> lifecycle.checkpoint(replies);
       case BasicCommand.SHUTDOWN -> lifecycle.shutDown(replies);
@@ -68,6 +69,7 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.CLUSTER_LAG -> cluster.reportLag(replies);
       case BasicCommand.UNREACHABLE_PEERS -> cluster.listUnreachablePeers(replies);
       case BasicCommand.REJOIN -> cluster.rejoin(replies);
+      case AdminCommand.RemoveMember(var member) -> cluster.remove(member, replies);
       case AdminCommand.SetClusterId(var id) -> cluster.moveTo(id, replies);
       case BasicCommand.SYNC_STATE -> sync.reportState(replies);
       case BasicCommand.SYNC_LAG -> sync.reportLag(replies);

@@ -22,7 +22,13 @@ final class ReloadBindings {
         "db.synchronous",
         "perf.wal_threshold_mb",
         "reaper");
-    bind(reloader, node, ReloadableSettings.PROTOCOL, "reaper", "gossip.broadcast");
+    bind(
+        reloader,
+        node,
+        ReloadableSettings.PROTOCOL,
+        "reaper",
+        "gossip.broadcast",
+        "gossip.catch_up_timeout_secs");
     bind(reloader, node, ReloadableSettings.COMPRESSION, "gossip.compression");
     bind(
         reloader, node, ReloadableSettings.TRANSPORT, "gossip.max_mtu", "gossip.idle_timeout_secs");

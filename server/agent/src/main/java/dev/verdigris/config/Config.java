@@ -122,7 +122,36 @@ public final class Config {
       Duration idleTimeout,
       @Nullable Integer memberId,
       Broadcast broadcast,
-      boolean compression) {
+      boolean compression,
+      Duration catchUpTimeout) {
+    /// Creates a section with the default catch-up timeout.
+    public Gossip(
+        InetSocketAddress bindAddr,
+        @Nullable InetSocketAddress externalAddr,
+        @Nullable InetSocketAddress clientAddr,
+        List<String> bootstrap,
+        @Nullable TlsFiles tls,
+        boolean plaintext,
+        @Nullable Integer maxMtu,
+        Duration idleTimeout,
+        @Nullable Integer memberId,
+        Broadcast broadcast,
+        boolean compression) {
+      this(
+          bindAddr,
+          externalAddr,
+          clientAddr,
+          bootstrap,
+          tls,
+          plaintext,
+          maxMtu,
+          idleTimeout,
+          memberId,
+          broadcast,
+          compression,
+          GossipSettings.CATCH_UP_TIMEOUT);
+    }
+
     /// The algorithm that broadcasts local changes.
     public enum Broadcast {
       PLUMTREE,

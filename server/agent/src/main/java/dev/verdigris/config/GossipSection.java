@@ -13,6 +13,7 @@ import dev.verdigris.config.Config.Gossip;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.node.settings.BootstrapPeer;
+import dev.verdigris.node.settings.GossipSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,10 @@ final class GossipSection implements Section<Gossip> {
   private static final Key<Duration> IDLE_TIMEOUT =
       Key.of("gossip.idle_timeout_secs", Types.seconds(1, 86_400))
           .orElse(Gossip.IDLE_TIMEOUT)
+          .reloadable();
+  private static final Key<Duration> CATCH_UP_TIMEOUT =
+      Key.of("gossip.catch_up_timeout_secs", Types.seconds(0, 86_400))
+          .orElse(GossipSettings.CATCH_UP_TIMEOUT)
           .reloadable();
   private static final Key<Long> MEMBER_ID =
       Key.of("gossip.member_id", number(0, 65_535)).reloadable();
@@ -81,6 +86,7 @@ final class GossipSection implements Section<Gossip> {
         PLAINTEXT,
         MAX_MTU,
         IDLE_TIMEOUT,
+        CATCH_UP_TIMEOUT,
         MEMBER_ID,
         BROADCAST,
         COMPRESSION,
@@ -167,7 +173,8 @@ final class GossipSection implements Section<Gossip> {
         values.get(IDLE_TIMEOUT),
         values.find(MEMBER_ID).map(Long::intValue).orElse(null),
         values.get(BROADCAST),
-        values.get(COMPRESSION));
+        values.get(COMPRESSION),
+        values.get(CATCH_UP_TIMEOUT));
   }
 
   private static @Nullable TlsFiles tls(Values values) {

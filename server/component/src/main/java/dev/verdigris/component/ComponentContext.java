@@ -35,6 +35,6 @@ public interface ComponentContext {
   /// Returns the metrics of all components. Do not call this before [Component#start].
   List<Metric> componentMetrics();
 
-  /// Returns the health of the database or, if that is healthy, the first problem of a component.
+  /// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();
 }

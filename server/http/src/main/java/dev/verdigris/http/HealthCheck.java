@@ -8,12 +8,14 @@ import dev.verdigris.http.result.RowJson;
 import dev.verdigris.http.transport.Exchange;
 import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.store.Health;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `GET /v1/health`. The body reports the node's health. The status code indicates whether
-/// the node can write and is within the thresholds that the request specifies.
+/// the node is free of critical problems and is within the thresholds that the request specifies.
 final class HealthCheck implements Route.Handler {
   static final String PATH = "/v1/health";
 
@@ -33,7 +35,7 @@ final class HealthCheck implements Route.Handler {
     boolean isHealthy =
         isWithinThresholds(query, status) && status.health() instanceof Health.Healthy;
     int statusCode = isHealthy ? 200 : failureStatus(query);
-    exchange.send(Response.json(statusCode, json(status)));
+    exchange.send(Response.json(statusCode, json(status, source.problems())));
   }
 
   private @Nullable HealthStatus readStatus() {
@@ -48,6 +50,7 @@ final class HealthCheck implements Route.Handler {
   /// Applies Corrosion's rule: replication lag is tolerated while the apply queue is short.
   private static boolean isWithinThresholds(QueryString query, HealthStatus status) {
     Double gapsMax = query.number("gaps");
+    Long membersMin = query.unsignedLong("members");
     Double queueMax = query.number("max_queue");
     Double lagMax = query.number("p99_lag");
     Double toleratedQueueSize = query.number("queue_size");
@@ -59,6 +62,7 @@ final class HealthCheck implements Route.Handler {
             && (toleratedQueueSize == null || status.queue() > toleratedQueueSize);
     return (gapsMax == null || status.gaps() <= gapsMax)
         && (queueMax == null || status.queue() <= queueMax)
+        && (membersMin == null || status.members() >= membersMin)
         && !lags;
   }
 
@@ -67,7 +71,7 @@ final class HealthCheck implements Route.Handler {
     return requested == null || requested < 200 || requested > 999 ? 503 : requested.intValue();
   }
 
-  private static byte[] json(HealthStatus status) {
+  private static byte[] json(HealthStatus status, List<NodeProblem> problems) {
     JsonBytes json =
         health(new JsonBytes().raw("{\"response\":{"), status.health())
             .raw(",\"gaps\":")
@@ -98,12 +102,31 @@ final class HealthCheck implements Route.Handler {
           .raw("}");
       separator = ",";
     }
-    return json.raw("],\"disk_free_bytes\":")
+    json.raw("],\"disk_free_bytes\":")
         .number(status.diskSpace().freeBytes())
         .raw(",\"disk_nearly_full\":")
         .raw(String.valueOf(status.diskSpace().isNearlyFull()))
-        .raw("}}\n")
-        .toByteArray();
+        .raw(",");
+    return problems(json, problems).raw("}}\n").toByteArray();
+  }
+
+  /// Appends the field `problems`.
+  static JsonBytes problems(JsonBytes json, List<NodeProblem> problems) {
+    json.raw("\"problems\":[");
+    String separator = "";
+    for (NodeProblem problem : problems) {
+      json.raw(separator)
+          .raw("{\"code\":")
+          .string(problem.code().code())
+          .raw(",\"critical\":" + problem.code().isCritical())
+          .raw(",\"since\":")
+          .string(problem.since().toString())
+          .raw(",\"message\":")
+          .string(problem.message())
+          .raw("}");
+      separator = ",";
+    }
+    return json.raw("]");
   }
 
   private static JsonBytes health(JsonBytes json, Health health) {

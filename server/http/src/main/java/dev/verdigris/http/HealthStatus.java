@@ -1,5 +1,6 @@
 package dev.verdigris.http;
 
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import java.time.Duration;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The health of a node and of its replication.
 ///
-/// @param health whether the node can write
+/// @param health whether the node is free of critical problems
 /// @param diskSpace the space on the disk that holds the database
 /// @param gaps the number of versions that are known to exist but have not been received
 /// @param behindFor how long versions have been missing; zero if none are
@@ -37,6 +38,16 @@ public record HealthStatus(
   /// Supplies the current health status.
   @FunctionalInterface
   public interface Source {
+    /// Returns the node's current problems. Must not block.
+    default List<NodeProblem> problems() {
+      return List.of();
+    }
+
+    /// Returns whether the node has caught up or stopped waiting for peers. Must not block.
+    default boolean isReady() {
+      return true;
+    }
+
     /// Returns the current status, or null if the node is stopping. May block.
     @Nullable HealthStatus current() throws InterruptedException;
   }

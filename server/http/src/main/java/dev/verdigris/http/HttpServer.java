@@ -142,6 +142,7 @@ public final class HttpServer implements AutoCloseable {
             limits.results().totalSpillBytesMax());
     var subscriptions = new SubscriptionHandler(live, limits.streams());
     int permits = limits.requests().perRouteMax();
+    var probes = new ProbeHandlers(healthSource);
     return List.of(
         new Route(
             "POST",
@@ -153,12 +154,13 @@ public final class HttpServer implements AutoCloseable {
             "POST",
             QueryHandler.PATH,
             permits,
-            new QueryHandler(
-                store, space, limits.results(), new LagHeaders(healthSource), listener)),
+            new QueryHandler(store, space, limits.results(), healthSource, listener)),
         readRoute("POST", SubscriptionHandler.PATH, permits, subscriptions::subscribe),
         readRoute("GET", SubscriptionHandler.PATH_BY_ID, permits, subscriptions::subscribeById),
         readRoute("POST", SubscriptionHandler.UPDATES_PATH, permits, subscriptions::updates),
         readRoute("POST", TableStatsHandler.PATH, RARE_ROUTE_PERMITS, new TableStatsHandler(store)),
+        readRoute("GET", ProbeHandlers.LIVE_PATH, permits, probes::live),
+        readRoute("GET", ProbeHandlers.READY_PATH, permits, probes::ready),
         readRoute("GET", HealthCheck.PATH, RARE_ROUTE_PERMITS, new HealthCheck(healthSource)));
   }
 

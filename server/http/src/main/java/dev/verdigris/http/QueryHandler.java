@@ -47,6 +47,7 @@ final class QueryHandler implements Route.InlineHandler {
   private final Semaphore streams;
   private final int streamsMax;
   private final long readerWaitNanos;
+  private final HealthStatus.Source health;
   private final LagHeaders lagHeaders;
   private final RequestListener listener;
 
@@ -54,14 +55,15 @@ final class QueryHandler implements Route.InlineHandler {
       ClientSql store,
       SpillSpace space,
       HttpLimits.Results limits,
-      LagHeaders lagHeaders,
+      HealthStatus.Source health,
       RequestListener listener) {
     this.store = store;
     this.space = space;
     this.streamsMax = limits.streamsMax();
     this.streams = new Semaphore(streamsMax);
     this.readerWaitNanos = limits.readerWaitMax().toNanos();
-    this.lagHeaders = lagHeaders;
+    this.health = health;
+    this.lagHeaders = new LagHeaders(health);
     this.listener = listener;
   }
 
@@ -120,7 +122,14 @@ final class QueryHandler implements Route.InlineHandler {
     }
   }
 
-  private static SqlStatement statement(Exchange exchange, RequestMemory.Reservation memory) {
+  private SqlStatement statement(Exchange exchange, RequestMemory.Reservation memory) {
+    if (new QueryString(exchange.head().uri()).flag("require_ready") && !health.isReady()) {
+      throw new HttpStatusException(
+          Response.json(
+              503,
+              RowJson.error(
+                  "not_caught_up: the node has not caught up with its peers since it started")));
+    }
     exchange.head().requireJson();
     return StatementReader.readOne(exchange.body(), memory);
   }

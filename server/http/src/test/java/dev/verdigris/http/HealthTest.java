@@ -63,7 +63,7 @@ class HealthTest {
             "{\"response\":"
                 + "{\"health\":\"well\",\"gaps\":0,\"members\":1,\"p99_lag\":null,\"queue_size\":0,"
                 + "\"behind_seconds\":0.0,\"peers_behind\":[],\"disk_free_bytes\":64424509440,"
-                + "\"disk_nearly_full\":false}}\n");
+                + "\"disk_nearly_full\":false,\"problems\":[]}}\n");
   }
 
   @ParameterizedTest
@@ -79,6 +79,10 @@ class HealthTest {
     "?p99_lag=0.2, 503",
     "?p99_lag=0.2&queue_size=10, 200",
     "?p99_lag=0.2&queue_size=9&failure_status=7, 503",
+    "?members=2, 200",
+    "?members=3, 503",
+    "?members=3&failure_status=429, 429",
+    "?members=-1, 400",
     "?gaps=x, 400"
   })
   void case124StatusCodeReflectsThresholds(String query, int status) {
@@ -97,11 +101,9 @@ class HealthTest {
     if (status != 400) {
       assertThat(health.body())
           .isEqualTo(
-              "{\"response\":"
-                  + "{\"health\":\"well\",\"gaps\":3,\"members\":2,\"p99_lag\":0.25,"
+              "{\"response\":{\"health\":\"well\",\"gaps\":3,\"members\":2,\"p99_lag\":0.25,"
                   + "\"queue_size\":10,\"behind_seconds\":2.0,"
-                  + "\"peers_behind\":[{\"id\":\"x\",\"versions\":4,\"seconds\":9.0}],"
-                  + "\"disk_free_bytes\":64424509440,\"disk_nearly_full\":false}}\n");
+                  + "\"peers_behind\":[{\"id\":\"x\",\"versions\":4,\"seconds\":9.0}],\"disk_free_bytes\":64424509440,\"disk_nearly_full\":false,\"problems\":[]}}\n");
     }
   }
 
@@ -136,7 +138,7 @@ class HealthTest {
     assertThat(health.statusCode()).isEqualTo(200);
     assertThat(health.body())
         .startsWith("{\"response\":{\"health\":\"well\",")
-        .endsWith(",\"disk_free_bytes\":3221225472,\"disk_nearly_full\":true}}\n");
+        .endsWith(",\"disk_free_bytes\":3221225472,\"disk_nearly_full\":true,\"problems\":[]}}\n");
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peers how far the peers lag behind this node
 /// @param live all live queries
 /// @param conflicts the number of unresolved constraint conflicts
+/// @param missingMembers the members that are down and have been neither removed nor replaced
 public record MetricsSnapshot(
     ProtocolStats node,
     LagView lag,
@@ -23,7 +24,8 @@ public record MetricsSnapshot(
     TransportStats transport,
     List<LiveInfo> live,
     IoStats io,
-    long conflicts) {
+    long conflicts,
+    long missingMembers) {
   public MetricsSnapshot {
     live = List.copyOf(live);
   }

@@ -103,6 +103,11 @@ final class PolledMetrics {
             "Other nodes that are down but still in the member list.",
             f -> f.node().swim().down()),
         gauge(
+            "verdigris_gossip_members_missing",
+            "Other nodes that are down and have been neither removed nor replaced at the same"
+                + " address.",
+            MetricsSnapshot::missingMembers),
+        gauge(
             "corro_gossip_updates_backlog",
             "Membership updates that are waiting to be sent.",
             f -> f.node().swim().updatesPending()),

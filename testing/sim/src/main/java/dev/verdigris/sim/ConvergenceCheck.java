@@ -85,6 +85,11 @@ final class ConvergenceCheck {
       if (missing != null) {
         return missing;
       }
+      if (up.size() == world.hosts.size()
+          && host.process() != null
+          && !host.process().isCaughtUp()) {
+        return host + " has not caught up";
+      }
       @Nullable String wrong = wrongMemberState(host);
       if (wrong != null) {
         return wrong;

@@ -19,6 +19,7 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.sim.check.CatchUpCheck;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.SimStream;
 import dev.verdigris.sim.schedule.Schedule;
@@ -60,6 +61,7 @@ final class SimProcess {
   private final Schedule schedule;
   private final NodeStateMachine node;
   private final ServiceTimes times;
+  private final CatchUpCheck catchUp;
   private final LinkedHashMap<TimerKey, Schedule.Entry> timers = new LinkedHashMap<>();
   private final LinkedHashMap<SyncId, Session> sessions = new LinkedHashMap<>();
   private long acceptedCount;
@@ -102,6 +104,8 @@ final class SimProcess {
     this.node = node;
     schedule = world.schedule;
     times = world.worldConfig.times();
+    catchUp =
+        new CatchUpCheck(host.toString(), !world.bootstrapOf(host).isEmpty(), host::versionVector);
   }
 
   void start() {
@@ -156,6 +160,10 @@ final class SimProcess {
     return writerBusyUntilNanos > schedule.elapsedNanos();
   }
 
+  boolean isCaughtUp() {
+    return node.isCaughtUp();
+  }
+
   int timerCount() {
     return timers.size();
   }
@@ -195,6 +203,9 @@ final class SimProcess {
       defer(() -> handle(input));
     } else {
       world.recordInput(host, input);
+      if (world.worldConfig.fullChecks()) {
+        catchUp.input(input);
+      }
       decide(() -> node.handle(input, schedule.now(), this::perform));
     }
   }
@@ -256,6 +267,9 @@ final class SimProcess {
 
   private void execute(Effect effect) {
     host.checker.effect(effect);
+    if (world.worldConfig.fullChecks()) {
+      catchUp.effect(effect);
+    }
     switch (effect) {
       case Effect.Send(var to, var message) -> send(to, message);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);

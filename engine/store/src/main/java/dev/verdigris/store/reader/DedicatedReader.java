@@ -6,8 +6,6 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientReader;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
-import dev.verdigris.store.connection.Connections;
-import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +24,7 @@ final class DedicatedReader implements ClientReader {
   private long knownGeneration = -1;
 
   DedicatedReader(
-      Path file,
+      ReaderFactory factory,
       ReaderActivity activity,
       BooleanSupplier shouldInterrupt,
       LongSupplier schemaGeneration,
@@ -34,7 +32,7 @@ final class DedicatedReader implements ClientReader {
     this.activity = activity;
     this.schemaGeneration = schemaGeneration;
     this.onClose = onClose;
-    this.connection = Connections.reader(file, CACHE_KIB);
+    this.connection = factory.open(CACHE_KIB);
     Capture.registerStubs(connection);
     connection.authorizer(authorizer);
     connection.stopWhen(() -> activity.isInterrupted() || shouldInterrupt.getAsBoolean());

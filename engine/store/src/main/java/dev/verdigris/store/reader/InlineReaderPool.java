@@ -1,7 +1,6 @@
 package dev.verdigris.store.reader;
 
 import dev.verdigris.store.QueryWork;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -39,15 +38,15 @@ final class InlineReaderPool implements AutoCloseable {
     }
   }
 
-  private final Path file;
+  private final ReaderFactory factory;
   private final LongSupplier schemaGeneration;
   private final List<Slot> slots = Stream.generate(Slot::new).limit(SLOT_COUNT).toList();
   private volatile long disabledUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
   /// @param schemaGeneration a counter that increases after each committed schema change
-  InlineReaderPool(Path file, LongSupplier schemaGeneration) {
-    this.file = file;
+  InlineReaderPool(ReaderFactory factory, LongSupplier schemaGeneration) {
+    this.factory = factory;
     this.schemaGeneration = schemaGeneration;
   }
 
@@ -73,7 +72,7 @@ final class InlineReaderPool implements AutoCloseable {
       Slot slot, QueryWork<T, X> work) throws X {
     ReaderPool.Reader reader = slot.reader;
     if (reader == null) {
-      reader = ReaderPool.Reader.open("inline-reader", file, CACHE_KIB);
+      reader = ReaderPool.Reader.open("inline-reader", factory, CACHE_KIB);
       reader.connection().stopWhen(slot::shouldStop);
       slot.reader = reader;
     }

@@ -4,6 +4,7 @@ import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ClientReader;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QueryWork;
@@ -12,7 +13,6 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
-import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.types.ChunkSink;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ public final class ReadService implements AutoCloseable {
   /// queries can occupy the client pool for minutes, and replication must not wait for them.
   private static final int INTERNAL_READERS = 1;
 
-  private final Path file;
+  private final ReaderFactory factory;
   private final LongSupplier schemaGeneration;
   private final ReaderPool clientPool;
   private final ReaderPool internalPool;
@@ -39,13 +40,17 @@ public final class ReadService implements AutoCloseable {
   private volatile int cacheKib;
 
   /// @param schemaGeneration a counter that increases after each committed schema change
-  public ReadService(Path file, StoreConfig config, LongSupplier schemaGeneration) {
-    this.file = file;
+  public ReadService(
+      Path file,
+      StoreConfig config,
+      LongSupplier schemaGeneration,
+      Consumer<SqliteException> onCorruption) {
+    this.factory = new ReaderFactory(file, onCorruption);
     this.schemaGeneration = schemaGeneration;
     this.cacheKib = cacheKibPerReader(config);
-    this.clientPool = new ReaderPool("reader", file, config.readers(), cacheKib);
-    this.internalPool = new ReaderPool("own-reader", file, INTERNAL_READERS, cacheKib);
-    this.inlinePool = new InlineReaderPool(file, schemaGeneration);
+    this.clientPool = new ReaderPool("reader", factory, config.readers(), cacheKib);
+    this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
+    this.inlinePool = new InlineReaderPool(factory, schemaGeneration);
     this.monitoredReaders.addAll(clientPool.activities());
   }
 
@@ -118,7 +123,7 @@ public final class ReadService implements AutoCloseable {
 
   /// See [dev.verdigris.store.ChangeSource#openReader].
   public Connection openConnection() {
-    return Connections.reader(file, cacheKib);
+    return factory.open(cacheKib);
   }
 
   /// See [dev.verdigris.store.ClientSql#openClientReader].
@@ -126,7 +131,7 @@ public final class ReadService implements AutoCloseable {
     ReaderActivity activity = register(name);
     try {
       return new DedicatedReader(
-          file, activity, shouldInterrupt, schemaGeneration, () -> unregister(activity));
+          factory, activity, shouldInterrupt, schemaGeneration, () -> unregister(activity));
     } catch (Throwable e) {
       unregister(activity);
       throw e;

@@ -14,7 +14,6 @@ import dev.verdigris.store.concurrent.Threads;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,12 +49,12 @@ public final class ReaderPool implements AutoCloseable {
       ChangesReader changes,
       Digests digests,
       MemberTable members) {
-    static Reader open(String name, Path file, int cacheKib) {
-      return open(new ReaderActivity(name), file, cacheKib);
+    static Reader open(String name, ReaderFactory factory, int cacheKib) {
+      return open(new ReaderActivity(name), factory, cacheKib);
     }
 
-    private static Reader open(ReaderActivity activity, Path file, int cacheKib) {
-      Connection connection = Connections.reader(file, cacheKib);
+    private static Reader open(ReaderActivity activity, ReaderFactory factory, int cacheKib) {
+      Connection connection = factory.open(cacheKib);
       var authorizer = new ClientSqlAuthorizer(null);
       connection.authorizer(authorizer);
       var sql = new EngineSql(connection);
@@ -75,7 +74,7 @@ public final class ReaderPool implements AutoCloseable {
     }
   }
 
-  private final Path file;
+  private final ReaderFactory factory;
   private final BlockingQueue<Job> jobs = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final List<ReaderActivity> activities = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -83,8 +82,8 @@ public final class ReaderPool implements AutoCloseable {
   private volatile int cacheKib;
 
   /// @param name the prefix of the thread names
-  ReaderPool(String name, Path file, int count, int cacheKib) {
-    this.file = file;
+  ReaderPool(String name, ReaderFactory factory, int count, int cacheKib) {
+    this.factory = factory;
     this.cacheKib = cacheKib;
     for (int i = 0; i < count; i++) {
       String thread = name + "-" + i;
@@ -183,7 +182,7 @@ public final class ReaderPool implements AutoCloseable {
           continue;
         }
         try {
-          reader = reader != null ? reader : Reader.open(activity, file, appliedCacheKib);
+          reader = reader != null ? reader : Reader.open(activity, factory, appliedCacheKib);
         } catch (SqliteException e) {
           job.reject(
               new StoreException(

@@ -263,6 +263,17 @@ public final class Writer implements AutoCloseable {
     }
   }
 
+  /// Identifies the running job if others are waiting for it. Returns 0 otherwise.
+  public long blockingJob() {
+    lock.lock();
+    try {
+      // The time changes whenever a job ends.
+      return isFree || local.isEmpty() && remote.isEmpty() ? 0 : lastUsedNanos | 1;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private StoreException closedException() {
     Throwable cause = failureCause;
     return new StoreException(

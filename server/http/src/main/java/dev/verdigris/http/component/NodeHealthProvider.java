@@ -2,16 +2,14 @@ package dev.verdigris.http.component;
 
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.http.HealthStatus;
-import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.PeerBehind;
-import dev.verdigris.statemachine.ProtocolStats;
-import dev.verdigris.sync.LagView;
+import dev.verdigris.node.runtime.ProtocolSample;
 import dev.verdigris.sync.PeerLag;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Combines the store's health with the node's replication and membership status.
 record NodeHealthProvider(ComponentContext context) implements HealthStatus.Source {
@@ -19,24 +17,28 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
   private static final int PEERS_MAX = 100;
 
   @Override
-  public @Nullable HealthStatus current() throws InterruptedException {
+  public HealthStatus current() throws InterruptedException {
     NodeContext node = context.node();
-    try {
-      LagView behind = node.lag();
-      ProtocolStats stats = node.protocolStats();
-      List<PeerBehind> peers = node.peersBehind();
-      return new HealthStatus(
-          context.health(),
-          node.store().diskSpace(),
-          behind.versions(),
-          behind.age(),
-          stats.swim().alive(),
-          node.replicationDelayP99(),
-          stats.intake().waiting(),
-          mostBehind(peers));
-    } catch (NodeStoppingException _) {
-      return null;
-    }
+    ProtocolSample sample = node.protocolSample();
+    return new HealthStatus(
+        context.health(),
+        node.store().diskSpace(),
+        sample.lag().versions(),
+        sample.lag().age(),
+        sample.stats().swim().alive(),
+        node.replicationDelayP99(),
+        sample.stats().intake().waiting(),
+        mostBehind(sample.peersBehind()));
+  }
+
+  @Override
+  public List<NodeProblem> problems() {
+    return context.node().problems().list();
+  }
+
+  @Override
+  public boolean isReady() {
+    return context.node().catchUp().isReady();
   }
 
   private static List<HealthStatus.Peer> mostBehind(List<PeerBehind> peers) {

@@ -3,10 +3,11 @@ package dev.verdigris.metrics.component;
 import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
 import dev.verdigris.metrics.MetricsSnapshot;
+import dev.verdigris.node.health.Sampler;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.PeerBehind;
-import dev.verdigris.sync.LagView;
+import dev.verdigris.node.runtime.ProtocolSample;
 import dev.verdigris.sync.PeerLag;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,7 +17,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the node's statistics for a scrape.
-record MetricsCollector(NodeContext node) implements MetricsSnapshot.Source {
+final class MetricsCollector implements MetricsSnapshot.Source {
+  private final NodeContext node;
+
+  /// These are read from the database, and a corrupt page must not fail the scrape that reports it.
+  private final Sampler<Long> freePages;
+
+  private final Sampler<Long> conflicts;
+
+  private MetricsCollector(NodeContext node) {
+    this.node = node;
+    freePages = new Sampler<>(() -> node.store().freePages().count(), 0L);
+    conflicts = new Sampler<>(() -> node.store().conflictCount(), 0L);
+  }
+
   /// Opens the Prometheus endpoint.
   static MetricsServer serve(InetSocketAddress address, Metrics metrics, NodeContext node)
       throws IOException {
@@ -26,16 +40,17 @@ record MetricsCollector(NodeContext node) implements MetricsSnapshot.Source {
   @Override
   public @Nullable MetricsSnapshot take() throws InterruptedException {
     try {
-      LagView lag = node.lag();
+      ProtocolSample sample = node.protocolSample();
       return new MetricsSnapshot(
-          node.protocolStats(),
-          lag,
-          summary(node.peersBehind()),
+          sample.stats(),
+          sample.lag(),
+          summary(sample.peersBehind()),
           node.store().stats(),
           node.transportStats(),
           node.liveQueries().list(),
           ioStats(),
-          node.store().conflictCount());
+          conflicts.get(),
+          sample.missingMembers());
     } catch (NodeStoppingException _) {
       return null;
     }
@@ -53,10 +68,10 @@ record MetricsCollector(NodeContext node) implements MetricsSnapshot.Source {
         behind.stream().map(PeerLag.Behind::age).max(Duration::compareTo).orElse(Duration.ZERO));
   }
 
-  private MetricsSnapshot.IoStats ioStats() {
+  private MetricsSnapshot.IoStats ioStats() throws InterruptedException {
     return new MetricsSnapshot.IoStats(
         node.settings().storage().database().toFile().length(),
-        node.store().freePages().count(),
+        freePages.get(),
         node.droppedMessages(),
         node.skippedBroadcasts());
   }

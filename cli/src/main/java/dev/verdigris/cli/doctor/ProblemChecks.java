@@ -1,0 +1,84 @@
+package dev.verdigris.cli.doctor;
+
+import dev.verdigris.node.health.ProblemCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Turns the problems that a node reports about itself into findings.
+final class ProblemChecks {
+  private ProblemChecks() {}
+
+  /// @param problems the response to `"Problems"`
+  static List<Finding> examine(List<AdminResponse> problems) {
+    var findings = new ArrayList<Finding>();
+    for (AdminResponse problem : problems) {
+      String text = problem.text("message") + " (" + problem.text("code") + ")";
+      Stream.of(ProblemCode.values())
+          .filter(code -> code.code().equals(problem.text("code")))
+          .findFirst()
+          .map(code -> findings(code, text))
+          .orElse(List.of(Finding.fault(text, "see docs/operations/monitoring.md")))
+          .forEach(findings::add);
+    }
+    return findings;
+  }
+
+  /// Returns whether the other admin requests could hang or fail because of one of these problems.
+  static boolean preventsOtherChecks(List<AdminResponse> problems) {
+    List<String> codes =
+        List.of(
+            ProblemCode.CORRUPT_DATABASE.code(),
+            ProblemCode.WRITER_STALLED.code(),
+            ProblemCode.EVENT_LOOP_STALLED.code());
+    return problems.stream().anyMatch(problem -> codes.contains(problem.text("code")));
+  }
+
+  private static List<Finding> findings(ProblemCode code, String text) {
+    return switch (code) {
+      case CORRUPT_DATABASE ->
+          fault(
+              text,
+              "check the disk, then stop the node, move its database away and start it again so"
+                  + " that it syncs from its peers, or restore a backup"
+                  + " (docs/operations/recovery.md)");
+      case DIVERGENCE ->
+          fault(
+              text,
+              "run `verdigris cluster verify` to list the rows, and add --repair to repair them");
+      case WRITER_STALLED ->
+          fault(
+              text,
+              "wait for a running migration or vacuum; otherwise check the disk's latency, and"
+                  + " restart the node");
+      case EVENT_LOOP_STALLED ->
+          fault(
+              text,
+              "save a thread dump with `jcmd PID Thread.print` for a bug report, and restart the"
+                  + " node");
+      case DUPLICATE_ACTOR ->
+          fault(
+              text,
+              "find the node that runs on a copy of this database (docs/operations/recovery.md)");
+      case NOT_CAUGHT_UP ->
+          List.of(
+              Finding.notice(
+                  text,
+                  "watch the progress with `verdigris sync lag`; if the node has no peers, check"
+                      + " gossip.bootstrap"));
+      case ISOLATED ->
+          List.of(
+              Finding.notice(
+                  text,
+                  "start the other nodes, or check gossip.bootstrap, the network and the"
+                      + " certificates"));
+      case DISK_FAILING, DISK_NEARLY_FULL, PARKED_VERSIONS ->
+          List.of(); // other checks give details
+      default -> fault(text, "see the node's log and docs/operations/monitoring.md");
+    };
+  }
+
+  private static List<Finding> fault(String problem, String fix) {
+    return List.of(Finding.fault(problem, fix));
+  }
+}

@@ -1,0 +1,158 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.node.health.CatchUpStatus;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.health.ProblemRegistry;
+import dev.verdigris.node.health.Sampler;
+import dev.verdigris.store.DiskSpace;
+import dev.verdigris.store.Health;
+import dev.verdigris.store.Store;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// Detects the problems of an actor that no other part reports: stalls, isolation, parked versions,
+/// an unfinished catch-up and the state of the disk. Its thread never waits for the event loop or
+/// the database. Thread-safe.
+final class HealthMonitor implements AutoCloseable {
+  /// The event loop runs only short steps, and peers declare a node down after about this long.
+  static final int LOOP_STALL_POLLS = 10;
+
+  /// As long as the default timeout of a transaction, so that the waiting clients are failing.
+  static final int WRITER_STALL_POLLS = 30;
+
+  private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
+
+  private final Store store;
+  private final ProblemRegistry problems;
+  private final CatchUpStatus catchUp;
+  private final Sampler<ProtocolSample> protocol;
+  private final Sampler<Long> parked;
+  private final Instant started = Instant.now();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final StallDetector loopStall = new StallDetector();
+  private final StallDetector writerStall = new StallDetector();
+
+  /// @param source reads from the event loop, and blocks while that is stalled
+  HealthMonitor(
+      Store store,
+      ProblemRegistry problems,
+      CatchUpStatus catchUp,
+      Callable<ProtocolSample> source,
+      ProtocolSample initial) {
+    this.store = store;
+    this.problems = problems;
+    this.catchUp = catchUp;
+    protocol = new Sampler<>(() -> examine(source.call()), initial);
+    parked = new Sampler<>(this::countParked, 0L);
+    problems.addSource(this::currentProblems);
+  }
+
+  /// Starts to poll. The event loop must be running.
+  void start(Duration period) {
+    Thread.ofPlatform().daemon().name("health").start(() -> run(period));
+  }
+
+  /// See [NodeContext#protocolSample].
+  ProtocolSample sample() throws InterruptedException {
+    return protocol.get();
+  }
+
+  private void run(Duration period) {
+    try {
+      do {
+        poll(period);
+      } while (!closed.await(period.toNanos(), TimeUnit.NANOSECONDS));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void poll(Duration period) {
+    int loopPolls = loopStall.poll(protocol.refresh());
+    reportStall(
+        ProblemCode.EVENT_LOOP_STALLED,
+        loopPolls >= LOOP_STALL_POLLS,
+        "the event loop has not responded for "
+            + period.multipliedBy(loopPolls).toSeconds()
+            + " s");
+    int writerPolls = writerStall.poll(store.blockingWriterJob());
+    reportStall(
+        ProblemCode.WRITER_STALLED,
+        writerPolls >= WRITER_STALL_POLLS,
+        "writes have been waiting for one job of the database writer for "
+            + period.multipliedBy(writerPolls).toSeconds()
+            + " s");
+    DiskSpace space = store.diskSpace();
+    report(
+        ProblemCode.DISK_NEARLY_FULL,
+        space.isNearlyFull(),
+        "the disk that stores the database has " + (space.freeBytes() >> 20) + " MiB free");
+  }
+
+  private void reportStall(ProblemCode code, boolean isStalled, String message) {
+    if (report(code, isStalled, message)) {
+      LOG.log(
+          isStalled ? Level.ERROR : Level.WARNING,
+          isStalled
+              ? "a thread has stalled; the node is unhealthy problem={0}"
+              : "a stalled thread has resumed problem={0}",
+          code.code());
+    }
+  }
+
+  /// Returns whether the problem has just begun or ended.
+  private boolean report(ProblemCode code, boolean isPresent, String message) {
+    return isPresent ? problems.raise(code, message) : problems.clear(code);
+  }
+
+  private ProtocolSample examine(ProtocolSample sample) {
+    report(
+        ProblemCode.ISOLATED,
+        sample.isIsolated(),
+        "no other node is reachable, so writes do not replicate and reads may be stale");
+    // A schema change applies parked versions without notifying the event loop.
+    if (sample.mayHaveParked() || problems.has(ProblemCode.PARKED_VERSIONS)) {
+      var _ = parked.refresh();
+    }
+    return sample;
+  }
+
+  private long countParked() {
+    long count = store.parkedVersionCount();
+    report(
+        ProblemCode.PARKED_VERSIONS,
+        count > 0,
+        "transactions from other nodes are parked because they cannot be applied: " + count);
+    return count;
+  }
+
+  /// Returns the problems that are cheap enough to determine for each request.
+  private List<NodeProblem> currentProblems() {
+    var current = new ArrayList<NodeProblem>();
+    if (store.health() instanceof Health.Unhealthy(var since, var reason)) {
+      current.add(new NodeProblem(ProblemCode.DISK_FAILING, since, reason));
+    }
+    if (!catchUp.isCaughtUp()) {
+      current.add(
+          new NodeProblem(
+              ProblemCode.NOT_CAUGHT_UP,
+              started,
+              catchUp.isReady()
+                  ? "the node has found no peer to catch up with, and acts on its local data"
+                  : "the node has not caught up with its peers since it started"));
+    }
+    return current;
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}
