@@ -29,7 +29,8 @@ public final class ResultCode {
   public static final int AUTH = 23;
   public static final int RANGE = 25;
   public static final int NOTADB = 26;
-  static final int CONSTRAINT_CHECK = CONSTRAINT | 1 << 8;
+  public static final int CONSTRAINT_CHECK = CONSTRAINT | 1 << 8;
+  public static final int CONSTRAINT_FOREIGNKEY = CONSTRAINT | 3 << 8;
   public static final int CONSTRAINT_NOTNULL = CONSTRAINT | 5 << 8;
   public static final int CONSTRAINT_UNIQUE = CONSTRAINT | 8 << 8;
   static final int IOERR_FSYNC = IOERR | 4 << 8;

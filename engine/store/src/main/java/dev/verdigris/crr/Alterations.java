@@ -12,6 +12,7 @@ import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
+import dev.verdigris.crr.tables.RowExpressions;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;
@@ -19,6 +20,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
+import dev.verdigris.crr.tables.UnwrittenCells;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -151,6 +153,9 @@ public final class Alterations {
             absent.initialCausalLength());
     exec(new TableSql(table).createClock());
     prepareUniqueKeys(table.name());
+    if (!RowExpressions.of(sql, table.name()).inputs().isEmpty()) {
+      conflicts.create(); // a row whose cells have not all arrived may need placeholders
+    }
     shadowValues.restore(absent, table);
     exec("DROP TABLE " + quoted(absent.clock()));
     objects.setTable(table.id(), table.initialColumns(), true);
@@ -301,6 +306,23 @@ public final class Alterations {
     syncColumns(table);
     uniqueness.resolve(table.name());
     objects.createTriggers(tables.byId(table.id()));
+  }
+
+  /// Writes a value to each cell of a column that has never been written, as part of the current
+  /// local transaction. User triggers do not fire.
+  ///
+  /// @param value an expression, which is evaluated for each row
+  public void fillColumn(String name, String column, String value) {
+    ReplicatedTable table = Objects.requireNonNull(tables.find(name));
+    withoutTriggers(
+        table,
+        () -> {
+          objects.createTriggers(table);
+          sql.withoutChecks(
+              () -> exec(UnwrittenCells.fill(table, table.columns().indexOf(column), value)));
+          objects.dropTriggers(table);
+          uniqueness.resolve(name);
+        });
   }
 
   /// Records the table's current columns and restores the values of those that were absent.

@@ -1,8 +1,10 @@
 package dev.verdigris.crr;
 
 import dev.verdigris.crr.capture.Capture;
+import dev.verdigris.crr.conflicts.CheckViolations;
 import dev.verdigris.crr.conflicts.Conflicts;
-import dev.verdigris.crr.conflicts.CrossRowConstraint;
+import dev.verdigris.crr.conflicts.ExpressionFailures;
+import dev.verdigris.crr.conflicts.MergedConstraint;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.merge.MergeAttemptException;
@@ -21,6 +23,7 @@ import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.RaiseGuards;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
@@ -92,7 +95,9 @@ public final class Engine implements AutoCloseable {
   private final References references;
   private final Orphans orphans;
   private final Uniqueness uniqueness;
-  private final List<CrossRowConstraint> constraints;
+  private final ExpressionFailures expressionFailures;
+  private final CheckViolations checkViolations;
+  private final List<MergedConstraint> constraints;
   private final List<Savepoint> savepoints = new ArrayList<>();
 
   /// A client savepoint.
@@ -114,10 +119,18 @@ public final class Engine implements AutoCloseable {
     objects = new ReplicationObjects(sql, tables);
     conflicts = new Conflicts(sql, tables);
     uniqueness = new Uniqueness(sql, tables, sites, conflicts);
+    expressionFailures = new ExpressionFailures(sql, tables, objects, conflicts);
+    checkViolations = new CheckViolations(sql, tables, conflicts, uniqueness);
     alterations = new Alterations(sql, tables, sites, objects, conflicts, uniqueness);
     remote =
         new RemoteWrites(
-            sql, tables, sites, merger, log, new UnknownSchemaRegistry(tables, objects));
+            sql,
+            tables,
+            sites,
+            merger,
+            log,
+            new UnknownSchemaRegistry(tables, objects),
+            expressionFailures);
     members = new MemberTable(sql);
     epochs = new EpochTable(sql, sites);
     gcStateTable = new TombstoneGcStateTable(sql);
@@ -125,7 +138,7 @@ public final class Engine implements AutoCloseable {
     reaper = new Reaper(sql, tables);
     causalLengthUpgrade = new CausalLengthUpgrade(sql, tables);
     orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
-    constraints = List.of(uniqueness, orphans);
+    constraints = List.of(uniqueness, expressionFailures, orphans, checkViolations);
   }
 
   /// Opens the engine and initializes the database if necessary, within the current transaction.
@@ -156,6 +169,7 @@ public final class Engine implements AutoCloseable {
     if (Layout.hasLegacyTriggers(connection)) {
       engine.recreateTriggers();
     }
+    engine.recheckRows(DerivedValuesUpgrade.run(engine.sql, engine.tables, engine.uniqueness));
     engine.reconcileTriggers();
     return engine;
   }
@@ -195,16 +209,23 @@ public final class Engine implements AutoCloseable {
   /// Updates both user triggers and capture triggers to match the current tables.
   public void reconcileTriggers() {
     keys.completeTriggers();
+    RaiseGuards.install(sql, tables);
     objects.ensureTriggersFireFirst();
   }
 
-  /// Rechecks foreign keys. Call it after [#refresh], once new or altered tables have their final
+  /// Rechecks foreign keys and the constraints within rows. Call it after [#refresh], once new or altered tables have their final
   /// definitions.
   ///
   /// @param changed the names of those tables
   public void recheckForeignKeys(Collection<String> changed) {
     clearTableCaches();
     orphans.recheckAll(changed);
+    recheckRows(changed);
+  }
+
+  private void recheckRows(Collection<String> changed) {
+    expressionFailures.recheck(changed);
+    checkViolations.recheck(changed);
   }
 
   /// Returns the conflict resolutions that the schema prescribes for locally written rows found
@@ -425,13 +446,13 @@ public final class Engine implements AutoCloseable {
     return freshChanges.read(actor(), version, timestamp, capture.touched());
   }
 
-  /// Maintains the cross-row constraints after [#record], if the schema may have any. If this
+  /// Maintains the constraints after [#record], if the schema may have any. If this
   /// throws, the client's transaction must be rolled back.
   ///
   /// @return the rows whose visible values changed, including rows of the conflicts table
   public List<RowKey> maintainConstraints(DbVersion version) {
     var changed = new ArrayList<RowKey>();
-    for (CrossRowConstraint constraint : constraints) {
+    for (MergedConstraint constraint : constraints) {
       List<RowKey> before = List.copyOf(changed);
       changed.addAll(constraint.afterLocalWrite(version.value(), capture.touched()));
       if (!before.isEmpty()) {
@@ -445,13 +466,18 @@ public final class Engine implements AutoCloseable {
   /// See [Uniqueness#restorePendingValues].
   public List<RowKey> restorePendingUniqueValues() {
     refresh();
-    return uniqueness.restorePendingValues();
+    List<RowKey> changed = uniqueness.restorePendingValues();
+    checkViolations.afterMerge(changed);
+    return changed;
   }
 
   // Remote writes.
 
   /// The result of applying a batch.
-  public record ApplyResult(MergedRows touched, List<ParkedVersion> parked) {}
+  ///
+  /// @param skippedTriggers see [EngineSql#takeSkippedTriggers]
+  public record ApplyResult(
+      MergedRows touched, List<ParkedVersion> parked, SortedMap<String, String> skippedTriggers) {}
 
   /// Applies changesets in order.
   ///
@@ -464,6 +490,7 @@ public final class Engine implements AutoCloseable {
     for (Changeset changeset : Chunks.joinCompleteVersions(batch)) {
       remote.apply(pending, changeset, effects);
     }
+    remote.retryUnblocked(effects);
     return finishBatch(effects);
   }
 
@@ -476,14 +503,15 @@ public final class Engine implements AutoCloseable {
 
   private ApplyResult finishBatch(RemoteWrites.Effects effects) {
     if (tables.haveConflicts()) {
-      for (CrossRowConstraint constraint : constraints) {
+      for (MergedConstraint constraint : constraints) {
         var changed = new ArrayList<RowKey>();
         effects.touched().forEachPage(rows -> changed.addAll(constraint.afterMerge(rows)));
         effects.touched().addAll(changed);
       }
       effects.touched().addAll(conflicts.takeTouched());
     }
-    return new ApplyResult(effects.touched(), effects.parked());
+    sql.enforceChecks(true);
+    return new ApplyResult(effects.touched(), effects.parked(), sql.takeSkippedTriggers());
   }
 
   /// Retries the parked versions after a schema change.
@@ -531,6 +559,7 @@ public final class Engine implements AutoCloseable {
   public void onRollback() {
     conflicts.takeTouched();
     orphans.onRollback();
+    sql.takeSkippedTriggers();
     uniqueness.onRollback();
     sites.clearCache();
     tables.invalidate();

@@ -59,7 +59,8 @@ final class DdlExecutor {
     materializer.loadFailures(schemaTable.applied());
     ClusterElements elements = adopt(table, schemaTable.elements());
     ParsedSchema.Table before = withPendingForeignKeys(local, elements);
-    ParsedSchema.Table after = evaluateAndValidate(before, statement, true);
+    ParsedSchema.Table after =
+        evaluateAndValidate(before, AddedColumns.withCurrentDefaults(engine, statement), true);
     if (after != null && !after.name().equals(table)) {
       rename(table, after, (AlterTable) statement.command());
       return List.of(table, after.name());
@@ -81,9 +82,14 @@ final class DdlExecutor {
     }
     storeElements(table, after == null ? List.of() : TableDecomposer.decompose(after), elements);
     var duplicates = new DuplicateCheck(engine, before == null ? List.of() : List.of(table));
+    var violations = new ViolationCheck(engine, before == null ? List.of() : List.of(table));
     materializer.materialize(table, schemaTable.elements());
+    if (before != null && after != null) {
+      AddedColumns.fillRandomDefaults(engine, before, after);
+    }
     completeChange(table, after);
     duplicates.rejectNew();
+    violations.rejectNew(List.of(table), _ -> null);
     return List.of(table);
   }
 

@@ -1,7 +1,11 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.schema.SchemaException.Code;
+import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.Statement;
@@ -26,6 +30,7 @@ final class NotNullCheck {
                 require(connection, before.name(), name, Names.quoted(name));
               }
             });
+    requireStrictTypes(connection, before, after);
   }
 
   /// Like [#check], and also rejects a new `NOT NULL` column without a default if the table has
@@ -57,6 +62,40 @@ final class NotNullCheck {
                 + " ALTER COLUMN … SET NOT NULL",
             null,
             ResultCode.CONSTRAINT_NOTNULL);
+      }
+    }
+  }
+
+  /// Rejects a value that a changed column of a `STRICT` table would show as NULL.
+  private static void requireStrictTypes(
+      Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
+    if (!(Sql.parse(after.sql()) instanceof CreateTable create) || !create.strict()) {
+      return;
+    }
+    for (ColumnDefinition column : create.columns()) {
+      String name = column.name().text();
+      Storage storage = Storage.ofStrict(column.type(), false);
+      ParsedSchema.Column old = before.columns().get(name);
+      if (old == null
+          || !storage.isStrict()
+          || old.equals(after.columns().get(name)) && before.constraints().contains("STRICT")) {
+        continue;
+      }
+      try (Statement row =
+          connection.prepare(
+              "SELECT typeof(%s) FROM %s WHERE NOT %s LIMIT 1"
+                  .formatted(
+                      Names.quoted(name),
+                      Names.quoted(before.name()),
+                      storage.hasAcceptedType(Names.quoted(name))))) {
+        if (row.step()) {
+          throw new SchemaException(
+              Code.ROWS_DO_NOT_FIT,
+              "table '%s' cannot be changed: cannot store a %s value in the %s column '%s'; fix the rows or change the definition"
+                  .formatted(before.name(), row.columnText(0), column.type(), name),
+              null,
+              ResultCode.CONSTRAINT);
+        }
       }
     }
   }

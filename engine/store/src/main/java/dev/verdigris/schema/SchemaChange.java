@@ -3,6 +3,7 @@ package dev.verdigris.schema;
 import dev.verdigris.crr.AlterationException;
 import dev.verdigris.crr.Alterations;
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.UnstorableRowException;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
@@ -11,6 +12,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -103,11 +105,13 @@ public final class SchemaChange {
       case DESTRUCTIVE -> omittedTables.forEach(change::planDrop);
     }
     var duplicates = new DuplicateCheck(engine, change.existing.tables().keySet());
+    var violations = new ViolationCheck(engine, change.existing.tables().keySet());
     change.execute();
     if (!change.changed.isEmpty()) {
       change.alterations.finish();
     }
     duplicates.rejectNew();
+    violations.rejectNew(change.changed, change::location);
     return new Outcome(
         List.copyOf(change.changed),
         permission == Permission.DESTRUCTIVE ? List.of() : omittedTables,
@@ -161,7 +165,9 @@ public final class SchemaChange {
   private void execute() {
     boolean mayBreak = engine.tables().haveUserTriggers();
     Map<String, String> broken = mayBreak ? UserTriggers.broken(connection) : Map.of();
-    steps.forEach(this::run);
+    // Merged rows may violate a CHECK constraint. A local change must add no violation, which
+    // ViolationCheck verifies.
+    engine.sql().withoutChecks(() -> steps.forEach(this::run));
     if (mayBreak) {
       rejectNewlyBrokenTriggers(broken);
     }
@@ -175,6 +181,8 @@ public final class SchemaChange {
       step.work().run();
     } catch (AlterationException e) {
       throw new SchemaException(Code.ROWS_DO_NOT_FIT, e.message(), location(step.table()));
+    } catch (UnstorableRowException e) {
+      throw rowsDoNotFit(step, String.valueOf(e.getMessage()), ResultCode.CONSTRAINT);
     } catch (UniqueKeys.UnsupportedUniqueKeyException e) {
       throw new SchemaException(
           Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()), location(step.table()));
@@ -182,17 +190,21 @@ public final class SchemaChange {
       if (e.isFatal() || e.isInterrupted()) {
         throw e;
       }
-      throw new SchemaException(
-          Code.ROWS_DO_NOT_FIT,
-          "table '"
-              + step.table()
-              + "' cannot be changed: "
-              + e.message().replace(Alterations.REBUILT, step.table())
-              + "; fix the rows or change the definition",
-          location(step.table()),
-          e.extendedCode());
+      throw rowsDoNotFit(step, e.message(), e.extendedCode());
     }
     changed.add(step.table());
+  }
+
+  private SchemaException rowsDoNotFit(Step step, String problem, int code) {
+    return new SchemaException(
+        Code.ROWS_DO_NOT_FIT,
+        "table '"
+            + step.table()
+            + "' cannot be changed: "
+            + problem.replace(Alterations.REBUILT, step.table())
+            + "; fix the rows or change the definition",
+        location(step.table()),
+        code);
   }
 
   private void rejectNewlyBrokenTriggers(Map<String, String> before) {

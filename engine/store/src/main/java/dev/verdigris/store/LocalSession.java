@@ -75,4 +75,8 @@ public interface LocalSession {
   /// Disables foreign key enforcement for the rest of the transaction. Rows without a parent are
   /// then listed as conflicts, like those received from other nodes.
   void disableForeignKeys();
+
+  /// Disables `CHECK` constraints for the rest of the transaction. Rows that violate them are then
+  /// listed as conflicts, like those received from other nodes.
+  void disableChecks();
 }

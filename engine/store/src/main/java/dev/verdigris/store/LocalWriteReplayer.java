@@ -104,6 +104,7 @@ public final class LocalWriteReplayer {
       target.run(
           session -> {
             session.disableForeignKeys(); // Child rows may come before their parents.
+            session.disableChecks(); // The writes were acknowledged, and meet newer rows here.
             for (Write write : writes) {
               try (Statement statement = session.prepare(write.sql())) {
                 for (int i = 0; i < write.values().size(); i++) {

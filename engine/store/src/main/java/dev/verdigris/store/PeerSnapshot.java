@@ -171,15 +171,15 @@ public final class PeerSnapshot {
     return names;
   }
 
-  /// Runs an integrity check. `CHECK` and `NOT NULL` violations are accepted, because the
-  /// placeholder for a conflicting unique value can cause them on the peer too.
+  /// Runs an integrity check. `CHECK` and `NOT NULL` violations are accepted, because merged rows
+  /// and placeholders can cause them on the peer too.
   private static void requireIntegrity(Connection connection) {
+    connection.exec("PRAGMA ignore_check_constraints = ON");
     try (Statement rows = connection.prepare("PRAGMA quick_check(" + INTEGRITY_ERRORS_MAX + ")")) {
       while (rows.step()) {
         String error = Objects.requireNonNull(rows.columnText(0));
-        if (!error.equals("ok")
-            && !error.startsWith("CHECK constraint failed in ")
-            && !error.startsWith("NULL value in ")) {
+        if (!error.equals("ok") && !error.startsWith("NULL value in ")) {
+
           throw new IllegalStateException("the snapshot is corrupt: " + error.strip());
         }
       }

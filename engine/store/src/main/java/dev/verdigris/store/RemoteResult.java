@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// @param schema the result of applying the cluster schema, or null if the batch did not change it
 /// @param orphanCommit the local version that ran the `ON DELETE` action for locally written rows
 ///     whose parent the batch deleted, or null if there is none
+/// @param skippedTriggers the tables whose triggers failed and were skipped for a row, each with an
+///     error message
 public record RemoteResult(
     SortedMap<ActorId, ActorVersions> updatedVersions,
     Touched touched,
     List<ParkedVersion> parked,
     boolean hasParked,
     @Nullable SchemaResult schema,
-    @Nullable Commit orphanCommit) {
+    @Nullable Commit orphanCommit,
+    SortedMap<String, String> skippedTriggers) {
   /// A summary of the changed rows.
   ///
   /// @param rows their number; a row counts once for each version that changed it
@@ -55,7 +58,8 @@ public record RemoteResult(
       Engine.ApplyResult merged,
       boolean hasParked) {
     var touched = new Touched(merged.touched().count(), merged.touched().tables());
-    return new RemoteResult(updatedVersions, touched, merged.parked(), hasParked, null, null);
+    return new RemoteResult(
+        updatedVersions, touched, merged.parked(), hasParked, null, null, merged.skippedTriggers());
   }
 
   /// Returns this result combined with that of applying the cluster schema afterwards.
@@ -69,13 +73,15 @@ public record RemoteResult(
             .toList(), // The stored ones have been retried.
         unparked.hasParked(),
         schemaResult,
-        orphanCommit);
+        orphanCommit,
+        skippedTriggers);
   }
 
   /// Returns this result with the commit that resolved orphaned rows, if there is one.
   public RemoteResult and(@Nullable Commit commit) {
     return commit == null
         ? this
-        : new RemoteResult(updatedVersions, touched, parked, hasParked, schema, commit);
+        : new RemoteResult(
+            updatedVersions, touched, parked, hasParked, schema, commit, skippedTriggers);
   }
 }

@@ -22,7 +22,8 @@ public record SchemaResult(
               List.of(),
               false,
               null,
-              null));
+              null,
+              Collections.emptySortedMap()));
 
   /// Returns the tables that changed.
   public List<String> changed() {

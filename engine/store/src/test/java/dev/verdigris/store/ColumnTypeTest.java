@@ -197,15 +197,15 @@ class ColumnTypeTest {
 
   /// In a STRICT table, a type is a constraint like any other.
   @Test
-  void strictTableParksVersionWithWrongType() {
+  void strictTableShowsValueOfWrongTypeAsNull() {
     Replica strict = open(4, INTEGER.replace("w)", "w ANY) STRICT"));
     write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
     sendMissing(upgraded, strict);
     assertThat(rows(strict, VISIBLE)).isEqualTo("1,7");
     write(upgraded, "INSERT INTO t VALUES (2, 'x', NULL)");
     sendMissing(upgraded, strict);
-    assertThat(rows(strict, VISIBLE)).isEqualTo("1,7");
-    assertThat(rows(strict, "SELECT count(*) FROM __vg_parked")).isEqualTo("1");
+    assertThat(rows(strict, VISIBLE)).isEqualTo("1,7 2,NULL");
+    assertThat(strict.digest()).isEqualTo(upgraded.digest());
   }
 
   /// A key identifies a row on all nodes, so it cannot be converted on some of them.

@@ -250,22 +250,16 @@ class ForeignKeyTest {
   }
 
   @Test
-  void localTableWithoutActionBlocksRemoteDeletion() {
+  void localTableWithoutActionKeepsItsRowButNotTheDeletedParent() {
     List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
     write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))", "INSERT INTO plain VALUES (1)");
     write(one, "INSERT INTO p VALUES (3, 'z')");
     Peers.sendMissing(one, two);
-    assertThat(rows(two, "SELECT id FROM p")).isEqualTo("1 2 3");
-    assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
-    write(two, "DROP TABLE plain");
-    two.applySchema(
-        List.of(
-            PARENT,
-            "CREATE TABLE c(id INTEGER PRIMARY KEY, "
-                + "p INTEGER DEFAULT 2 REFERENCES p ON DELETE CASCADE, a TEXT)"));
     assertThat(rows(two, "SELECT id FROM p")).isEqualTo("2 3");
+    assertThat(rows(two, "SELECT * FROM c")).isEmpty();
+    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo("1");
   }
 
   @Test

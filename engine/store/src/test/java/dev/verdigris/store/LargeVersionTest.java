@@ -165,7 +165,8 @@ class LargeVersionTest {
         two,
         "CREATE TRIGGER rejects BEFORE INSERT ON t WHEN NEW.b = "
             + ROWS
-            + " BEGIN SELECT RAISE(ABORT, 'not this'); END");
+            + " BEGIN INSERT OR ROLLBACK INTO log VALUES (NULL); END");
+    write(two, "CREATE TABLE log(entry NOT NULL)");
     write(one, FILL);
 
     applySingly(two, Peers.writtenBy(one));

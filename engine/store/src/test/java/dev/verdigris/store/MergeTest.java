@@ -360,16 +360,29 @@ class MergeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"RAISE(ROLLBACK, 'no b')", "RAISE(ABORT, 'no b')", "RAISE(FAIL, 'no b')"})
-  void triggerThatRejectsRowDoesNotBlockOtherVersions(String raise) {
+  @ValueSource(strings = {"ROLLBACK", "ABORT", "FAIL"})
+  void triggerCannotRejectRemoteRow(String resolution) {
+    Replica one = open(1, SCHEMA);
+    Replica two =
+        openWithTriggers(
+            2,
+            "CREATE TRIGGER rejects AFTER INSERT ON t BEGIN SELECT RAISE("
+                + resolution
+                + ", 'no b'); END");
+    write(one, "INSERT INTO t VALUES (2, 'y', 2), (3, 'bad', 50)");
+    assertThat(two.apply(all(one)).parked()).isEmpty();
+    assertThat(rows(two, "SELECT id FROM t")).isEqualTo("2 3");
+  }
+
+  @Test
+  void triggerThatEndsTransactionDoesNotBlockOtherVersions() {
     Replica one = open(1, SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)");
     Replica two =
         openWithTriggers(
             2,
-            "CREATE TRIGGER rejects BEFORE INSERT ON t "
-                + "WHEN NEW.b > 10 BEGIN SELECT "
-                + raise
-                + "; END");
+            "CREATE TABLE small(\"no b\" NOT NULL)",
+            "CREATE TRIGGER rejects BEFORE INSERT ON t BEGIN INSERT OR ROLLBACK INTO small VALUES"
+                + " (nullif(NEW.b, 50)); END");
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "INSERT INTO t VALUES (2, 'y', 2), (3, 'bad', 50)");
     write(one, "INSERT INTO t VALUES (4, 'z', 4)");
@@ -404,7 +417,7 @@ class MergeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"INSERT", "UPDATE", "DELETE"})
-  void versionIsParkedIfTriggerIgnoresItsWrite(String event) {
+  void triggerCannotIgnoreRemoteWrite(String event) {
     Replica one = open(1, SCHEMA);
     Replica two = open(2, SCHEMA);
     write(one, "INSERT INTO t VALUES (1, 'x', 1), (2, 'y', 2)");
@@ -413,19 +426,13 @@ class MergeTest {
     write(one, "INSERT INTO t VALUES (3, 'z', 3)");
     write(one, "UPDATE t SET a = 'new' WHERE id = 1");
     write(one, "DELETE FROM t WHERE id = 2");
-    assertThat(two.apply(all(one)).parked())
-        .singleElement()
-        .satisfies(parked -> assertThat(parked.reason()).contains("table t ignored the write"));
-    assertThat(Checker.check(two.connection(), CheckProgress.NONE).findings()).isEmpty();
-
-    write(two, "DROP TRIGGER ignores");
-    assertThat(two.applySchema(List.of(SCHEMA)).unparked().parked()).isEmpty();
+    assertThat(two.apply(all(one)).parked()).isEmpty();
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "DEFERRABLE INITIALLY DEFERRED"})
-  void localForeignKeyParksDeletionWithoutBlockingOtherVersions(String when) {
+  void localForeignKeyCannotPreventRemoteDeletion(String when) {
     Replica one = open(1, SCHEMA);
     Replica two = open(2, SCHEMA);
     write(one, "INSERT INTO t VALUES (1, 'x', 1), (2, 'y', 2)");
@@ -433,13 +440,8 @@ class MergeTest {
     write(two, "CREATE TABLE p(id REFERENCES t(id) " + when + ")", "INSERT INTO p VALUES (1)");
     write(one, "DELETE FROM t WHERE id = 1");
     write(one, "DELETE FROM t WHERE id = 2");
-    assertThat(two.apply(all(one)).parked())
-        .singleElement()
-        .satisfies(
-            parked -> assertThat(parked.reason()).isEqualTo("FOREIGN KEY constraint failed"));
-    assertThat(rows(two, "SELECT id FROM t")).isEqualTo("1");
-    write(two, "DROP TABLE p");
-    assertThat(two.applySchema(List.of(SCHEMA)).unparked().parked()).isEmpty();
+    assertThat(two.apply(all(one)).parked()).isEmpty();
+    assertThat(rows(two, "SELECT id FROM t")).isEmpty();
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
@@ -449,8 +451,9 @@ class MergeTest {
     Replica two =
         openWithTriggers(
             2,
-            "CREATE TRIGGER rejects BEFORE INSERT ON t "
-                + "BEGIN SELECT RAISE(ROLLBACK, 'never'); END");
+            "CREATE TABLE log(never NOT NULL)",
+            "CREATE TRIGGER rejects BEFORE INSERT ON t BEGIN INSERT OR ROLLBACK INTO log VALUES"
+                + " (NULL); END");
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     two.apply(all(one));
     SchemaResult result =
@@ -532,7 +535,7 @@ class MergeTest {
         open(
             2,
             "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, "
-                + "b CHECK (b = 0 OR id < 600))");
+                + "b, g AS (CASE WHEN b = 0 OR id < 600 THEN 1 END) NOT NULL)");
     List<Changeset> chunks = all(one).reversed();
     for (Changeset chunk : chunks) {
       strict.apply(List.of(chunk));

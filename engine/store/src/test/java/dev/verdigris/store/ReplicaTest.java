@@ -488,15 +488,17 @@ class ReplicaTest {
   }
 
   @Test
-  void versionViolatingConstraintIsParkedEntirely() {
+  void versionWithUnstorableRowIsParkedEntirely() {
     Replica strict = Replica.open(ReplicaConfig.memory(new ActorId(0, 5)), clock);
     opened.add(strict);
     strict.applySchema(
-        List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b CHECK (b < 10))"));
+        List.of(
+            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, g AS (nullif(id, 2)) NOT"
+                + " NULL)"));
     write(one, "INSERT INTO t VALUES (1, 'x', 5), (2, 'y', 50)");
     write(one, "INSERT INTO t VALUES (3, 'z', 5)");
     assertThat(strict.apply(all(one)).parked()).hasSize(1);
-    assertThat(rows(strict, "SELECT * FROM t")).isEqualTo("3,z,5");
+    assertThat(rows(strict, "SELECT id, a, b FROM t")).isEqualTo("3,z,5");
   }
 
   @Test
@@ -506,7 +508,7 @@ class ReplicaTest {
     strict.applySchema(
         List.of(
             "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, "
-                + "b CHECK (json_type(b) IS NOT NULL))"));
+                + "b, g AS (json_type(iif(id = 3, 'no JSON', b))))"));
     write(one, "INSERT INTO t VALUES (1, 'x', '[]')");
     write(one, "INSERT INTO t VALUES (2, 'y', '[]'), (3, 'z', 'no JSON')");
     write(one, "INSERT INTO t VALUES (4, 'z', '[]')");

@@ -142,7 +142,9 @@ class SchemaChangeTest {
     write(two, "INSERT INTO t VALUES (2, 'z', 3)");
     sendAll(two, one);
     String all = "SELECT id, a, made, at, token, three, word, yes FROM t ORDER BY id";
-    assertThat(rows(one, all)).isEqualTo("1,y,null,0,0,3,word,1 2,z,null,0,0,3,word,1");
+    assertThat(rows(one, all))
+        .isEqualTo(
+            "1,y,null,1970-01-01 00:00:00,0,3,word,1 2,z,null,1970-01-01 00:00:00,0,3,word,1");
     sendAll(one, two);
     two.applySchema(List.of(wider));
     assertThat(rows(two, all)).isEqualTo(rows(one, all));
@@ -408,13 +410,14 @@ class SchemaChangeTest {
   }
 
   @Test
-  void newTableIsRejectedIfStoredRemoteValuesViolateIt() {
+  void newTableListsStoredRemoteValuesThatViolateIt() {
     one.applySchema(List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
     write(one, "INSERT INTO later VALUES (1, -1)");
     sendAll(one, two);
     String strict = "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v CHECK (v > 0))";
-    assertThat(rejection(two, Permission.ADDITIVE, strict))
-        .hasMessageContaining("peers have written values that table 'later' does not accept");
+    two.applySchema(List.of(strict));
+    assertThat(rows(two, "SELECT kind, key, value FROM verdigris_conflicts"))
+        .isEqualTo("check,1,-1");
     write(one, "UPDATE later SET v = 1");
     sendAll(one, two);
     two.applySchema(List.of(strict));
@@ -442,7 +445,10 @@ class SchemaChangeTest {
   @Test
   void unmergeableVersionsBeyondParkingLimitRemainGaps() {
     Replica strict =
-        open(3, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, " + "b CHECK (b < 10))");
+        open(
+            3,
+            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, g AS (nullif(id >= 0, 1))"
+                + " NOT NULL)");
     for (int i = 0; i < 10_001; i++) {
       write(one, "INSERT INTO t VALUES (" + i + ", 'x', 50)");
     }

@@ -55,6 +55,7 @@ public final class Capture {
           Names.REKEYED,
           Names.DELETED,
           Names.DELETE_GUARD,
+          Names.IS_LOCAL,
           "vg_touched",
           "vg_version",
           "vg_bump",
@@ -105,6 +106,7 @@ public final class Capture {
     create(Names.DELETED, VARIADIC, this::onDelete);
     create("vg_touched", VARIADIC, this::touched);
     create("vg_version", 0, (_, result) -> result.setLong(pendingVersion));
+    create(Names.IS_LOCAL, 0, (_, result) -> result.setLong(capturing ? 1 : 0));
     create("vg_bump", 4, this::bump);
     create(
         "vg_wrote",

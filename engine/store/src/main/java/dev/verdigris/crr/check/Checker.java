@@ -2,7 +2,6 @@ package dev.verdigris.crr.check;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.ActorId;
@@ -29,6 +28,7 @@ import java.util.Objects;
 ///    actor whose log lists the row, since that is how sync finds the write.
 /// 6. A row exists if and only if its clock marks it as live.
 /// 7. Shadow storage has values only for cells that were written.
+/// 8. Exactly the rows that violate a constraint are listed as conflicts.
 public final class Checker {
   private static final int INTEGRITY_MESSAGES_MAX = 20;
 
@@ -66,7 +66,7 @@ public final class Checker {
       if (!Layout.isPresent(sql.connection())) {
         throw new IllegalStateException("the file is not a Verdigris database");
       }
-      checkFile();
+      sql.withoutChecks(this::checkFile); // merged rows may violate them
       Layout.check(sql.connection());
       checkSites(sites);
       var tables = new Tables(sql);
@@ -83,6 +83,7 @@ public final class Checker {
       new ShadowValueCheck(sql, findings, tables.haveConflicts()).check(schema.readable());
       new UniqueCheck(sql, findings).check(tables, schema.readable());
       new ReferenceCheck(sql, findings).check(tables);
+      new CheckConstraintCheck(sql, findings).check(tables, schema.readable());
     } catch (SqliteException e) {
       if (e.code() != ResultCode.CORRUPT) {
         throw e;
@@ -104,33 +105,11 @@ public final class Checker {
     Statement rows = sql.get("PRAGMA integrity_check(" + INTEGRITY_MESSAGES_MAX + ")");
     while (rows.step()) {
       String message = Objects.requireNonNull(rows.columnText(0));
-      if (!message.equals("ok") && !isCausedByPlaceholder(message)) {
+      if (!message.equals("ok")) {
         findings.add(Finding.Part.FILE, message.strip());
       }
     }
     rows.reset();
-  }
-
-  /// Returns whether a `CHECK` failure may be due to a placeholder value, which is exempt from it.
-  private boolean isCausedByPlaceholder(String message) {
-    String prefix = "CHECK constraint failed in ";
-    if (!message.startsWith(prefix)
-        || sql.queryLong(
-                "SELECT EXISTS(SELECT 1 FROM sqlite_schema "
-                    + "WHERE name = '"
-                    + Names.CONFLICTS
-                    + "')")
-            == 0) {
-      return false;
-    }
-    Statement row =
-        sql.get(
-            "SELECT 1 FROM "
-                + Names.CONFLICTS
-                + " WHERE kind = 'unique' AND table_name = ?1 LIMIT 1");
-    boolean hasConflict = row.bindText(1, message.substring(prefix.length()).strip()).step();
-    row.reset();
-    return hasConflict;
   }
 
   private void checkSites(SiteNames sites) {

@@ -50,7 +50,7 @@ public final class ConflictTable {
     return tableExists(sql) ? sql.queryLong("SELECT count(*) FROM " + Names.CONFLICTS) : 0;
   }
 
-  static boolean tableExists(EngineSql sql) {
+  public static boolean tableExists(EngineSql sql) {
     return sql.queryLong(
             "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + Names.CONFLICTS + "')")
         != 0;

@@ -101,15 +101,19 @@ public final class Conflicts {
   /// Records that a remote row was written with a placeholder because another row has its unique
   /// values. The row is listed as conflicting with itself until [Uniqueness] resolves it.
   public static void addProvisional(EngineSql sql, RowKey row, UniqueKey unique) {
+    addProvisional(sql, Kind.UNIQUE, row, columns(unique.columns()));
+  }
+
+  static void addProvisional(EngineSql sql, Kind kind, RowKey row, String columns) {
     bind(
             sql.get(
                 "INSERT OR REPLACE INTO "
                     + Names.CONFLICTS
                     + "(kind, table_name, pk, "
                     + "other_table, other_pk, columns, since) VALUES (?1, ?2, ?3, ?2, ?3, ?4, '')"),
-            Kind.UNIQUE,
+            kind,
             row)
-        .bindText(4, columns(unique.columns()))
+        .bindText(4, columns)
         .run();
   }
 
@@ -182,6 +186,22 @@ public final class Conflicts {
         .bindText(4, conflict.columns())
         .run();
     touch(conflict);
+  }
+
+  /// Removes a table's conflicts of one kind during a schema change, which refreshes all live
+  /// queries.
+  void removeAll(Kind kind, String table) {
+    if (tables.haveConflicts()) {
+      sql.get("DELETE" + FROM + " WHERE kind = ?1 AND table_name = ?2")
+          .bindText(1, kind.text())
+          .bindText(2, table)
+          .run();
+    }
+  }
+
+  /// Returns whether there is a conflict of this kind.
+  boolean isAnyListed(Kind kind) {
+    return tables.haveConflicts() && count(kind, 1) > 0;
   }
 
   /// Counts the conflicts of a kind, up to `max`.

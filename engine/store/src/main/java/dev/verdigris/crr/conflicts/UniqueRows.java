@@ -2,6 +2,7 @@ package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
@@ -11,7 +12,6 @@ import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKey.Resolution;
@@ -112,7 +112,7 @@ final class UniqueRows {
                 ? keyValues.get(table.keys().indexOf(name))
                 : effectiveValue(column, SqlValues.read(row, ClockRow.COLUMNS + column)));
         if (column >= 0 && cells.isPresent(column)) {
-          Timestamp written = timestamp(cells.site(column), cells.version(column));
+          Timestamp written = WriteTimes.ofVersion(sql, cells.site(column), cells.version(column));
           ActorId writer = sites.actor(cells.site(column));
           int order = written.compareTo(latestTime);
           if (order > 0 || order == 0 && writer.compareTo(latestWriter) > 0) {
@@ -127,27 +127,18 @@ final class UniqueRows {
     }
   }
 
-  /// Returns the value that counts for uniqueness: a NULL in a `NOT NULL` column counts as the
-  /// implicit default.
+  /// Returns the value that counts for uniqueness: one that the column rejects counts as what the
+  /// column shows in its place.
   private SqlValue effectiveValue(int column, SqlValue value) {
-    Storage storage = table.storages().get(column);
-    return value instanceof SqlValue.Null && storage.isRequired()
-        ? Objects.requireNonNull(
-                ImplicitDefault.of(sql, table.name()).get(table.columns().get(column)))
-            .read(sql, storage.affinity())
-        : value;
-  }
-
-  /// Returns the timestamp of a version. Its log exists because a row still carries its stamp.
-  private Timestamp timestamp(long site, long version) {
-    Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
-    try {
-      return row.bindLong(1, site).bindLong(2, version).step()
-          ? new Timestamp(row.columnLong(0))
-          : Timestamp.ZERO;
-    } finally {
-      row.reset();
-    }
+    return table
+        .storages()
+        .get(column)
+        .accepted(
+            sql,
+            value,
+            () ->
+                Objects.requireNonNull(
+                    ImplicitDefault.of(sql, table.name()).get(table.columns().get(column))));
   }
 
   /// Returns the row that currently shows these values under SQLite's comparison rules, or null.
@@ -248,14 +239,14 @@ final class UniqueRows {
 
   /// Restores a row's original value.
   ///
-  /// @return false if a local trigger or `CHECK` constraint rejects it
+  /// @return false if a unique index or a generated column rejects it
   boolean restoreValue(UniqueKey unique, Claim claim) {
     int column = table.columns().indexOf(unique.placeholderColumn());
     SqlValue value = originalValue(unique, claim);
     try {
-      update(column, claim.row(), value).run();
+      ForcedWrite.run(sql, table.name(), () -> update(column, claim.row(), value));
     } catch (SqliteException e) {
-      if (e.isConstraint() && sql.connection().inTransaction()) {
+      if (ForcedWrite.isRetryable(sql, e)) {
         return false;
       }
       throw e;
@@ -278,8 +269,18 @@ final class UniqueRows {
     int[] next = {attempt};
     PlaceholderRowWriter.run(
         sql,
+        table.name(),
         () -> update(column, claim.row(), unique.placeholder(claim.row(), value, next[0])),
         () -> next[0]++);
+  }
+
+  /// Returns the row that shows one of a claim's possible placeholders, or null.
+  @Nullable PackedKey findPlaceholderOwner(UniqueKey unique, Claim claim, int attempt) {
+    var values = new ArrayList<>(claim.values());
+    values.set(
+        unique.columns().indexOf(unique.placeholderColumn()),
+        unique.placeholder(claim.row(), originalValue(unique, claim), attempt));
+    return findOwner(unique, values);
   }
 
   private static SqlValue originalValue(UniqueKey unique, Claim claim) {

@@ -3,6 +3,7 @@ package dev.verdigris.crr.conflicts;
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.conflicts.UniqueRows.Claim;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// order. SQLite's index contains the visible values, so a row without a conflict costs nothing.
 /// Each losing row is listed with the row that owns its values, and is reexamined when either row
 /// changes.
-public final class Uniqueness implements CrossRowConstraint {
+public final class Uniqueness implements MergedConstraint {
   /// The maximum number of losing rows that one transaction deletes.
   private static final int DELETIONS_MAX = 1_000;
 
@@ -177,9 +179,78 @@ public final class Uniqueness implements CrossRowConstraint {
             if (anyRowMissing) {
               moved.get().forEach(this::resolveRekeyed);
             }
+            affected.stream()
+                .map(conflict -> conflict.row().table())
+                .distinct()
+                .forEach(this::orderPlaceholders);
           });
     }
     return List.copyOf(changed);
+  }
+
+  /// Makes the result independent of arrival order when rows need the same placeholder: in key
+  /// order, each row takes its first placeholder that no earlier row has.
+  private void orderPlaceholders(String table) {
+    UniqueRows rows = rows(table);
+    if (rows != null) {
+      rows.uniques()
+          .forEach(
+              (columns, unique) -> {
+                if (unique.placeholdersMayCollide()) {
+                  orderPlaceholders(table, rows, unique, losers(table, rows, columns));
+                }
+              });
+    }
+  }
+
+  private void orderPlaceholders(
+      String table, UniqueRows rows, UniqueKey unique, Map<PackedKey, Claim> later) {
+    for (Claim claim : List.copyOf(later.values())) {
+      later.remove(claim.row());
+      for (int attempt = 0; attempt < PlaceholderRowWriter.ATTEMPTS_MAX; attempt++) {
+        PackedKey owner = rows.findPlaceholderOwner(unique, claim, attempt);
+        if (claim.row().equals(owner)) {
+          break;
+        }
+        Claim displaced = owner == null ? null : later.get(owner);
+        if (displaced != null) {
+          rows.setPlaceholder(unique, displaced, PlaceholderRowWriter.ATTEMPTS_MAX);
+        }
+        if (owner == null || displaced != null) {
+          rows.setPlaceholder(unique, claim, attempt);
+          changed.add(new RowKey(table, claim.row()));
+          break;
+        }
+      }
+    }
+  }
+
+  /// Returns the claims of the existing rows that are listed for one unique key, in key order.
+  private Map<PackedKey, Claim> losers(String table, UniqueRows rows, String columns) {
+    UniqueKey unique = Objects.requireNonNull(rows.uniques().get(columns));
+    var losers = new LinkedHashMap<PackedKey, Claim>();
+    for (Conflict conflict : conflicts.ofTable(Kind.UNIQUE, table)) {
+      Claim claim =
+          conflict.columns().equals(columns) ? rows.claim(unique, conflict.row().key()) : null;
+      if (claim != null) {
+        losers.put(claim.row(), claim);
+      }
+    }
+    return losers;
+  }
+
+  /// Recomputes the placeholders of a table and reexamines its conflicts.
+  public void refreshPlaceholders(String table) {
+    if (!conflicts.ofTable(Kind.UNIQUE, table).isEmpty()) {
+      UniqueRows rows = Objects.requireNonNull(rows(table));
+      rows.uniques()
+          .forEach(
+              (columns, unique) ->
+                  losers(table, rows, columns)
+                      .values()
+                      .forEach(claim -> rows.setPlaceholder(unique, claim, 0)));
+      resolve(table);
+    }
   }
 
   /// Returns whether a row shows a placeholder in any of these columns.

@@ -2,7 +2,7 @@
 /// those of `UNIQUE` constraints. Conflicts between writes to the same cell are resolved in
 /// `dev.verdigris.crdt`.
 ///
-/// Start with `Conflict`, then read `Conflicts` and `CrossRowConstraint`. Every object is confined
+/// Start with `Conflict`, then read `Conflicts` and `MergedConstraint`. Every object is confined
 /// to the thread that owns its connection. See
 /// `docs/adr/0048-resolve-unique-conflicts-by-first-write.md`.
 @NullMarked

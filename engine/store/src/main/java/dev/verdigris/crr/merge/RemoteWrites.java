@@ -1,7 +1,9 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.ChunkBuffer;
@@ -18,7 +20,11 @@ import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Applies changesets within the current transaction. The pending version vector records only what
@@ -35,6 +41,13 @@ public final class RemoteWrites {
   private final VersionLog log;
   private final ChunkBuffer buffer;
   private final UnknownSchemaRegistry unknownSchema;
+  private final ExpressionFailures expressionFailures;
+
+  /// The parked versions that a later change to a row may unblock, by that row. A restart empties
+  /// it, and the first retry of the parked versions fills it again.
+  private final Map<RowKey, Set<Blocked>> blockedByRow = new HashMap<>();
+
+  private record Blocked(long site, DbVersion version) {}
 
   public RemoteWrites(
       EngineSql sql,
@@ -42,7 +55,9 @@ public final class RemoteWrites {
       Sites sites,
       Merger merger,
       VersionLog log,
-      UnknownSchemaRegistry unknownSchema) {
+      UnknownSchemaRegistry unknownSchema,
+      ExpressionFailures expressionFailures) {
+    this.expressionFailures = expressionFailures;
     this.sql = sql;
     this.tables = tables;
     this.sites = sites;
@@ -60,6 +75,9 @@ public final class RemoteWrites {
 
   /// Starts a merge attempt.
   public Effects begin(MergeRetryPolicy retryPolicy) {
+    if (!blockedByRow.isEmpty() && buffer.parkedCount() == 0) {
+      blockedByRow.clear();
+    }
     return new Effects(retryPolicy, new MergedRows(log, tables), new ArrayList<>());
   }
 
@@ -176,6 +194,18 @@ public final class RemoteWrites {
     } catch (RuntimeException e) {
       undo(version, e, savepoint);
       effects.touched().dropVersion();
+      if (e instanceof UnstorableRowException unstorable) {
+        if (unstorable.needsShadowStorage()) {
+          expressionFailures.prepare(unstorable.row().table());
+          merger.clearCaches();
+          return merge(site, version, effects);
+        }
+        if (buffer.parkedCount() < PARKED_MAX) {
+          blockedByRow
+              .computeIfAbsent(unstorable.row(), _ -> new HashSet<>())
+              .add(new Blocked(site, version.number()));
+        }
+      }
       return reason(e);
     }
     if (savepoint) {
@@ -279,7 +309,7 @@ public final class RemoteWrites {
   private static String reason(RuntimeException thrown) {
     return switch (thrown) {
       case SqliteException failure -> failure.message();
-      case RowIgnoredException ignored -> String.valueOf(ignored.getMessage());
+      case RowIgnoredException _, UnstorableRowException _ -> String.valueOf(thrown.getMessage());
       default -> thrown.toString();
     };
   }
@@ -307,13 +337,47 @@ public final class RemoteWrites {
   /// Retries the parked versions after a schema change.
   public void retryParked(Effects effects) throws MergeAttemptException {
     for (ChunkBuffer.Parked parked : buffer.parked()) {
-      long site = parked.site();
-      var version =
-          CompleteVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
-      buffer.unpark(site, parked.version()); // frees a slot in case it is parked again
-      if (mergeOrPark(site, version, effects) == Outcome.MERGED) {
-        buffer.drop(site, parked.version());
+      retry(parked, effects);
+    }
+    retryUnblocked(effects);
+  }
+
+  /// Retries the versions that were parked because of a row that this batch has changed.
+  public void retryUnblocked(Effects effects) throws MergeAttemptException {
+
+    boolean merged = !blockedByRow.isEmpty();
+    while (merged) {
+      var unblocked = new HashSet<Blocked>();
+      effects
+          .touched()
+          .forEachPage(
+              rows ->
+                  rows.forEach(row -> unblocked.addAll(blockedByRow.getOrDefault(row, Set.of()))));
+      merged = false;
+      for (ChunkBuffer.Parked parked :
+          unblocked.isEmpty() ? List.<ChunkBuffer.Parked>of() : buffer.parked()) {
+        if (unblocked.contains(new Blocked(parked.site(), parked.version()))) {
+          ActorId actor = sites.actor(parked.site());
+          effects
+              .parked()
+              .removeIf(
+                  earlier ->
+                      earlier.actor().equals(actor) && earlier.version().equals(parked.version()));
+          merged |= retry(parked, effects);
+        }
       }
     }
+  }
+
+  /// Returns whether the version was merged.
+  private boolean retry(ChunkBuffer.Parked parked, Effects effects) throws MergeAttemptException {
+    long site = parked.site();
+    var version = CompleteVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
+    buffer.unpark(site, parked.version()); // frees a slot in case it is parked again
+    boolean merged = mergeOrPark(site, version, effects) == Outcome.MERGED;
+    if (merged) {
+      buffer.drop(site, parked.version());
+    }
+    return merged;
   }
 }

@@ -4,17 +4,23 @@ import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.RowMerge;
 import dev.verdigris.crdt.Stamp;
+import dev.verdigris.crr.conflicts.ConflictTable;
+import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.tables.ClockBatchSize;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.ImplicitDefault;
+import dev.verdigris.crr.tables.InputPlaceholders;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowExpressions;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
@@ -25,6 +31,7 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.SqlValues;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,6 +73,16 @@ public final class TableRows implements RowMerge.TieBreak {
   private final Map<String, ImplicitDefault> implicitDefaults;
   private final UniquePlaceholders placeholders;
   private final boolean orFail;
+
+  /// The IDs of the [inputs][RowExpressions#inputs], or null until a write has failed.
+  private @Nullable List<Integer> inputColumns;
+
+  /// The values that the current statement writes to the inputs, if it needs placeholders.
+  private final Map<Integer, SqlValue> shownInputs = new HashMap<>();
+
+  /// The written values of those inputs.
+  private final Map<Integer, SqlValue> writtenInputs = new HashMap<>();
+
   private final KeyCheck keyCheck;
 
   /// Whether all fully written new rows have identical clocks, so that they can be inserted in
@@ -113,11 +130,12 @@ public final class TableRows implements RowMerge.TieBreak {
     this.implicitDefaults = ImplicitDefault.of(sql, table.name());
     this.placeholders = new UniquePlaceholders(sql, table);
     Set<String> triggers = triggers();
-    this.orFail =
-        triggers.stream().allMatch(Names::maintainsClocks) || placeholders.haveResolution();
+    boolean hasUserTriggers = !triggers.stream().allMatch(Names::maintainsClocks);
+    this.orFail = !hasUserTriggers || placeholders.haveResolution();
     this.keyCheck = new KeyCheck(table);
     this.canBatchClocks =
         table.isPresent()
+            && !hasUserTriggers
             && table.hasAllColumns()
             && table.initialColumns() == table.columns().size()
             && table.initialColumns() > 0;
@@ -301,11 +319,16 @@ public final class TableRows implements RowMerge.TieBreak {
             rowKey.valueCount() + 1 + column,
             visibleValue(column, changes.get(i + column).value()));
       }
-      if (!placeholders.tryRun(insert)) {
+      try {
+        insert.run();
+      } catch (SqliteException e) {
+        if (!ForcedWrite.isRetryable(sql, e)) {
+          throw e;
+        }
         insertConflicting(changes, i);
         continue;
       }
-      requireInserted();
+      placeholders.begin();
       if (table.hasAltered()) {
         key = rowKey;
         for (int column = 0; column < width; column++) {
@@ -315,7 +338,7 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
-  /// Inserts a row for [#insertNewRows] that conflicts with another row's unique value.
+  /// Inserts a row for [#insertNewRows] that violates a constraint.
   private void insertConflicting(List<Change> changes, int at) {
     key = changes.get(at).key();
     row.begin(table.columns().size());
@@ -487,9 +510,10 @@ public final class TableRows implements RowMerge.TieBreak {
   private void deleteRow() {
     if (table.isPresent()) {
       if (deletions == null) {
-        withKey(deleteRow).run();
+        ForcedWrite.run(sql, table.name(), () -> withKey(deleteRow));
       } else {
-        deletions.run(table, key, () -> withKey(deleteRow).run());
+        deletions.run(
+            table, key, () -> ForcedWrite.run(sql, table.name(), () -> withKey(deleteRow)));
       }
       requireNotIgnored();
     }
@@ -544,13 +568,76 @@ public final class TableRows implements RowMerge.TieBreak {
     return statement;
   }
 
+  /// Runs the statement for the columns in `written`. If a generated column or an index expression
+  /// fails, it retries with [InputPlaceholders].
+  ///
+  /// @param isNew whether the row is being inserted
+  private void runWithValues(Supplier<String> statement, boolean isNew) {
+    try {
+      runWithUniqueValues(statement, isNew);
+    } catch (SqliteException e) {
+      if (!ForcedWrite.isRetryable(sql, e) || inputColumns().isEmpty()) {
+        throw e;
+      }
+      var rowKey = new RowKey(table.name(), key);
+      if (!inputColumns().stream().allMatch(table::isAltered) || !ConflictTable.tableExists(sql)) {
+        throw new UnstorableRowException(rowKey, e, true);
+      }
+      runWithInputPlaceholders(rowKey, statement, isNew);
+    }
+  }
+
+  private List<Integer> inputColumns() {
+    if (inputColumns == null) {
+      inputColumns =
+          RowExpressions.of(sql, table.name()).inputs().stream().map(columnIds::get).toList();
+    }
+    return inputColumns;
+  }
+
+  private void runWithInputPlaceholders(RowKey rowKey, Supplier<String> statement, boolean isNew) {
+    var inputs = new ArrayList<InputPlaceholders.Input>();
+    var originals = new HashMap<Integer, SqlValue>();
+    for (int column : inputColumns()) {
+      SqlValue value = row.written(column);
+      if (value == null && row.columnVersion(column) != 0) {
+        value = valueOf(column);
+      }
+      if (value != null) {
+        originals.put(column, value);
+      }
+      SqlValue shown = value == null ? implicitDefault(column) : visibleValue(column, value);
+      inputs.add(new InputPlaceholders.Input(column, storages[column], shown, value != null));
+    }
+    try {
+      InputPlaceholders.write(
+          sql,
+          inputs,
+          values -> {
+            collectWrittenColumns();
+            for (int i = 0; i < inputs.size(); i++) {
+              written.set(inputs.get(i).column());
+              shownInputs.put(inputs.get(i).column(), values.get(i));
+            }
+            runWithUniqueValues(statement, isNew);
+          });
+    } catch (SqliteException e) {
+      throw ForcedWrite.isRetryable(sql, e) ? new UnstorableRowException(rowKey, e, false) : e;
+    } finally {
+      shownInputs.clear();
+    }
+    writtenInputs.putAll(originals);
+    ExpressionFailures.addProvisional(sql, rowKey);
+  }
+
   /// Runs the statement for the columns in `written`. On a `UNIQUE` conflict, it retries with
   /// placeholder values, which may add columns.
   ///
   /// @param isNew whether the row is being inserted
-  private void runWithValues(Supplier<String> statement, boolean isNew) {
+  private void runWithUniqueValues(Supplier<String> statement, boolean isNew) {
     placeholders.begin();
-    if (placeholders.tryRun(withValues(statement.get()))) {
+    writtenInputs.clear();
+    if (placeholders.tryRun(() -> withValues(statement.get()))) {
       return;
     }
     placeholders.substitute(
@@ -574,17 +661,26 @@ public final class TableRows implements RowMerge.TieBreak {
           ++parameter,
           placeholders.isSubstituted(column)
               ? placeholders.placeholder(column)
-              : visibleValue(column, Objects.requireNonNull(row.written(column))));
+              : !shownInputs.isEmpty() && shownInputs.containsKey(column)
+                  ? shownInputs.get(column)
+                  : visibleValue(column, Objects.requireNonNull(row.written(column))));
     }
     return bound;
   }
 
-  /// Returns the value to store in the table. A NULL in a `NOT NULL` column becomes the implicit
-  /// default.
+  /// Returns the value to store in the table, which differs if the column rejects the written one.
   private SqlValue visibleValue(int column, SqlValue value) {
-    if (value instanceof SqlValue.Null && storages[column].isRequired()) {
+    Storage storage = storages[column];
+    if (value instanceof SqlValue.Null && storage.isRequired()) {
       Layout.flagShadowNulls(sql);
       return implicitDefault(column);
+    }
+    if (storage.isStrict() && storage.alters(value)) {
+      Layout.flagExtendedMetadata(sql);
+      return storage.accepted(
+          sql,
+          value,
+          () -> Objects.requireNonNull(implicitDefaults.get(table.columns().get(column))));
     }
     return value;
   }
@@ -606,6 +702,11 @@ public final class TableRows implements RowMerge.TieBreak {
       } else if (placeholders.isSubstituted(column)) {
         bindCell(mergeSql.putShadowValueIfAbsent(), column, placeholders.original(column)).run();
       }
+    }
+    if (!writtenInputs.isEmpty()) {
+      writtenInputs.forEach(
+          (column, value) -> bindCell(mergeSql.putShadowValue(), column, value).run());
+      writtenInputs.clear();
     }
   }
 
@@ -631,7 +732,7 @@ public final class TableRows implements RowMerge.TieBreak {
       row.begin(table.columns().size());
       row.merge(0, 0, column, value, 1, 1);
       collectWrittenColumns();
-      runWithValues(this::updateSql, false);
+      runWithUniqueValues(this::updateSql, false);
       if (placeholders.areInUse()) {
         saveShadowValues(false);
       }

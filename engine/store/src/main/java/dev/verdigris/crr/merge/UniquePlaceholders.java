@@ -2,6 +2,7 @@ package dev.verdigris.crr.merge;
 
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
@@ -50,9 +51,9 @@ final class UniquePlaceholders {
   /// Runs a statement that writes the row.
   ///
   /// @return false if another row has one of its unique values, in which case nothing was written
-  boolean tryRun(Statement statement) {
+  boolean tryRun(Supplier<Statement> statement) {
     try {
-      statement.run();
+      ForcedWrite.run(sql, table.name(), statement);
       return true;
     } catch (SqliteException e) {
       if (uniques.isEmpty() || !e.isUniqueViolation()) {
@@ -83,7 +84,7 @@ final class UniquePlaceholders {
   /// Runs a statement that writes the row with its [placeholders][#placeholder].
   void run(Supplier<Statement> statement) {
     attempt = 0;
-    PlaceholderRowWriter.run(sql, statement, () -> attempt++);
+    PlaceholderRowWriter.run(sql, table.name(), statement, () -> attempt++);
   }
 
   /// Returns whether any column of the row has a placeholder.

@@ -21,16 +21,13 @@ public final class Deletions {
     this.references = references;
   }
 
-  /// Returns whether deletions from the table need this class: there are foreign keys between
-  /// replicated tables, and some foreign key references this table.
+  /// Returns whether deletions from the table need this class, because a foreign key references it.
   public boolean appliesTo(ReplicatedTable table) {
-    return !references.isEmpty() && !references.referrers(table).isEmpty();
+    return !references.referrers(table).isEmpty();
   }
 
-  /// Runs the statement that deletes a row.
-  ///
-  /// @throws dev.verdigris.sqlite.SqliteException if a foreign key of a local table forbids the
-  ///     deletion
+  /// Runs the statement that deletes a row. A local table cannot prevent that: its rows remain as
+  /// orphans unless their foreign key has an action.
   public void run(ReplicatedTable table, PackedKey key, Runnable deletion) {
     List<Referrer> withChildren =
         references.referrers(table).stream()
@@ -48,8 +45,10 @@ public final class Deletions {
     sql.enforceForeignKeys(true);
     try {
       if (local.size() < withChildren.size()
-          && local.stream().noneMatch(referrer -> referrer.onDelete() == Reference.Action.KEEP)) {
-        local.forEach(referrer -> runAction(referrer, key));
+          || local.stream().anyMatch(referrer -> referrer.onDelete() == Reference.Action.KEEP)) {
+        local.stream()
+            .filter(referrer -> referrer.onDelete() != Reference.Action.KEEP)
+            .forEach(referrer -> runAction(referrer, key));
         enforced = false;
         sql.enforceForeignKeys(false);
       }

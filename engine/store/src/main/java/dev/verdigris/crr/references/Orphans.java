@@ -3,7 +3,7 @@ package dev.verdigris.crr.references;
 import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.conflicts.Conflicts;
-import dev.verdigris.crr.conflicts.CrossRowConstraint;
+import dev.verdigris.crr.conflicts.MergedConstraint;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// [Reference.Action]. It runs as an ordinary replicated transaction: immediately on the node that
 /// wrote the foreign key or, if that node is offline, later on [any other][#overdueActions]. The
 /// action is idempotent, so it does not matter which node runs it or how often.
-public final class Orphans implements CrossRowConstraint {
+public final class Orphans implements MergedConstraint {
   /// The number of keys of a local transaction that are held in memory while searching for their
   /// children.
   private static final int BATCH_ROWS = 50_000;

@@ -203,9 +203,7 @@ public final class AlterationSql {
               : "CASE WHEN "
                   + tableSql.cellIsPresent(column)
                   + " THEN "
-                  + (targetColumns.storage(name).isRequired()
-                      ? "ifnull(" + tableSql.value(column) + ", " + fallback + ")"
-                      : tableSql.value(column))
+                  + targetColumns.storage(name).accepted(tableSql.value(column), fallback)
                   + " ELSE "
                   + fallback
                   + " END");

@@ -3,12 +3,17 @@ package dev.verdigris.crr.tables;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Setting;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's prepared statements on one connection, and the connection state that they need.
 public final class EngineSql extends PreparedStatements {
   private @Nullable KeyTable keyTable;
   private boolean enforcesForeignKeys = true;
+  private boolean enforcesChecks = true;
+  private boolean firesTriggers = true;
+  private final SortedMap<String, String> skippedTriggers = new TreeMap<>();
 
   public EngineSql(Connection connection) {
     super(connection);
@@ -47,5 +52,59 @@ public final class EngineSql extends PreparedStatements {
 
   public boolean enforcesForeignKeys() {
     return enforcesForeignKeys;
+  }
+
+  /// Enables or disables `CHECK` constraints. They are enabled initially and must be enabled
+  /// whenever clients write. Each change makes SQLite recompile all statements, and aborts those
+  /// that are running.
+  public void enforceChecks(boolean enabled) {
+    if (enforcesChecks != enabled) {
+      connection().exec("PRAGMA ignore_check_constraints = " + (enabled ? "OFF" : "ON"));
+      enforcesChecks = enabled;
+    }
+  }
+
+  public boolean enforcesChecks() {
+    return enforcesChecks;
+  }
+
+  /// Runs `work` with `CHECK` constraints disabled. The caller must list the violations.
+  public void withoutChecks(Runnable work) {
+    boolean before = enforcesChecks;
+    enforceChecks(false);
+    try {
+      work.run();
+    } finally {
+      enforceChecks(before);
+    }
+  }
+
+  /// Runs `work` without firing any trigger, so its writes are not captured either.
+  public void withoutTriggers(Runnable work) {
+    boolean before = firesTriggers;
+    fireTriggers(false);
+    try {
+      work.run();
+    } finally {
+      fireTriggers(before);
+    }
+  }
+
+  private void fireTriggers(boolean enabled) {
+    connection().set(Setting.TRIGGERS, enabled);
+    firesTriggers = enabled;
+  }
+
+  /// Repeats a write without triggers after it has failed, and records that if it then succeeds.
+  void skipTriggers(String table, String failure, Runnable write) {
+    withoutTriggers(write);
+    skippedTriggers.put(table, failure);
+  }
+
+  /// Returns the tables whose triggers were skipped since the last call, each with the last error.
+  public SortedMap<String, String> takeSkippedTriggers() {
+    var taken = new TreeMap<>(skippedTriggers);
+    skippedTriggers.clear();
+    return taken;
   }
 }

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 ///
 /// The value is not replicated, so every node must derive the same one. A non-deterministic default
 /// such as `CURRENT_TIMESTAMP` therefore cannot be used. Without a usable default the value is NULL
-/// or, in a `NOT NULL` column, the empty value of the column's type: `''`, 0 or `x''`.
+/// or, in a `NOT NULL` column, the empty value of
+/// the column's type, such as `''`, 0 or the nil UUID.
 ///
 /// @param value the value as an SQL expression
 /// @param isDefault whether it is the column's declared default, which SQLite fills in
@@ -39,7 +40,12 @@ public record ImplicitDefault(String value, boolean isDefault) {
     var values = new HashMap<String, ImplicitDefault>();
     if (row.step()
         && Sql.parse(Objects.requireNonNull(row.columnText(0))) instanceof CreateTable create) {
-      create.columns().forEach(column -> values.put(column.name().text(), of(column)));
+      create
+          .columns()
+          .forEach(
+              column ->
+                  values.put(
+                      column.name().text(), create.strict() ? ofStrict(column) : of(column)));
     }
     row.reset();
     return values;
@@ -69,22 +75,42 @@ public record ImplicitDefault(String value, boolean isDefault) {
             && constraints.stream().anyMatch(Constraint.NotNull.class::isInstance);
     return isForbiddenNull || of(plain).value().equals(previousValue)
         ? plain
-        : new ColumnDefinition(
-            after.name(),
-            after.type(),
-            Stream.concat(
-                    constraints.stream(),
-                    Stream.of(
-                        new Constraint.ConstraintName(
-                            Name.of(MARKER_PREFIX + previousValue), Span.SYNTHETIC)))
-                .toList(),
-            after.span());
+        : withValue(plain, previousValue);
+  }
+
+  /// Records an implicit default in the definition of a column that has no such record.
+  ///
+  /// @param value the value as an SQL expression
+  public static ColumnDefinition withValue(ColumnDefinition column, String value) {
+    var marker = new Constraint.ConstraintName(Name.of(MARKER_PREFIX + value), Span.SYNTHETIC);
+    return new ColumnDefinition(
+        column.name(),
+        column.type(),
+        Stream.concat(column.constraints().stream(), Stream.of(marker)).toList(),
+        column.span());
+  }
+
+  /// Returns whether the value is a string that is not the column's declared default.
+  public boolean isFormattedEmptyValue() {
+    return !isDefault && value.startsWith("'");
   }
 
   /// Returns whether the constraint is the marker added by [#preserve].
   public static boolean isMarker(Constraint constraint) {
     return constraint instanceof Constraint.ConstraintName called
         && called.name().text().startsWith(MARKER_PREFIX);
+  }
+
+  /// A value that was [preserved][#preserve] across a type change may not fit the new type.
+  private static ImplicitDefault ofStrict(ColumnDefinition column) {
+    if (column.constraints().stream().noneMatch(ImplicitDefault::isMarker)) {
+      return of(column);
+    }
+    boolean notNull = column.constraints().stream().anyMatch(Constraint.NotNull.class::isInstance);
+    return new ImplicitDefault(
+        Storage.ofStrict(column.type(), notNull)
+            .accepted(of(column).value(), ColumnFormat.emptyValue(column.type())),
+        false);
   }
 
   private static ImplicitDefault of(ColumnDefinition column) {
@@ -100,7 +126,7 @@ public record ImplicitDefault(String value, boolean isDefault) {
       notNull |= constraint instanceof Constraint.NotNull;
     }
     if (!NonDeterministicTerm.in(value).isEmpty() || notNull && value.isNull()) {
-      return new ImplicitDefault(notNull ? "CAST('' AS " + column.type() + ")" : "NULL", false);
+      return new ImplicitDefault(notNull ? ColumnFormat.emptyValue(column.type()) : "NULL", false);
     }
     // `DEFAULT word` is a string literal, except for `true` and `false`.
     boolean isBareWord = value instanceof Expression.Column word && !isBooleanLiteral(word.name());

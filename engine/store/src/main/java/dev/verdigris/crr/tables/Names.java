@@ -14,6 +14,9 @@ public final class Names {
   /// The table maintained by [dev.verdigris.crr.conflicts.Conflicts], which clients may read.
   public static final String CONFLICTS = "verdigris_conflicts";
 
+  /// The function that is true while a client of this node writes; see [RaiseGuards].
+  public static final String IS_LOCAL = "vg_is_local";
+
   // The suffix of the functions that triggers call first. A program that writes to the file
   // directly lacks these functions, and SQLite's error quotes the missing name, so the name itself
   // explains what to do. It is stored in trigger definitions and must not change.

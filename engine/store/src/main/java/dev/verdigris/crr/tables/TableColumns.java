@@ -1,5 +1,7 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +34,18 @@ public record TableColumns(
   }
 
   public static TableColumns of(EngineSql sql, String table) {
+    Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
+    String definition = row.bindText(1, table).step() ? row.columnText(0) : null;
+    row.reset();
+    return of(sql, table, definition == null ? "" : definition);
+  }
+
+  /// @param definition the table's `CREATE TABLE` statement
+  static TableColumns of(EngineSql sql, String table, String definition) {
+    boolean isStrict =
+        Names.lowerAscii(definition).contains("strict")
+            && Sql.parse(definition) instanceof CreateTable create
+            && create.strict();
     Statement rows =
         sql.get(
             "SELECT name, pk, hidden, type, \"notnull\" FROM pragma_table_xinfo(?1, 'main') "
@@ -50,8 +64,12 @@ public record TableColumns(
         keys.put(key, name);
         untypedKeys |= key < Long.SIZE && !isReal(type) ? 1L << key - 1 : 0;
       }
+      boolean isRequired = key == 0 && rows.columnLong(4) != 0;
       storages.put(
-          name, new Storage(affinity(sql, table, type), key == 0 && rows.columnLong(4) != 0));
+          name,
+          isStrict
+              ? Storage.ofStrict(type, isRequired)
+              : new Storage(Affinity.of(type, false), isRequired));
       boolean isNormalized =
           normalizationByColumn.getOrDefault(name, KeyNormalization.EXACT)
               != KeyNormalization.EXACT;
@@ -72,17 +90,6 @@ public record TableColumns(
   private static boolean isReal(String type) {
     String upper = type.toUpperCase(Locale.ROOT);
     return upper.contains("REAL") || upper.contains("FLOA") || upper.contains("DOUB");
-  }
-
-  /// Queries whether the table is STRICT only for the type ANY, where it matters.
-  private static Affinity affinity(EngineSql sql, String table, String type) {
-    if (!type.equalsIgnoreCase("ANY")) {
-      return Affinity.of(type, false);
-    }
-    Statement row = sql.get("SELECT strict FROM pragma_table_list(?1) WHERE schema = 'main'");
-    boolean strict = row.bindText(1, table).step() && row.columnLong(0) != 0;
-    row.reset();
-    return Affinity.of(type, strict);
   }
 
   public List<Affinity> keyAffinities() {

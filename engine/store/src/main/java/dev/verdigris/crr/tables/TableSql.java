@@ -96,6 +96,11 @@ public final class TableSql {
     return "SELECT 1 FROM " + quoted(table.name()) + " WHERE " + keyIsBound();
   }
 
+  /// Selects expressions over the columns of the row with the bound key.
+  public String selectOfRow(String results) {
+    return "SELECT " + results + " FROM " + quoted(table.name()) + " WHERE " + keyIsBound();
+  }
+
   public String deleteShadowValues() {
     return deleteShadowValuesOf(keyParameters());
   }

@@ -227,7 +227,8 @@ public final class Tables {
       ReplicatedTable header, String definition, List<Column> stored) {
     CachedColumns cached = columnCache.get(physicalName(header));
     if (cached == null || !cached.definition().equals(definition)) {
-      cached = new CachedColumns(definition, TableColumns.of(sql, physicalName(header)));
+      cached =
+          new CachedColumns(definition, TableColumns.of(sql, physicalName(header), definition));
       columnCache.put(physicalName(header), cached);
     }
     TableColumns tableColumns = cached.tableColumns();

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 /// @param placeholderColumn the column that shows the placeholder
 /// @param mayBeNull whether that column is nullable. SQLite never treats NULL as a duplicate
 /// @param affinity the affinity of that column
+/// @param type the declared type of that column
 /// @param resolution how the schema resolves duplicates
 public record UniqueKey(
     List<String> columns,
@@ -25,6 +26,7 @@ public record UniqueKey(
     String placeholderColumn,
     boolean mayBeNull,
     Affinity affinity,
+    String type,
     Resolution resolution) {
   /// Determines which of several rows with the same values wins, and what happens to the others.
   public enum Resolution {
@@ -49,8 +51,8 @@ public record UniqueKey(
     collations = List.copyOf(collations);
   }
 
-  /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value
-  /// that lets users recognize the original.
+  /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value that
+  /// is valid for the column's type. Text lets users recognize the original.
   ///
   /// @param row the row's key
   /// @param written the original value
@@ -59,6 +61,13 @@ public record UniqueKey(
     if (mayBeNull) {
       return SqlValue.NULL;
     }
+    ColumnFormat format = ColumnFormat.of(type);
+    if (ColumnFormat.isArray(type)) {
+      return arrayOf(format.placeholder(SqlValue.NULL, hash(row, written, attempt)));
+    }
+    if (format != ColumnFormat.ANY) {
+      return format.placeholder(written, hash(row, written, attempt));
+    }
     if (written instanceof SqlValue.Blob(var bytes)) {
       byte[] extended = Arrays.copyOf(bytes, bytes.length + row.bytes().length + attempt);
       System.arraycopy(row.bytes(), 0, extended, bytes.length, row.bytes().length);
@@ -66,9 +75,7 @@ public record UniqueKey(
     }
     boolean isText = written instanceof SqlValue.Text && !affinity.alters(written);
     if (!isText && affinity != Affinity.TEXT) {
-      // Use a negative number, which rarely collides with real data, that is also exact as a
-      // double.
-      return SqlValue.of(-1 - (hash(row, written, attempt) & (1L << 52) - 1));
+      return ColumnFormat.negativeNumber(hash(row, written, attempt));
     }
     byte[] suffix =
         (" (conflict " + keyLabel(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')')
@@ -80,6 +87,18 @@ public record UniqueKey(
     byte[] extended = Arrays.copyOf(text, text.length + suffix.length);
     System.arraycopy(suffix, 0, extended, text.length, suffix.length);
     return new SqlValue.Text(extended);
+  }
+
+  /// Returns whether the type has so few placeholders that two rows may need the same one.
+  public boolean placeholdersMayCollide() {
+    return !mayBeNull && ColumnFormat.of(type) == ColumnFormat.DATE;
+  }
+
+  private static SqlValue arrayOf(SqlValue element) {
+    return SqlValue.of(
+        element instanceof SqlValue.Text(var utf8)
+            ? "[\"" + new String(utf8, StandardCharsets.UTF_8).replace("\"", "\\\"") + "\"]"
+            : "[" + element + "]");
   }
 
   /// Returns the key in readable form, or a hash if it is long or a collation could equate it with

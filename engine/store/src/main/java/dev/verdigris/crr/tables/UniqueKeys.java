@@ -59,7 +59,11 @@ public final class UniqueKeys {
   ///
   /// @param canHoldPlaceholder whether it is neither generated nor part of the primary key
   private record Column(
-      boolean canHoldPlaceholder, boolean isGenerated, boolean mayBeNull, Affinity affinity) {}
+      boolean canHoldPlaceholder,
+      boolean isGenerated,
+      boolean mayBeNull,
+      Affinity affinity,
+      String type) {}
 
   /// Returns a table's unique keys, omitting those implied by the primary key or by another one.
   ///
@@ -142,6 +146,7 @@ public final class UniqueKeys {
         placeholderColumn,
         column.mayBeNull,
         column.affinity,
+        column.type,
         resolution);
   }
 
@@ -246,7 +251,7 @@ public final class UniqueKeys {
   private static Map<String, Column> columns(EngineSql sql, String table) {
     TableColumns tableColumns = TableColumns.of(sql, table);
     Statement rows =
-        sql.get("SELECT name, pk, \"notnull\", hidden FROM " + "pragma_table_xinfo(?1, 'main')");
+        sql.get("SELECT name, pk, \"notnull\", hidden, type FROM pragma_table_xinfo(?1, 'main')");
     rows.bindText(1, table);
     var columns = new LinkedHashMap<String, Column>();
     while (rows.step()) {
@@ -258,7 +263,8 @@ public final class UniqueKeys {
               rows.columnLong(1) == 0 && !isGenerated,
               isGenerated,
               rows.columnLong(2) == 0,
-              tableColumns.affinity(name)));
+              tableColumns.affinity(name),
+              Objects.requireNonNull(rows.columnText(4))));
     }
     rows.reset();
     return columns;

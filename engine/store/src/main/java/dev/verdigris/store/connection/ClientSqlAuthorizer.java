@@ -348,6 +348,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
           !inInternalTrigger
                   && Names.isInternalFunction(second)
                   && !KeyGenerator.isKeyFunction(second)
+                  && !Names.IS_LOCAL.equals(second)
               ? "function " + second + " is internal"
               : null;
       case INSERT, UPDATE, DELETE ->

@@ -13,7 +13,6 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.wire.WireFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -29,8 +28,9 @@ public final class Connections {
   /// A connection that has been idle for this long frees its memory.
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The row size limit for internal writes. A chunk contains a row and its metadata.
-  static final int ENGINE_ROW_BYTES_MAX = 2 * WireFormat.CHANGES_BYTES_MAX;
+  /// The row size limit for internal writes, which is SQLite's own. A merged row combines cells
+  /// from several nodes, so it can be many times as large as a client may write.
+  static final int ENGINE_ROW_BYTES_MAX = 1_000_000_000;
 
   // The header bytes that mark a file as being in WAL mode; see sqlite.org/fileformat2.html.
   private static final int WRITE_FORMAT_OFFSET = 18;

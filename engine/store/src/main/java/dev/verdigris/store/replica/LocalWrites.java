@@ -126,6 +126,7 @@ public final class LocalWrites {
   private <T extends @Nullable Object, X extends Exception> T runAsClient(
       LocalWork<T, X> work, DbVersion version) throws X {
     engine.sql().enforceForeignKeys(true);
+    engine.sql().enforceChecks(true);
     engine.beginCapture(version);
     connection.lastInsertRowid(0); // Do not reveal the previous client's rowid.
     authorizer.enable();

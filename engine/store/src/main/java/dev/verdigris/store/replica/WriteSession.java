@@ -134,6 +134,11 @@ public final class WriteSession implements LocalSession {
     privileged.disableForeignKeys();
   }
 
+  @Override
+  public void disableChecks() {
+    privileged.disableChecks();
+  }
+
   /// See [KeyGenerator#startRecording].
   public void recordGeneratedKeys(List<Long> keysToReuse) {
     privileged.keys().startRecording(keysToReuse);

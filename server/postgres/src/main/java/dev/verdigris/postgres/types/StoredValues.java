@@ -27,7 +27,8 @@ final class StoredValues {
 
   static boolean bool(Value value, PgType type) {
     return switch (value) {
-      case Value.Int(long number) when number == 0 || number == 1 -> number == 1;
+      // A negative number is the placeholder of a unique conflict, and true in SQLite.
+      case Value.Int(long number) when number <= 1 -> number != 0;
       case Value.Text _ -> read(value, type, TextInput::bool);
       case Value.Int _, Value.Real _, Value.Blob _, Value.Null _ ->
           throw InvalidValueException.stored(type, value);

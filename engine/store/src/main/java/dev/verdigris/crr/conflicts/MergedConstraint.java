@@ -4,13 +4,13 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.TouchedRows;
 import java.util.List;
 
-/// A constraint that spans several rows. SQLite enforces it for each node's own clients. Violations
+/// A constraint that merged rows can violate. SQLite enforces it for each node's own clients. Violations
 /// caused by concurrent writes on different nodes are resolved here, identically on every node, and
 /// are [listed][Conflicts] while they remain unresolved.
 ///
 /// The methods run at the end of every transaction that modifies replicated rows, so they must be
 /// nearly free when there is nothing to do.
-public interface CrossRowConstraint {
+public interface MergedConstraint {
   /// Called within the transaction after remote versions were merged, or after the preceding
   /// constraint changed visible values. Writes made here are not captured.
   ///

@@ -1,0 +1,280 @@
+package dev.verdigris.crr.conflicts;
+
+import dev.verdigris.crr.conflicts.Conflict.Kind;
+import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ForcedWrite;
+import dev.verdigris.crr.tables.ImplicitDefault;
+import dev.verdigris.crr.tables.InputPlaceholders;
+import dev.verdigris.crr.tables.InputPlaceholders.Input;
+import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.crr.tables.Layout;
+import dev.verdigris.crr.tables.MergeSql;
+import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.ReplicationObjects;
+import dev.verdigris.crr.tables.RowExpressions;
+import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.crr.tables.Storage;
+import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.crr.tables.UniqueKeys;
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.types.SqlValues;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Maintains the rows for which a generated column or an index expression cannot be computed.
+///
+/// Unlike a `CHECK` constraint, these expressions cannot be disabled. Such a row therefore shows
+/// [placeholders][InputPlaceholders] in the columns that they read, and the written values stay in
+/// shadow storage. Whenever a listed row changes, its written values are tried again.
+public final class ExpressionFailures implements MergedConstraint {
+  private static final String DESCRIPTION = "a generated column or index expression";
+
+  private final EngineSql sql;
+  private final Tables tables;
+  private final ReplicationObjects objects;
+  private final Conflicts conflicts;
+  private final Map<String, Columns> columnsByTable = new HashMap<>();
+
+  /// The columns of a table that may show a placeholder.
+  ///
+  /// @param inputs the IDs of the columns that expressions read
+  /// @param former the IDs of the other columns with shadow values, which expressions may have read
+  ///     before a schema change
+  private record Columns(
+      ReplicatedTable table,
+      List<Integer> inputs,
+      List<Integer> former,
+      Map<String, ImplicitDefault> defaults) {}
+
+  public ExpressionFailures(
+      EngineSql sql, Tables tables, ReplicationObjects objects, Conflicts conflicts) {
+    this.sql = sql;
+    this.tables = tables;
+    this.objects = objects;
+    this.conflicts = conflicts;
+  }
+
+  /// Lists a row that was written with placeholders, until [#afterMerge] examines it.
+  public static void addProvisional(EngineSql sql, RowKey row) {
+    Layout.flagExtendedMetadata(sql);
+    Conflicts.addProvisional(sql, Kind.EXPRESSION, row, "");
+  }
+
+  /// Lets a table keep the written values of its inputs in shadow storage. This changes the schema.
+  public void prepare(String name) {
+    conflicts.create();
+    ReplicatedTable table = Objects.requireNonNull(tables.find(name));
+    List<Integer> inputs = columns(table).inputs();
+    if (!inputs.stream().allMatch(table::isAltered)) {
+      inputs.forEach(column -> objects.setAltered(table.id(), column));
+      tables.load(table.id());
+      objects.dropTriggers(table);
+      objects.createTriggers(tables.byId(table.id()));
+    }
+  }
+
+  @Override
+  public List<RowKey> afterMerge(List<RowKey> touched) {
+    return conflicts.isAnyListed(Kind.EXPRESSION) ? resolve(listed(touched)) : List.of();
+  }
+
+  @Override
+  public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
+    if (!conflicts.isAnyListed(Kind.EXPRESSION)) {
+      return List.of();
+    }
+    // A client can move a listed row to another key, so all its rows of that table are examined.
+    List<RowKey> rows = touched.asRowKeys(tables);
+    Set<String> affected = listed(rows).stream().map(RowKey::table).collect(Collectors.toSet());
+    return resolve(rows.stream().filter(row -> affected.contains(row.table())).toList());
+  }
+
+  /// Examines the listed rows of tables that were changed or dropped.
+  public void recheck(Collection<String> changed) {
+    for (String table : changed) {
+      columnsByTable.remove(table);
+      List<RowKey> rows =
+          conflicts.ofTable(Kind.EXPRESSION, table).stream().map(Conflict::row).toList();
+      if (tables.find(table) == null) {
+        conflicts.removeAll(Kind.EXPRESSION, table);
+      } else if (!rows.isEmpty()) {
+        prepare(table);
+        sql.withoutTriggers(() -> sql.withoutChecks(() -> resolve(rows)));
+      }
+    }
+  }
+
+  private List<RowKey> listed(List<RowKey> rows) {
+    return rows.stream()
+        .filter(row -> !conflicts.of(Kind.EXPRESSION, row).isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  private List<RowKey> resolve(List<RowKey> rows) {
+    for (RowKey row : rows) {
+      conflicts.of(Kind.EXPRESSION, row).forEach(conflicts::remove);
+      ReplicatedTable table = tables.find(row.table());
+      if (table != null) {
+        resolve(columns(table), row);
+      }
+    }
+    return rows;
+  }
+
+  private void resolve(Columns columns, RowKey row) {
+    ReplicatedTable table = columns.table();
+    Map<Integer, SqlValue> written = writtenValues(table, row.key());
+    if (written == null) {
+      return;
+    }
+    List<Input> inputs =
+        columns.inputs().stream().map(column -> input(columns, written, column)).toList();
+    List<Input> former =
+        columns.former().stream().map(column -> input(columns, written, column)).toList();
+    List<Input> all = Stream.concat(inputs.stream(), former.stream()).toList();
+    List<SqlValue> chosen =
+        InputPlaceholders.write(
+            sql,
+            inputs,
+            values ->
+                update(
+                    table,
+                    row.key(),
+                    all,
+                    Stream.concat(values.stream(), former.stream().map(Input::value)).toList()));
+    var names = new ArrayList<String>();
+    var originals = new ArrayList<SqlValue>();
+    for (int i = 0; i < all.size(); i++) {
+      int column = all.get(i).column();
+      boolean isReplaced = i < chosen.size() && !chosen.get(i).equals(all.get(i).value());
+      SqlValue value = written.get(column);
+      boolean isKept = value != null && (isReplaced || table.needsShadowStorage(column, value));
+      saveShadowValue(table, row.key(), column, isKept ? value : null);
+      if (isReplaced) {
+        names.add(table.columns().get(column));
+        originals.add(value == null ? SqlValue.NULL : value);
+      }
+    }
+    if (!names.isEmpty()) {
+      conflicts.put(
+          Conflict.withinRow(Kind.EXPRESSION, row, Conflicts.columns(names), DESCRIPTION),
+          originals,
+          WriteTimes.latest(sql, table, row.key(), names));
+    }
+  }
+
+  /// Returns the values of the cells that have clocks by column ID, or null if the row is deleted.
+  private @Nullable Map<Integer, SqlValue> writtenValues(ReplicatedTable table, PackedKey key) {
+    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectRowAndClock()), key);
+    try {
+      if (!row.step()) {
+        return null;
+      }
+      var clock = new ClockRow();
+      clock.read(table, row, 0);
+      var values = new HashMap<Integer, SqlValue>();
+      for (int column = 0; clock.isAlive() && column < table.columns().size(); column++) {
+        if (clock.cells().isPresent(column)) {
+          values.put(column, SqlValues.read(row, ClockRow.COLUMNS + column));
+        }
+      }
+      return clock.isAlive() ? values : null;
+    } finally {
+      row.reset();
+    }
+  }
+
+  private Input input(Columns columns, Map<Integer, SqlValue> written, int column) {
+    Storage storage = columns.table().storages().get(column);
+    ImplicitDefault fallback =
+        Objects.requireNonNull(columns.defaults().get(columns.table().columns().get(column)));
+    SqlValue value = written.get(column);
+    SqlValue shown =
+        value == null
+            ? fallback.read(sql, storage.affinity())
+            : storage.affinity().stored(sql, storage.accepted(sql, value, () -> fallback));
+    return new Input(column, storage, shown, value != null);
+  }
+
+  /// Updates the cells that do not have these values yet.
+  private void update(
+      ReplicatedTable table, PackedKey key, List<Input> cells, List<SqlValue> values) {
+    var changed = new TreeMap<Integer, SqlValue>();
+    for (int i = 0; i < cells.size(); i++) {
+      String column = Names.quoted(table.columns().get(cells.get(i).column()));
+      Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectOfRow(column)), key);
+      if (row.step() && !SqlValues.read(row, 0).equals(values.get(i))) {
+        changed.put(cells.get(i).column(), values.get(i));
+      }
+      row.reset();
+    }
+    if (changed.isEmpty()) {
+      return;
+    }
+    var columns = new BitSet();
+    changed.keySet().forEach(columns::set);
+    ForcedWrite.run(
+        sql,
+        table.name(),
+        () -> {
+          Statement update =
+              KeyBinder.bind(sql.get(new MergeSql(table).updateRow(columns, false)), key);
+          int parameter = key.valueCount();
+          for (SqlValue value : changed.values()) {
+            SqlValues.bind(update, ++parameter, value);
+          }
+          return update;
+        });
+  }
+
+  /// @param value the value to keep, or null to keep none
+  private void saveShadowValue(
+      ReplicatedTable table, PackedKey key, int column, @Nullable SqlValue value) {
+    var mergeSql = new MergeSql(table);
+    Statement statement =
+        KeyBinder.bind(
+                sql.get(value == null ? mergeSql.deleteShadowValue() : mergeSql.putShadowValue()),
+                key)
+            .bindLong(key.valueCount() + 1, column);
+    (value == null ? statement : SqlValues.bind(statement, key.valueCount() + 2, value)).run();
+  }
+
+  private Columns columns(ReplicatedTable table) {
+    Columns cached = columnsByTable.get(table.name());
+    if (cached == null || cached.table() != table) {
+      List<Integer> inputs =
+          RowExpressions.of(sql, table.name()).inputs().stream()
+              .map(table.columns()::indexOf)
+              .toList();
+      BitSet former = table.altered();
+      inputs.forEach(former::clear);
+      UniqueKeys.of(sql, table.name())
+          .forEach(unique -> former.clear(table.columns().indexOf(unique.placeholderColumn())));
+      cached =
+          new Columns(
+              table,
+              inputs,
+              former.stream().boxed().toList(),
+              ImplicitDefault.of(sql, table.name()));
+      columnsByTable.put(table.name(), cached);
+    }
+    return cached;
+  }
+}

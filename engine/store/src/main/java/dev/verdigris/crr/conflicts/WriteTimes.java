@@ -1,0 +1,57 @@
+package dev.verdigris.crr.conflicts;
+
+import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.crr.tables.PackedCells;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.sqlite.Statement;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Finds when cells were written. All nodes with the same clocks get the same time.
+final class WriteTimes {
+  private WriteTimes() {}
+
+  /// Returns the timestamp of a version. Its log exists because a row still carries its stamp.
+  static Timestamp ofVersion(EngineSql sql, long site, long version) {
+    Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
+    try {
+      return row.bindLong(1, site).bindLong(2, version).step()
+          ? new Timestamp(row.columnLong(0))
+          : Timestamp.ZERO;
+    } finally {
+      row.reset();
+    }
+  }
+
+  /// Returns the time of the latest write to these columns of a row. If none has a clock, as for
+  /// key and generated columns, it is the time of the latest write to the row.
+  static Timestamp latest(
+      EngineSql sql, ReplicatedTable table, PackedKey key, List<String> columns) {
+    var clock = new ClockRow();
+    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key);
+    try {
+      if (!row.step()) {
+        return Timestamp.ZERO;
+      }
+      clock.read(table, row, 0);
+    } finally {
+      row.reset();
+    }
+    PackedCells cells = clock.cells();
+    List<Integer> written =
+        IntStream.range(0, table.columns().size()).filter(cells::isPresent).boxed().toList();
+    List<Integer> involved =
+        written.stream().filter(column -> columns.contains(table.columns().get(column))).toList();
+    return (involved.isEmpty() ? written : involved)
+        .stream()
+            .map(column -> ofVersion(sql, cells.site(column), cells.version(column)))
+            .max(Comparator.naturalOrder())
+            .orElseGet(() -> ofVersion(sql, clock.site(), clock.version()));
+  }
+}

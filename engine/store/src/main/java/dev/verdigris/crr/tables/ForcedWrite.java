@@ -1,0 +1,73 @@
+package dev.verdigris.crr.tables;
+
+import dev.verdigris.sqlite.ResultCode;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import java.util.function.Supplier;
+
+/// Writes merged data to a replicated table. The write has been committed on another node, so this
+/// node must not reject it: what a constraint or trigger rejects would depend on the order in which
+/// changes arrive.
+///
+/// The statement first runs with everything enabled, because each setting that changes makes SQLite
+/// recompile all statements. After a failure, whatever may have caused it is disabled:
+///
+/// - `CHECK` constraints and foreign keys stay disabled, and their violations are listed at the end
+///   of the transaction.
+/// - Triggers are skipped for this statement only, which is [recorded][EngineSql#skipTriggers].
+public final class ForcedWrite {
+  private ForcedWrite() {}
+
+  /// Runs a statement that writes one row.
+  ///
+  /// @param statement supplies the statement with its values bound
+  /// @throws SqliteException if another row has the same unique values, if a generated column or an
+  ///     index cannot be computed, or if the transaction has ended
+  public static void run(EngineSql sql, String table, Supplier<Statement> statement) {
+    try {
+      statement.get().run();
+    } catch (SqliteException e) {
+      if (!isRetryable(sql, e) || isDuplicate(table, e)) {
+        throw e;
+      } else if (sql.enforcesChecks() && (e.isCheckViolation() || !e.isConstraint())) {
+        sql.enforceChecks(false); // a condition can also fail with an error, as JSON functions do
+        run(sql, table, statement);
+      } else if (sql.enforcesForeignKeys()
+          && e.extendedCode() == ResultCode.CONSTRAINT_FOREIGNKEY) {
+        sql.enforceForeignKeys(false);
+        run(sql, table, statement);
+      } else if (hasUserTriggers(sql, table)) {
+        sql.skipTriggers(table, e.message(), () -> statement.get().run());
+      } else {
+        throw e;
+      }
+    }
+  }
+
+  /// Returns whether a failure concerns only its statement, and not the database or transaction.
+  public static boolean isRetryable(EngineSql sql, SqliteException failure) {
+    return !failure.isFatal()
+        && !failure.isBusy()
+        && !failure.isInterrupted()
+        && sql.connection().inTransaction();
+  }
+
+  /// Returns whether a unique key of this table failed, and not one of a table that a trigger
+  /// writes.
+  public static boolean isDuplicate(String table, SqliteException failure) {
+    return failure.isUniqueViolation()
+        && failure.message().startsWith("UNIQUE constraint failed: " + table + ".");
+  }
+
+  private static boolean hasUserTriggers(EngineSql sql, String table) {
+    Statement row =
+        sql.get(
+            "SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = ?1 COLLATE NOCASE"
+                + " AND NOT instr(name, '"
+                + Names.TABLE_PREFIX
+                + "')");
+    boolean found = row.bindText(1, table).step();
+    row.reset();
+    return found;
+  }
+}

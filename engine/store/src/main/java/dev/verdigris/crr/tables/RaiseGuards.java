@@ -1,0 +1,79 @@
+package dev.verdigris.crr.tables;
+
+import dev.verdigris.sql.Conflict;
+import dev.verdigris.sql.CreateTrigger;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.sqlite.Statement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Objects;
+
+/// Makes `RAISE` in the user triggers of replicated tables apply only to this node's clients, as in
+/// `CASE WHEN vg_is_local() THEN RAISE(ABORT, 'no') END`. A trigger then cannot reject a remote
+/// change, and its other statements still run.
+public final class RaiseGuards {
+  private static final String GUARD = "CASE WHEN " + Names.IS_LOCAL + "() THEN ";
+
+  private RaiseGuards() {}
+
+  /// Recreates the triggers that have an unguarded `RAISE`, and the later ones of the same table,
+  /// which preserves the order in which they fire.
+  public static void install(EngineSql sql, Tables tables) {
+    if (!tables.haveUserTriggers()) {
+      return;
+    }
+    var changedTables = new HashSet<String>();
+    var recreations = new ArrayList<String>();
+    try (Statement rows =
+        sql.connection()
+            .prepare(
+                "SELECT name, tbl_name, sql FROM sqlite_schema WHERE type = 'trigger' ORDER BY"
+                    + " rowid")) {
+      while (rows.step()) {
+        String name = Objects.requireNonNull(rows.columnText(0));
+        String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
+        String text = Objects.requireNonNull(rows.columnText(2));
+        if (!Names.maintainsClocks(name) && tables.contains(table)) {
+          String guarded = guarded(text);
+          if (!guarded.equals(text) || changedTables.contains(table)) {
+            changedTables.add(table);
+            recreations.add("DROP TRIGGER " + Names.quoted(name) + "; " + guarded);
+          }
+        }
+      }
+    }
+    if (!recreations.isEmpty()) {
+      Layout.flagExtendedMetadata(sql);
+      recreations.forEach(sql.connection()::exec);
+    }
+  }
+
+  private static String guarded(String text) {
+    if (!Names.lowerAscii(text).contains("raise")
+        || !(Sql.parse(text) instanceof CreateTrigger trigger)) {
+      return text;
+    }
+    var spans = new ArrayList<Span>();
+    trigger.walk(
+        node -> {
+          if (node instanceof Expression.Raise raise
+              && rejectsWrite(trigger, raise)
+              && !text.startsWith(GUARD, raise.span().start() - GUARD.length())) {
+            spans.add(raise.span());
+          }
+          return !(node instanceof Expression.Raise);
+        });
+    spans.sort(Comparator.comparingInt(Span::start).reversed());
+    var guarded = new StringBuilder(text);
+    spans.forEach(span -> guarded.insert(span.end(), " END ").insert(span.start(), " " + GUARD));
+    return guarded.toString();
+  }
+
+  /// After the write, `RAISE(IGNORE)` only returns from the trigger.
+  private static boolean rejectsWrite(CreateTrigger trigger, Expression.Raise raise) {
+    return raise.resolution() != Conflict.IGNORE || trigger.time() != CreateTrigger.Time.AFTER;
+  }
+}

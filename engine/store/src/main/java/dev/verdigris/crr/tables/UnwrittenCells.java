@@ -1,0 +1,53 @@
+package dev.verdigris.crr.tables;
+
+/// Generates the statements that set the cells of a column that no node has written.
+public final class UnwrittenCells {
+  private UnwrittenCells() {}
+
+  /// Sets the cells that have no clock.
+  ///
+  /// @param value an expression, which is evaluated for each row
+  public static String fill(ReplicatedTable table, int column, String value) {
+    return update(table, column, value, "NOT (" + new TableSql(table).cellIsPresent(column) + ")");
+  }
+
+  /// Sets the cells that have no clock or whose written value is NULL, unless they have the value.
+  public static String refresh(ReplicatedTable table, int column, String value) {
+    var tableSql = new TableSql(table);
+    return update(
+        table,
+        column,
+        value,
+        "t."
+            + Names.quoted(table.columns().get(column))
+            + " IS NOT "
+            + value
+            + " AND (NOT ("
+            + tableSql.cellIsPresent(column)
+            + ") OR "
+            + tableSql.value(column)
+            + " IS NULL)");
+  }
+
+  private static String update(ReplicatedTable table, int column, String value, String condition) {
+    var tableSql = new TableSql(table);
+    return "UPDATE "
+        + Names.quoted(table.name())
+        + " AS t SET "
+        + Names.quoted(table.columns().get(column))
+        + " = "
+        + value
+        + " WHERE EXISTS (SELECT 1 FROM "
+        + Names.quoted(table.clock())
+        + " c WHERE "
+        + tableSql.and(
+            key ->
+                "c."
+                    + Names.quoted(key)
+                    + " = "
+                    + table.normalizedKeySql(key, "+t." + Names.quoted(key)))
+        + " AND "
+        + condition
+        + ")";
+  }
+}

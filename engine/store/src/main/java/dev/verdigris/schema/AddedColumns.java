@@ -1,0 +1,82 @@
+package dev.verdigris.schema;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.tables.ImplicitDefault;
+import dev.verdigris.sql.AlterTable;
+import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.Constraint;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.NonDeterministicTerm;
+import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.sqlite.Statement;
+import java.util.List;
+import java.util.Objects;
+
+/// Gives existing rows a value in a new column whose default is not constant, as PostgreSQL does.
+///
+/// The node that runs the DDL evaluates the default once, and records the result in the column's
+/// definition as its [ImplicitDefault]. All nodes show that value, also in rows that were inserted
+/// concurrently, and no row is sent. A random default must differ between rows, so that node also
+/// writes it to each row that it has.
+final class AddedColumns {
+  private AddedColumns() {}
+
+  /// Returns the statement with the current values of the new columns' defaults recorded in it.
+  static ClusterStatement withCurrentDefaults(Engine engine, ClusterStatement statement) {
+    if (!(statement.command() instanceof AlterTable alter)) {
+      return statement;
+    }
+    List<AlterTable.Change> changes =
+        alter.changes().stream()
+            .map(
+                change ->
+                    change instanceof AlterTable.AddColumn add
+                        ? new AlterTable.AddColumn(
+                            add.ifNotExists(), withCurrentDefault(engine, add.column()), add.span())
+                        : change)
+            .toList();
+    return new ClusterStatement(
+        new AlterTable(alter.ifExists(), alter.schema(), alter.table(), changes, alter.span()),
+        statement.table());
+  }
+
+  private static ColumnDefinition withCurrentDefault(Engine engine, ColumnDefinition column) {
+    Expression value = defaultOf(column);
+    if (NonDeterministicTerm.in(value).isEmpty()
+        || column.constraints().stream().anyMatch(ImplicitDefault::isMarker)) {
+      return column;
+    }
+    try (Statement row = engine.sql().connection().prepare("SELECT quote(" + value.sql() + ")")) {
+      row.step();
+      String literal = Objects.requireNonNull(row.columnText(0));
+      return literal.equals("NULL") ? column : ImplicitDefault.withValue(column, literal);
+    }
+  }
+
+  /// Writes a separate value to each row for the new columns whose default is random. User triggers
+  /// do not fire.
+  static void fillRandomDefaults(
+      Engine engine, ParsedSchema.Table before, ParsedSchema.Table after) {
+    for (ColumnDefinition column : ((CreateTable) Sql.parse(after.sql())).columns()) {
+      Expression value = defaultOf(column);
+      if (!before.columns().containsKey(column.name().text())
+          && NonDeterministicTerm.in(value).stream()
+              .anyMatch(term -> term.cause() == NonDeterministicTerm.Cause.RANDOMNESS)) {
+        engine
+            .alterations()
+            .fillColumn(after.name(), column.name().text(), "(" + value.sql() + ")");
+      }
+    }
+  }
+
+  private static Expression defaultOf(ColumnDefinition column) {
+    Expression value = Expression.Literal.NULL;
+    for (Constraint constraint : column.constraints()) {
+      if (constraint instanceof Constraint.Default declared) {
+        value = declared.value();
+      }
+    }
+    return value;
+  }
+}
