@@ -1,12 +1,13 @@
 package dev.verdigris.discovery;
 
+import dev.verdigris.discovery.consulapi.ConsulApiSection;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import java.util.List;
 
 /// The list of front ends.
 final class FrontEnds {
   /// Front ends start in this order and stop in reverse.
-  static final List<FrontEndType<?>> ALL = List.of();
+  static final List<FrontEndType<?>> ALL = List.of(new ConsulApiSection());
 
   private FrontEnds() {}
 }

@@ -1,0 +1,64 @@
+package dev.verdigris.discovery.consulapi;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.config.AccessKeys;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
+import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.discovery.frontend.FrontEndType;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/// The `consul_api_` keys of `[discovery]`.
+public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
+  private static final Key<List<InetSocketAddress>> ADDR =
+      Key.of("discovery.consul_api_addr", Types.listOf(Types.ADDRESS))
+          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8500)));
+  private static final Key<AnonymousAccess> ANONYMOUS =
+      Key.of("discovery.consul_api_anonymous", Types.choice(AnonymousAccess.class))
+          .orElse(AnonymousAccess.AUTO);
+  private static final Key<Long> WATCHERS_MAX =
+      Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000)).orElse(16_384L);
+
+  @Override
+  public Class<ConsulApiConfig> type() {
+    return ConsulApiConfig.class;
+  }
+
+  @Override
+  public Component<ConsulApiConfig> create(DiscoveryContext context, ConsulApiConfig config) {
+    return new ConsulApiComponent(context, config);
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(ADDR, ANONYMOUS, WATCHERS_MAX);
+  }
+
+  @Override
+  public void check(Values values) {
+    if (ConsulApiConfig.isLoopback(values.find(ADDR).orElse(List.of()))) {
+      return;
+    }
+    String listener = ADDR.path() + " (" + values.origin(ADDR) + ")";
+    boolean hasTokens =
+        values.isSet(AccessKeys.BEARER_TOKEN) || AccessKeys.anyUserHas(AccessKeys.TOKENS, values);
+    AnonymousAccess anonymous = values.find(ANONYMOUS).orElse(AnonymousAccess.NONE);
+    if (anonymous == AnonymousAccess.AUTO && !hasTokens) {
+      values.reject(
+          listener + " is not a loopback address, so clients need a token, but no user has one: create one with `verdigris access token`, or set " + ANONYMOUS.path() + " = \"read\"");
+    } else if (anonymous == AnonymousAccess.WRITE) {
+      values.warn(
+          "any client that can reach " + listener + " can register services and make this node send requests, because " + ANONYMOUS.path() + " is \"write\"");
+    }
+  }
+
+  @Override
+  public ConsulApiConfig read(Values values) {
+    return new ConsulApiConfig(
+        values.get(ADDR), values.get(ANONYMOUS), values.get(WATCHERS_MAX).intValue());
+  }
+}

@@ -1,0 +1,249 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Response;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.json.JsonType;
+import dev.verdigris.discovery.consulapi.json.ObjectType;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The reads of `/v1/agent` and `/v1/status`, which describe this node.
+record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent agent) {
+  /// The codes of Serf's member states.
+  private static final int ALIVE = 1;
+
+  private static final int FAILED = 4;
+
+  private static final ObjectType<Instance> INSTANCE_HEALTH =
+      new ObjectType<Instance>()
+          .string("AggregatedStatus", ConsulJson::aggregatedStatus)
+          .field("Service", ConsulJson.AGENT_SERVICE, each -> each)
+          .field("Checks", JsonType.listOf(ConsulJson.CHECK), each -> CheckEntry.affecting(each).stream().filter(AgentEndpoints::isRegistered).toList());
+
+  private record Member(Node node, int port, boolean isAlive, Map<String, String> tags) {}
+
+  private static final ObjectType<Member> MEMBER =
+      new ObjectType<Member>()
+          .string("Name", each -> each.node().name())
+          .string("Addr", each -> each.node().address())
+          .integer("Port", Member::port)
+          .field("Tags", ConsulJson.STRING_MAP, Member::tags)
+          .integer("Status", each -> each.isAlive() ? ALIVE : FAILED);
+
+  List<Route> routes() {
+    return List.of(
+        new Route("GET", "status/leader", Route.Permission.NONE, this::leader),
+        new Route("GET", "status/peers", Route.Permission.NONE, this::peers),
+        Route.get("agent/self", this::self),
+        Route.get("agent/members", this::members),
+        Route.get("agent/services", this::services),
+        Route.get("agent/checks", this::checks),
+        Route.get("agent/service/", this::service),
+        Route.get("agent/health/service/id/", this::healthById),
+        Route.get("agent/health/service/name/", this::healthByName));
+  }
+
+  private Reply leader(Request request) {
+    acceptLocal(request);
+    return Response.json(JsonType.STRING, catalog.isReady() ? ownAddress() : "");
+  }
+
+  private Reply peers(Request request) {
+    acceptLocal(request);
+    return Response.json(ConsulJson.STRINGS, catalog.isReady() ? List.of(ownAddress()) : List.of());
+  }
+
+  private String ownAddress() {
+    return PrometheusEndpoint.hostAndPort(catalog.localNode().address(), agent.gossipPort());
+  }
+
+  private Reply self(Request request) {
+    acceptLocal(request);
+    var config =
+        new ObjectType<Node>()
+            .string("Datacenter", Node::datacenter)
+            .string("NodeName", Node::name)
+            .string("NodeID", Node::id)
+            .field("Server", JsonType.BOOLEAN, _ -> false)
+            .string("Version", _ -> agent.version());
+    var self =
+        new ObjectType<Node>()
+            .field("Config", config, node -> node)
+            .field("Member", MEMBER, node -> member(node, true))
+            .field("Meta", ConsulJson.STRING_MAP, Node::meta);
+    return Response.json(self, catalog.localNode());
+  }
+
+  private Reply members(Request request) {
+    String segment = request.text("segment");
+    if (!segment.isEmpty() && !segment.equals("_all")) {
+      throw Request.invalid("segment", "_all, because there are no network segments", segment);
+    }
+    boolean isAllDatacenters = request.flag("wan");
+    Selector<Member> selector = Selector.parse(request, MEMBER);
+    String datacenter = catalog.localNode().datacenter();
+    return read(
+        request,
+        () ->
+            Response.json(
+                JsonType.listOf(MEMBER),
+                catalog.nodes().stream()
+                    .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
+                    .filter(each -> isAllDatacenters || each.node().datacenter().equalsIgnoreCase(datacenter))
+                    .map(each -> member(each.node(), each.liveness() == NodeLiveness.ALIVE))
+                    .filter(selector.start())
+                    .toList()));
+  }
+
+  /// The catalog has no gossip ports, so only this node's is known.
+  private Member member(Node node, boolean isAlive) {
+    var tags = new TreeMap<>(Map.of("role", "node", "dc", node.datacenter(), "id", node.id()));
+    boolean isLocal = node.name().equals(localName());
+    return new Member(node, isLocal ? agent.gossipPort() : 0, isAlive, tags);
+  }
+
+  private Reply services(Request request) {
+    Selector<Instance> selector = Selector.parse(request, ConsulJson.AGENT_SERVICE);
+    return read(
+        request,
+        () ->
+            Response.json(
+                JsonType.mapOf(ConsulJson.AGENT_SERVICE),
+                CatalogEndpoints.byId(localInstances().filter(selector.start()).toList())));
+  }
+
+  private Reply checks(Request request) {
+    Selector<CheckEntry> selector = Selector.parse(request, ConsulJson.CHECK);
+    return read(
+        request,
+        () -> {
+          var byId = new TreeMap<String, CheckEntry>();
+          Stream.ofNullable(catalog.node(localName()))
+              .flatMap(node -> CheckEntry.allOn(node, catalog))
+              .filter(AgentEndpoints::isRegistered)
+              .filter(selector.start())
+              .forEach(each -> byId.put(each.check().id(), each));
+          return Response.json(JsonType.mapOf(ConsulJson.CHECK), byId);
+        });
+  }
+
+  private static boolean isRegistered(CheckEntry entry) {
+    return !entry.check().id().equals(Check.LIVENESS_ID);
+  }
+
+  /// This endpoint blocks on a hash of its content, not on an index.
+  private Reply service(Request request) {
+    String id = request.argument("a service ID");
+    String known = request.text("hash");
+    Duration timeout = request.timeout();
+    Reply.Read read =
+        read(
+            request,
+            () -> {
+              Instance instance = localInstance(id);
+              String hash = contentHash(instance);
+              return Response.json(ConsulJson.AGENT_SERVICE.string("ContentHash", _ -> hash), instance)
+                  .withHeader("X-Consul-ContentHash", hash);
+            });
+    return new Reply.Blocking(
+        listener -> catalog.watch(new Topic.OfNode(localName()), listener),
+        () -> {
+          Instance current = catalog.instance(localName(), id);
+          return known.isEmpty() || current == null || !contentHash(current).equals(known);
+        },
+        timeout,
+        read);
+  }
+
+  private static String contentHash(Instance instance) {
+    byte[] json = Response.json(ConsulJson.AGENT_SERVICE, instance).body();
+    return Long.toHexString(UUID.nameUUIDFromBytes(json).getLeastSignificantBits());
+  }
+
+  private Reply healthById(Request request) {
+    String id = request.argument("a service ID");
+    return health(
+        request, () -> List.of(localInstance(id)), found -> Response.json(INSTANCE_HEALTH, found.getFirst()));
+  }
+
+  private Reply healthByName(Request request) {
+    String name = request.argument("a service name");
+    return health(
+        request,
+        () -> localInstances().filter(each -> each.service().name().equalsIgnoreCase(name)).toList(),
+        found -> Response.json(JsonType.listOf(INSTANCE_HEALTH), found));
+  }
+
+  /// Replies with a status code that a load balancer can use as a health check.
+  private Reply health(
+      Request request, Supplier<List<Instance>> instances, Function<List<Instance>, Response> json) {
+    String format = request.text("format");
+    if (!List.of("", "json", "text").contains(format)) {
+      throw Request.invalid("format", "json or text", format);
+    }
+    String name = request.argument();
+    return read(
+        request,
+        () -> {
+          List<Instance> found = instances.get();
+          Status worst =
+              found.stream()
+                  .map(Instance::status)
+                  .reduce(Status::worst)
+                  .orElseThrow(() -> new ApiException(404, "this node has no service named " + name));
+          int code =
+              switch (worst) {
+                case PASSING -> 200;
+                case WARNING -> 429;
+                case CRITICAL -> 503;
+              };
+          boolean isInMaintenance = found.stream().anyMatch(Instance::isInMaintenance);
+          return format.equals("text")
+              ? Response.text(code, isInMaintenance ? "maintenance" : worst.label())
+              : json.apply(found).withStatus(code);
+        });
+  }
+
+  private Reply.Read read(Request request, Supplier<Response> render) {
+    acceptLocal(request);
+    reader.requireReady();
+    return new Reply.Read(render);
+  }
+
+  private void acceptLocal(Request request) {
+    CatalogReader.acceptLocalRead(request);
+    reader.requireLocalDatacenter(request);
+  }
+
+  private Instance localInstance(String id) {
+    Instance instance = catalog.instance(localName(), id);
+    if (instance == null) {
+      throw new ApiException(404, "unknown service ID on this node: " + id);
+    }
+    return instance;
+  }
+
+  private Stream<Instance> localInstances() {
+    return catalog.instancesOn(localName()).stream();
+  }
+
+  private String localName() {
+    return catalog.localNode().name();
+  }
+}

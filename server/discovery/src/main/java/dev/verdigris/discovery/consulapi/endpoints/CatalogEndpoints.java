@@ -1,0 +1,116 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Response;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.json.JsonType;
+import dev.verdigris.discovery.consulapi.json.ObjectType;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeView;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import tools.jackson.core.JsonGenerator;
+
+/// The reads of `/v1/catalog`.
+record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
+  private record NodeServices(NodeView node, List<Instance> instances) {}
+
+  private static final ObjectType<NodeServices> NODE =
+      new ObjectType<NodeServices>().field("Node", ConsulJson.NODE, NodeServices::node);
+  private static final JsonType<NodeServices> SERVICES_BY_ID =
+      NODE.field("Services", JsonType.mapOf(ConsulJson.SERVICE), each -> byId(each.instances()));
+  private static final JsonType<NodeServices> SERVICE_LIST =
+      NODE.field("Services", JsonType.listOf(ConsulJson.SERVICE), NodeServices::instances);
+
+  List<Route> routes() {
+    return List.of(
+        Route.get("catalog/datacenters", this::datacenters),
+        Route.get("catalog/nodes", this::nodes),
+        Route.get("catalog/services", this::services),
+        Route.get("catalog/service/", this::service),
+        Route.get("catalog/node/", request -> node(request, SERVICES_BY_ID)),
+        Route.get("catalog/node-services/", request -> node(request, SERVICE_LIST)));
+  }
+
+  static Map<String, Instance> byId(List<Instance> instances) {
+    var byId = new LinkedHashMap<String, Instance>();
+    instances.forEach(each -> byId.put(each.service().id(), each));
+    return byId;
+  }
+
+  private Reply datacenters(Request request) {
+    reader.requireLocalDatacenter(request);
+    return reader.read(
+        request, Topic.Listing.NODES, true, () -> Response.json(ConsulJson.STRINGS, catalog.datacenters()));
+  }
+
+  private Reply nodes(Request request) {
+    Predicate<Node> nodes = reader.nodes(request);
+    return reader.list(
+        request,
+        Topic.Listing.NODES,
+        ConsulJson.NODE,
+        node -> node,
+        filter -> catalog.nodes().stream().filter(each -> nodes.test(each.node())).filter(filter));
+  }
+
+  private Reply services(Request request) {
+    Predicate<Node> nodes = reader.nodes(request);
+    Selector<Instance> selector = Selector.parse(request, ConsulJson.CATALOG_ENTRY);
+    return reader.read(
+        request,
+        Topic.Listing.SERVICES,
+        true,
+        () -> Response.json(JsonType.mapOf(ConsulJson.STRINGS), tagsByService(nodes, selector.start())));
+  }
+
+  private Map<String, List<String>> tagsByService(Predicate<Node> nodes, Predicate<Instance> filter) {
+    var tags = new LinkedHashMap<String, List<String>>();
+    for (ServiceView service : catalog.services()) {
+      List<Instance> selected =
+          service.instances().stream().filter(each -> nodes.test(each.node())).filter(filter).toList();
+      if (!selected.isEmpty()) {
+        tags.put(
+            selected.getFirst().service().name(),
+            selected.stream().flatMap(each -> each.service().tags().stream()).distinct().sorted().toList());
+      }
+    }
+    return tags;
+  }
+
+  private Reply service(Request request) {
+    String name = request.argument("a service name");
+    Predicate<Instance> instances = reader.instances(request);
+    return reader.list(
+        request,
+        new Topic.OfService(name),
+        ConsulJson.CATALOG_ENTRY,
+        Instance::host,
+        filter -> catalog.service(name).instances().stream().filter(instances.and(filter)));
+  }
+
+  private Reply node(Request request, JsonType<NodeServices> type) {
+    String name = request.argument("a node name");
+    Predicate<Node> nodes = reader.nodes(request);
+    Selector<Instance> selector = Selector.parse(request, ConsulJson.SERVICE);
+    return reader.read(
+        request,
+        new Topic.OfNode(name),
+        true,
+        () -> {
+          NodeView node = catalog.node(name);
+          if (node == null || !nodes.test(node.node())) {
+            return Response.json(JsonGenerator::writeNull);
+          }
+          List<Instance> instances = catalog.instancesOn(name).stream().filter(selector.start()).toList();
+          return Response.json(type, new NodeServices(node, instances));
+        });
+  }
+}

@@ -1,0 +1,150 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Response;
+import dev.verdigris.discovery.consulapi.json.JsonType;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeView;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Reads the parameters that many endpoints share, and builds their replies.
+final class CatalogReader {
+  private final Catalog catalog;
+
+  CatalogReader(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /// Rejects a read until this node has caught up, because clients would act on a partial result.
+  void requireReady() {
+    if (!catalog.isReady()) {
+      throw new ApiException(503, "this node has not caught up with the cluster yet; retry later");
+    }
+  }
+
+  /// Reads `stale`, `cached` and `consistent`. Every read is local, which the first two allow.
+  static void acceptLocalRead(Request request) {
+    request.flag("stale");
+    request.flag("cached");
+    if (request.flag("consistent")) {
+      throw ApiException.needsConsensus("a consistent read");
+    }
+  }
+
+  /// Reads `dc` for an endpoint that is not specific to a datacenter or that concerns this node.
+  void requireLocalDatacenter(Request request) {
+    String local = catalog.localNode().datacenter();
+    String requested = request.text("dc");
+    if (!requested.isEmpty() && !requested.equalsIgnoreCase(local)) {
+      throw Request.invalid("dc", "this node's datacenter, " + local + ", for this endpoint", requested);
+    }
+  }
+
+  /// Reads `dc` and `node-meta`.
+  Predicate<Node> nodes(Request request) {
+    requireReady();
+    String requested = request.text("dc");
+    if (!requested.isEmpty() && catalog.datacenters().stream().noneMatch(requested::equalsIgnoreCase)) {
+      throw new ApiException(
+          500, "No path to datacenter " + requested + "; the known datacenters are " + catalog.datacenters());
+    }
+    String datacenter = requested.isEmpty() ? catalog.localNode().datacenter() : requested;
+    List<String> meta = request.values("node-meta");
+    return node ->
+        node.datacenter().equalsIgnoreCase(datacenter)
+            && meta.stream().allMatch(pair -> hasMeta(node, pair));
+  }
+
+  private static boolean hasMeta(Node node, String pair) {
+    String[] parts = pair.split(":", 2);
+    return pair.isEmpty() || (parts.length == 2 ? parts[1] : "").equals(node.meta().get(parts[0]));
+  }
+
+  /// Reads `dc`, `node-meta` and `tag`.
+  Predicate<Instance> instances(Request request) {
+    Predicate<Node> nodes = nodes(request);
+    List<String> tags = request.values("tag");
+    return each ->
+        nodes.test(each.node())
+            && tags.stream().allMatch(tag -> tag.isEmpty() || each.service().hasTag(tag));
+  }
+
+  /// Replies with a list, and reads `filter`, `near` and the parameters of [#read].
+  ///
+  /// @param elements returns the elements that match the given filter
+  <T> Reply list(
+      Request request,
+      Topic topic,
+      JsonType<T> type,
+      Function<T, NodeView> nodeOf,
+      Function<Predicate<T>, Stream<T>> elements) {
+    Selector<T> selector = Selector.parse(request, type);
+    boolean isNearestFirst = isNearestFirst(request);
+    return read(
+        request,
+        topic,
+        !isNearestFirst,
+        () -> {
+          Stream<T> selected = elements.apply(selector.start());
+          if (isNearestFirst) {
+            // Each time is read once, because it may change during the sort.
+            var nanos = new HashMap<String, Long>();
+            selected =
+                selected.sorted(
+                    Comparator.comparingLong(
+                        each -> nanos.computeIfAbsent(nodeOf.apply(each).name(), catalog::roundTripNanos)));
+          }
+          return Response.json(JsonType.listOf(type), selected.toList());
+        });
+  }
+
+  private boolean isNearestFirst(Request request) {
+    String near = request.text("near");
+    if (near.isEmpty()) {
+      return false;
+    }
+    if (!near.equals("_agent") && !near.equalsIgnoreCase(catalog.localNode().name())) {
+      throw Request.invalid(
+          "near", "_agent or this node's name, because a node measures only its own round-trip times", near);
+    }
+    return true;
+  }
+
+  /// Replies with data that depends only on `topic`, and reads `index`, `wait` and the consistency
+  /// parameters.
+  Reply read(Request request, Topic topic, boolean isCacheable, Supplier<Response> render) {
+    return read(
+        request, () -> catalog.index(topic), listener -> catalog.watch(topic, listener), isCacheable, render);
+  }
+
+  Reply read(
+      Request request,
+      LongSupplier index,
+      Function<Runnable, Catalog.Watch> watch,
+      boolean isCacheable,
+      Supplier<Response> render) {
+    requireReady();
+    acceptLocalRead(request);
+    long known = request.unsigned("index");
+    Duration timeout = request.timeout();
+    var read = new Reply.Read(index, isCacheable, render);
+    // An index that this node has not issued comes from Consul, another node or a clock that was
+    // wrong. Waiting for it would hide changes, so the client gets a valid index at once.
+    return known <= 0 || known > catalog.lastIndex()
+        ? read
+        : new Reply.Blocking(watch, () -> index.getAsLong() > known, timeout, read);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.discovery.registry.Registry;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The list of all routes.
+public final class Endpoints {
+  /// What this node reports about itself.
+  public record Agent(String version, int gossipPort) {}
+
+  private Endpoints() {}
+
+  public static List<Route> routes(Catalog catalog, Registry registry, KvStore kv, Agent agent) {
+    var reader = new CatalogReader(catalog);
+    var routes = new ArrayList<Route>();
+    routes.addAll(new HealthEndpoints(catalog, reader).routes());
+    routes.addAll(new CatalogEndpoints(catalog, reader).routes());
+    routes.addAll(new AgentEndpoints(catalog, reader, agent).routes());
+    routes.addAll(new RegistrationEndpoints(catalog, registry, reader).routes());
+    routes.addAll(new KvEndpoints(kv, reader).routes());
+    routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
+    routes.addAll(rejectedRoutes());
+    return routes;
+  }
+
+  /// Returns the endpoints of Consul that have no equivalent, with the reason for each.
+  private static List<Route> rejectedRoutes() {
+    var routes = new ArrayList<Route>();
+    routes.add(rejected("session/", ApiException.needsConsensus("a session or lock")));
+    routes.add(rejected("txn/", ApiException.needsConsensus("a transaction")));
+    reject(routes, "there is no service mesh",
+        "connect/", "agent/connect/", "config/", "discovery-chain/", "health/connect/",
+        "health/ingress/", "catalog/connect/", "catalog/gateway-services/", "exported-services/");
+    reject(routes, "users and tokens are defined in the [access] section", "acl/", "agent/token/");
+    reject(routes, "there are no prepared queries; define a DNS zone with SQL", "query/");
+    reject(routes, "there are no events; write a row and subscribe to a live query", "event/");
+    reject(routes, "there are no network coordinates; sort with near=_agent", "coordinate/");
+    reject(routes, "there are no namespaces, partitions or cluster peering",
+        "namespace/", "namespaces/", "partition/", "partitions/", "peering/", "peerings/");
+    reject(routes, "manage and monitor nodes with the verdigris command and its metrics",
+        "operator/", "snapshot/", "agent/join/", "agent/leave/", "agent/force-leave/",
+        "agent/reload/", "agent/monitor/", "agent/metrics/", "agent/host/", "agent/version/");
+    return routes;
+  }
+
+  private static void reject(List<Route> routes, String reason, String... paths) {
+    for (String path : paths) {
+      String endpoint = "/v1/" + path.substring(0, path.length() - 1);
+      routes.add(rejected(path, ApiException.badRequest(endpoint + " is not supported: " + reason)));
+    }
+  }
+
+  private static Route rejected(String path, ApiException rejection) {
+    return new Route(
+        Route.ANY_METHOD,
+        path,
+        Route.Permission.NONE,
+        _ -> {
+          throw rejection;
+        });
+  }
+}

@@ -1,0 +1,87 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Status;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// `/v1/health`.
+record HealthEndpoints(Catalog catalog, CatalogReader reader) {
+  List<Route> routes() {
+    return List.of(
+        Route.get("health/service/", this::service),
+        Route.get("health/checks/", this::serviceChecks),
+        Route.get("health/node/", this::nodeChecks),
+        Route.get("health/state/", this::checksInState));
+  }
+
+  private Reply service(Request request) {
+    String name = request.argument("a service name");
+    Predicate<Instance> instances = reader.instances(request);
+    boolean onlyPassing = request.flag("passing");
+    return reader.list(
+        request,
+        new Topic.OfService(name),
+        ConsulJson.HEALTH_ENTRY,
+        Instance::host,
+        filter -> select(catalog.service(name), onlyPassing, instances.and(filter)));
+  }
+
+  static Stream<Instance> select(ServiceView service, boolean onlyPassing, Predicate<Instance> selector) {
+    return onlyPassing
+        ? service.available(null, true, selector).stream()
+        : service.instances().stream().filter(selector);
+  }
+
+  private Reply serviceChecks(Request request) {
+    String name = request.argument("a service name");
+    return checks(
+        request,
+        new Topic.OfService(name),
+        () -> catalog.service(name).instances().stream().flatMap(CheckEntry::of));
+  }
+
+  private Reply nodeChecks(Request request) {
+    String name = request.argument("a node name");
+    return checks(
+        request,
+        new Topic.OfNode(name),
+        () -> Stream.ofNullable(catalog.node(name)).flatMap(node -> CheckEntry.allOn(node, catalog)));
+  }
+
+  private Reply checksInState(Request request) {
+    String state = request.argument("a check state");
+    Status wanted = Status.parse(state);
+    if (wanted == null && !state.equals("any")) {
+      throw ApiException.badRequest(
+          "the state must be any, passing, warning or critical, not \"" + state + "\"");
+    }
+    return checks(
+        request,
+        Topic.Listing.ALL,
+        () ->
+            catalog.nodes().stream()
+                .flatMap(node -> CheckEntry.allOn(node, catalog))
+                .filter(each -> wanted == null || each.check().status() == wanted));
+  }
+
+  private Reply checks(Request request, Topic topic, Supplier<Stream<CheckEntry>> checks) {
+    Predicate<Node> nodes = reader.nodes(request);
+    return reader.list(
+        request,
+        topic,
+        ConsulJson.CHECK,
+        CheckEntry::node,
+        filter -> checks.get().filter(each -> nodes.test(each.node().node())).filter(filter));
+  }
+}

@@ -1,0 +1,152 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Response;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.json.JsonType;
+import dev.verdigris.discovery.consulapi.kv.KeyRange;
+import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import tools.jackson.core.JsonGenerator;
+
+/// `/v1/kv`.
+record KvEndpoints(KvStore kv, CatalogReader reader) {
+  /// At this number of keys, a PUT of another key is rejected.
+  private static final int KEYS_MAX = 100_000;
+
+  /// The limit on the total size of the values in one response.
+  private static final long RESULT_BYTES_MAX = 16 << 20;
+
+  private static final Response TRUE = Response.json(JsonType.BOOLEAN, true);
+  private static final Response NOT_FOUND = Response.OK.withStatus(404);
+
+  List<Route> routes() {
+    return List.of(
+        Route.get("kv/", this::get),
+        new Route("PUT", "kv/", Route.Permission.WRITE, this::put),
+        new Route("DELETE", "kv/", Route.Permission.WRITE, this::delete));
+  }
+
+  private Reply get(Request request) {
+    boolean isKeysOnly = request.flag("keys");
+    KeyRange range = range(request, request.flag("recurse") || isKeysOnly);
+    Supplier<Response> render;
+    if (isKeysOnly) {
+      String separator = request.text("separator");
+      render = () -> keys(range, separator);
+    } else {
+      boolean isRaw = !range.isPrefix() && request.flag("raw");
+      render = () -> entries(range, isRaw);
+    }
+    return reader.read(
+        request, () -> kv.index(range), listener -> kv.watch(range, listener), true, guarded(render));
+  }
+
+  private Response keys(KeyRange range, String separator) {
+    List<String> keys =
+        kv.keys(range).stream()
+            .map(
+                key -> {
+                  int end = separator.isEmpty() ? -1 : key.indexOf(separator, range.key().length());
+                  return end < 0 ? key : key.substring(0, end + separator.length());
+                })
+            .distinct()
+            .toList();
+    return keys.isEmpty() && !range.key().isEmpty() ? NOT_FOUND : Response.json(ConsulJson.STRINGS, keys);
+  }
+
+  private Response entries(KeyRange range, boolean isRaw) {
+    var entries = new ArrayList<KvStore.Entry>();
+    var bytes = new AtomicLong();
+    kv.forEach(
+        range,
+        entry -> {
+          if (bytes.addAndGet(entry.value().remaining()) > RESULT_BYTES_MAX) {
+            throw ApiException.badRequest(
+                "the values are larger than " + (RESULT_BYTES_MAX >> 20) + " MiB in total; use a longer prefix, or the parameter keys");
+          }
+          entries.add(entry);
+        });
+    if (entries.isEmpty()) {
+      return NOT_FOUND;
+    }
+    if (isRaw) {
+      return Response.raw(entries.getFirst().value().array());
+    }
+    return Response.json(
+        out -> {
+          out.writeStartArray();
+          entries.forEach(entry -> write(out, entry));
+          out.writeEndArray();
+        });
+  }
+
+  private static void write(JsonGenerator out, KvStore.Entry entry) {
+    out.writeStartObject();
+    out.writeNumberProperty("LockIndex", 0);
+    out.writeStringProperty("Key", entry.key());
+    out.writeName("Flags").writeNumber(Long.toUnsignedString(entry.flags()));
+    if (entry.value().hasRemaining()) {
+      out.writeBinaryProperty("Value", entry.value().array());
+    } else {
+      out.writeNullProperty("Value");
+    }
+    out.writeNumberProperty("CreateIndex", entry.createIndex());
+    out.writeNumberProperty("ModifyIndex", entry.modifyIndex());
+    out.writeEndObject();
+  }
+
+  private Reply put(Request request) {
+    String key = range(request, false).key();
+    long flags = request.unsigned("flags");
+    if (kv.size() >= KEYS_MAX && !kv.contains(key)) {
+      throw ApiException.badRequest("the limit of " + KEYS_MAX + " keys has been reached; delete some");
+    }
+    return write(() -> kv.put(key, request.body(), flags));
+  }
+
+  private Reply delete(Request request) {
+    KeyRange range = range(request, request.flag("recurse"));
+    return write(() -> kv.delete(range));
+  }
+
+  private static Reply write(Runnable change) {
+    return new Reply.Write(
+        guarded(
+            () -> {
+              change.run();
+              return TRUE;
+            }));
+  }
+
+  private KeyRange range(Request request, boolean isPrefix) {
+    reader.requireLocalDatacenter(request);
+    reader.requireReady();
+    if (!kv.isReady()) {
+      throw new ApiException(503, "this node has not loaded the KV table yet; retry later");
+    }
+    String key = isPrefix ? request.argument() : request.argument("a key");
+    if (key.length() > KvStore.KEY_CHARS_MAX || key.indexOf('\0') >= 0) {
+      throw ApiException.badRequest(
+          "a key must have at most " + KvStore.KEY_CHARS_MAX + " characters, and no NUL character");
+    }
+    return new KeyRange(key, isPrefix);
+  }
+
+  private static Supplier<Response> guarded(Supplier<Response> access) {
+    return () -> {
+      try {
+        return access.get();
+      } catch (StoreException | SqliteException failure) {
+        throw new ApiException(503, "cannot access the KV table: " + failure.getMessage());
+      }
+    };
+  }
+}

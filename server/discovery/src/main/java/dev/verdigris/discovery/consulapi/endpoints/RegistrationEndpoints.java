@@ -1,0 +1,162 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Response;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.json.JsonType;
+import dev.verdigris.discovery.definition.CatalogRequests;
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.registry.Registry;
+import dev.verdigris.discovery.registry.RegistryException;
+import java.util.List;
+
+/// The writes of `/v1/agent` and `/v1/catalog`.
+record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader reader) {
+  private static final Response TRUE = Response.json(JsonType.BOOLEAN, true);
+
+  private interface Change {
+    void apply() throws InvalidDefinitionException, RegistryException;
+  }
+
+  List<Route> routes() {
+    return List.of(
+        Route.put("agent/service/register", this::registerService),
+        Route.put("agent/service/deregister/", this::deregisterService),
+        Route.put("agent/service/maintenance/", this::serviceMaintenance),
+        Route.put("agent/maintenance", this::nodeMaintenance),
+        Route.put("agent/check/register", this::registerCheck),
+        Route.put("agent/check/deregister/", this::deregisterCheck),
+        Route.put("agent/check/pass/", request -> report(request, Status.PASSING)),
+        Route.put("agent/check/warn/", request -> report(request, Status.WARNING)),
+        Route.put("agent/check/fail/", request -> report(request, Status.CRITICAL)),
+        Route.put("agent/check/update/", this::updateCheck),
+        Route.put("catalog/register", this::registerExternal),
+        Route.put("catalog/deregister", this::deregisterAnywhere));
+  }
+
+  private Reply registerService(Request request) {
+    boolean replaceChecks = request.flag("replace-existing-checks");
+    return agentWrite(
+        request, () -> registry.register(Definitions.parseService(request.body()), replaceChecks));
+  }
+
+  private Reply deregisterService(Request request) {
+    String id = request.argument("a service ID");
+    return agentWrite(request, () -> registry.deregister(catalog.localNode().name(), id));
+  }
+
+  private Reply serviceMaintenance(Request request) {
+    String id = request.argument("a service ID");
+    boolean enable = isEnabling(request);
+    String reason = request.text("reason");
+    return agentWrite(request, () -> registry.setServiceMaintenance(id, enable, reason));
+  }
+
+  private Reply nodeMaintenance(Request request) {
+    boolean enable = isEnabling(request);
+    String reason = request.text("reason");
+    return agentWrite(request, () -> registry.setNodeMaintenance(enable, reason));
+  }
+
+  private static boolean isEnabling(Request request) {
+    String value = request.text("enable");
+    if (value.isEmpty()) {
+      throw ApiException.badRequest("the parameter enable is required; set it to true or false");
+    }
+    return Request.parseFlag("enable", value);
+  }
+
+  private Reply registerCheck(Request request) {
+    return agentWrite(request, () -> registry.registerCheck(Definitions.parseCheck(request.body())));
+  }
+
+  private Reply deregisterCheck(Request request) {
+    String id = request.argument("a check ID");
+    return agentWrite(request, () -> registry.deregisterCheck(id));
+  }
+
+  private Reply report(Request request, Status status) {
+    String id = request.argument("a check ID");
+    String note = request.text("note");
+    return agentWrite(request, () -> registry.updateTtl(id, status, note));
+  }
+
+  private Reply updateCheck(Request request) {
+    String id = request.argument("a check ID");
+    return agentWrite(
+        request,
+        () -> {
+          CatalogRequests.CheckUpdate update = CatalogRequests.parseCheckUpdate(request.body());
+          registry.updateTtl(id, update.status(), update.output());
+        });
+  }
+
+  private Reply registerExternal(Request request) {
+    String requested = request.text("dc");
+    String datacenter = requested.isEmpty() ? catalog.localNode().datacenter() : requested;
+    return write(
+        TRUE,
+        () -> {
+          CatalogRequests.Registration entry = CatalogRequests.parseRegistration(request.body(), datacenter);
+          registry.registerExternal(entry.node(), entry.keepNode(), entry.service(), entry.checks());
+        });
+  }
+
+  private Reply deregisterAnywhere(Request request) {
+    String requested = request.text("dc");
+    reader.requireReady();
+    return write(
+        TRUE,
+        () -> {
+          CatalogRequests.Deregistration target = CatalogRequests.parseDeregistration(request.body(), requested);
+          var node = catalog.node(target.node());
+          if (node == null
+              || !(target.datacenter().isEmpty() || target.datacenter().equalsIgnoreCase(node.node().datacenter()))) {
+            return; // As in Consul, removing what does not exist succeeds.
+          }
+          try {
+            if (!target.serviceId().isEmpty()) {
+              registry.deregister(node.name(), target.serviceId());
+            } else if (!target.checkId().isEmpty()) {
+              registry.deregisterExternalCheck(node.name(), target.checkId());
+            } else {
+              registry.deregisterNode(node.name());
+            }
+          } catch (RegistryException rejected) {
+            if (rejected.reason() != RegistryException.Reason.NOT_FOUND) {
+              throw rejected;
+            }
+          }
+        });
+  }
+
+  private Reply agentWrite(Request request, Change change) {
+    reader.requireLocalDatacenter(request);
+    return write(Response.OK, change);
+  }
+
+  private static Reply write(Response success, Change change) {
+    return new Reply.Write(
+        () -> {
+          try {
+            change.apply();
+            return success;
+          } catch (InvalidDefinitionException invalid) {
+            return Response.text(400, String.valueOf(invalid.getMessage()));
+          } catch (RegistryException rejected) {
+            int status =
+                switch (rejected.reason()) {
+                  case INVALID, LIMIT -> 400;
+                  case NOT_FOUND -> 404;
+                  case UNAVAILABLE -> 503;
+                };
+            return Response.text(status, String.valueOf(rejected.getMessage()));
+          }
+        });
+  }
+}

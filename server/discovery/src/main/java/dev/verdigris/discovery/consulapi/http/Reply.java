@@ -1,0 +1,39 @@
+package dev.verdigris.discovery.consulapi.http;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What to do for a valid request. The suppliers may throw [ApiException].
+public sealed interface Reply permits Response, Reply.Write, Reply.Read, Reply.Blocking {
+  /// Runs on a virtual thread.
+  record Write(Supplier<Response> action) implements Reply {}
+
+  /// Runs on a worker thread, unless the response is cached.
+  ///
+  /// @param index returns the index of the data, which the response reports and under which it is
+  ///     cached; null if the data has none. Called on an event loop
+  /// @param isCacheable false if the response can change although the index does not
+  record Read(@Nullable LongSupplier index, boolean isCacheable, Supplier<Response> render)
+      implements Reply {
+    /// A read without an index.
+    public Read(Supplier<Response> render) {
+      this(null, false, render);
+    }
+  }
+
+  /// Runs `read` when the client's copy is outdated, or after `timeout`. No thread waits.
+  ///
+  /// @param watch registers a listener that is called whenever `isOutdated` may have become true
+  /// @param isOutdated called on an event loop
+  record Blocking(
+      Function<Runnable, Catalog.Watch> watch,
+      BooleanSupplier isOutdated,
+      Duration timeout,
+      Read read)
+      implements Reply {}
+}

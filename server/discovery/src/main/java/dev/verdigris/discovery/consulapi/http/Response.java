@@ -1,0 +1,108 @@
+package dev.verdigris.discovery.consulapi.http;
+
+import dev.verdigris.discovery.consulapi.json.JsonType;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+
+/// A complete response. Immutable, so that many connections can send the same one.
+public final class Response implements Reply {
+  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final String JSON = "Content-Type: application/json\r\n";
+
+  /// The other headers keep a browser from running a stored value or an echoed name as a page.
+  private static final String TEXT =
+      "Content-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: sandbox\r\n";
+
+  /// The response to a successful write.
+  public static final Response OK = new Response(200, "", new byte[0]);
+
+  private final int status;
+  private final String headerLines;
+  private final byte[] body;
+
+  private Response(int status, String headerLines, byte[] body) {
+    this.status = status;
+    this.headerLines = headerLines;
+    this.body = body;
+  }
+
+  public static <T> Response json(JsonType<T> type, T value) {
+    return json(out -> type.write(out, value));
+  }
+
+  public static Response json(Consumer<JsonGenerator> content) {
+    return new Response(200, JSON, generate(ObjectWriteContext.empty(), content));
+  }
+
+  public static Response text(int status, String text) {
+    return new Response(status, TEXT, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// @param body must not be modified afterwards
+  public static Response raw(byte[] body) {
+    return new Response(200, TEXT, body);
+  }
+
+  private static byte[] generate(ObjectWriteContext context, Consumer<JsonGenerator> content) {
+    var bytes = new ByteArrayOutputStream();
+    try (JsonGenerator out = FACTORY.createGenerator(context, bytes)) {
+      content.accept(out);
+    }
+    return bytes.toByteArray();
+  }
+
+  public Response withStatus(int newStatus) {
+    return new Response(newStatus, headerLines, body);
+  }
+
+  /// @param value must not come from a client, because it is not escaped
+  public Response withHeader(String name, String value) {
+    return new Response(status, headerLines + name + ": " + value + "\r\n", body);
+  }
+
+  /// Returns this response with its JSON indented.
+  Response pretty() {
+    if (!headerLines.startsWith(JSON)) {
+      return this;
+    }
+    var context =
+        new ObjectWriteContext.Base() {
+          @Override
+          public PrettyPrinter getPrettyPrinter() {
+            return new DefaultPrettyPrinter();
+          }
+        };
+    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), body)) {
+      in.nextToken();
+      byte[] indented =
+          generate(
+              context,
+              out -> {
+                out.copyCurrentStructure(in);
+                out.writeRaw('\n');
+              });
+      return new Response(status, headerLines, indented);
+    }
+  }
+
+  int status() {
+    return status;
+  }
+
+  String headerLines() {
+    return headerLines;
+  }
+
+  /// Returns the body, which must not be modified.
+  public byte[] body() {
+    return body;
+  }
+}

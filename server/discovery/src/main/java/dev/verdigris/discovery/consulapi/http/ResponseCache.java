@@ -1,0 +1,65 @@
+package dev.verdigris.discovery.consulapi.http;
+
+import java.util.LinkedHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// The latest response to each distinct read. All requests for the same data at the same index
+/// share one rendering, even while it is in progress. Thread-safe.
+final class ResponseCache {
+  /// The estimated size of an entry without its key and body.
+  private static final int ENTRY_BYTES = 512;
+
+  private static final class Entry {
+    final long index;
+    final CompletableFuture<Response> response;
+    long bytes;
+
+    Entry(long index, CompletableFuture<Response> response) {
+      this.index = index;
+      this.response = response;
+    }
+  }
+
+  private final long bytesMax;
+  private final LinkedHashMap<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private long bytes;
+
+  /// @param bytesMax above this size, the least recently used responses are evicted
+  ResponseCache(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// Returns a response that is at least as new as `index`.
+  ///
+  /// @param render starts the rendering on another thread
+  synchronized CompletableFuture<Response> get(
+      String key, long index, Supplier<CompletableFuture<Response>> render) {
+    Entry cached = entries.get(key);
+    if (cached != null && cached.index >= index) {
+      return cached.response;
+    }
+    var entry = new Entry(index, render.get());
+    entries.put(key, entry);
+    bytes -= cached == null ? 0 : cached.bytes;
+    var _ = entry.response.thenAccept(response -> account(key, entry, response));
+    return entry.response;
+  }
+
+  private synchronized void account(String key, Entry entry, Response response) {
+    if (!entry.equals(entries.get(key))) {
+      return;
+    }
+    long size = ENTRY_BYTES + key.length() + (long) response.body().length;
+    boolean isError = response.status() != 200 && response.status() != 404;
+    if (isError || size > bytesMax / 2) {
+      entries.remove(key);
+      return;
+    }
+    entry.bytes = size;
+    bytes += size;
+    while (bytes > bytesMax) {
+      bytes -= entries.pollFirstEntry().getValue().bytes;
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.verdigris.discovery.consulapi.kv;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The index of the last change to each key, and the watchers of keys and prefixes. Thread-safe.
+final class KvIndex {
+  /// The limit on remembered deletions. At the limit they are replaced by one index for all ranges,
+  /// which makes the next blocking query of a prefix or a missing key return early.
+  static final int DELETIONS_MAX = 10_000;
+
+  /// @param fingerprint a hash of the value and the flags
+  record Version(long createIndex, long modifyIndex, long fingerprint) {}
+
+  private final LongSupplier nextIndex;
+  private final NavigableMap<String, Version> versions = new TreeMap<>();
+  private final NavigableMap<String, Long> deletions = new TreeMap<>();
+  private final Map<KeyRange, Watched> watched = new HashMap<>();
+  private long floor;
+
+  /// A range that has watchers. It keeps its index, so that waking many of them scans nothing.
+  private static final class Watched {
+    final Set<Runnable> listeners = new LinkedHashSet<>();
+    long index;
+
+    Watched(long index) {
+      this.index = index;
+    }
+  }
+
+  KvIndex(LongSupplier nextIndex) {
+    this.nextIndex = nextIndex;
+    this.floor = nextIndex.getAsLong();
+  }
+
+  /// Records the current content of a range, and notifies the watchers of the keys that differ.
+  ///
+  /// @param fingerprints of all keys that exist in the range
+  void update(KeyRange range, Map<String, Long> fingerprints) {
+    var listeners = new ArrayList<Runnable>();
+    synchronized (this) {
+      long index = nextIndex.getAsLong();
+      var changed = new HashSet<>(within(versions, range).keySet());
+      changed.removeIf(fingerprints::containsKey);
+      for (String deleted : changed) {
+        versions.remove(deleted);
+        deletions.put(deleted, index);
+      }
+      fingerprints.forEach(
+          (key, fingerprint) -> {
+            Version old = versions.get(key);
+            if (old == null || old.fingerprint() != fingerprint) {
+              versions.put(key, new Version(old == null ? index : old.createIndex(), index, fingerprint));
+              deletions.remove(key);
+              changed.add(key);
+            }
+          });
+      if (deletions.size() > DELETIONS_MAX) {
+        deletions.clear();
+        floor = index;
+      }
+      if (!watched.isEmpty()) {
+        changed.forEach(key -> markWatched(key, index, listeners));
+      }
+    }
+    listeners.forEach(Runnable::run);
+  }
+
+  private void markWatched(String key, long index, List<Runnable> listeners) {
+    mark(KeyRange.of(key), index, listeners);
+    for (int length = 0; length <= Math.min(key.length(), KvStore.KEY_CHARS_MAX); length++) {
+      mark(new KeyRange(key.substring(0, length), true), index, listeners);
+    }
+  }
+
+  private void mark(KeyRange range, long index, List<Runnable> listeners) {
+    Watched entry = watched.get(range);
+    if (entry != null && entry.index != index) {
+      entry.index = index;
+      listeners.addAll(entry.listeners);
+    }
+  }
+
+  /// Returns the index of the last change in a range. It never decreases.
+  synchronized long index(KeyRange range) {
+    Watched entry = watched.get(range);
+    if (entry != null) {
+      return entry.index;
+    }
+    Version only = range.isPrefix() ? null : versions.get(range.key());
+    if (only != null) {
+      return only.modifyIndex();
+    }
+    long index = floor;
+    for (Version each : within(versions, range).values()) {
+      index = Math.max(index, each.modifyIndex());
+    }
+    for (long each : within(deletions, range).values()) {
+      index = Math.max(index, each);
+    }
+    return index;
+  }
+
+  private static <V> SortedMap<String, V> within(NavigableMap<String, V> map, KeyRange range) {
+    String key = range.key();
+    if (!range.isPrefix()) {
+      return map.subMap(key, true, key, true);
+    }
+    for (int last = key.length() - 1; last >= 0; last--) {
+      if (key.charAt(last) != Character.MAX_VALUE) {
+        return map.subMap(key, key.substring(0, last) + (char) (key.charAt(last) + 1));
+      }
+    }
+    return map.tailMap(key);
+  }
+
+  synchronized @Nullable Version version(String key) {
+    return versions.get(key);
+  }
+
+  synchronized int size() {
+    return versions.size();
+  }
+
+  /// @param listener must not block, and must differ from all other registered listeners
+  synchronized Catalog.Watch watch(KeyRange range, Runnable listener) {
+    long index = index(range);
+    watched.computeIfAbsent(range, _ -> new Watched(index)).listeners.add(listener);
+    return () -> unwatch(range, listener);
+  }
+
+  private synchronized void unwatch(KeyRange range, Runnable listener) {
+    Watched entry = watched.get(range);
+    if (entry != null && entry.listeners.remove(listener) && entry.listeners.isEmpty()) {
+      watched.remove(range);
+    }
+  }
+}

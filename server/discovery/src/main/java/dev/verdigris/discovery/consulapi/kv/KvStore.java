@@ -1,0 +1,248 @@
+package dev.verdigris.discovery.consulapi.kv;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.live.EventStream;
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ClientSql;
+import dev.verdigris.store.Deadline;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Reads and writes keys, and follows the changes that other nodes and SQL clients make.
+///
+/// Thread-safe. The methods that access the table block, and pass on the store's exceptions.
+public final class KvStore implements AutoCloseable {
+  public static final String TABLE = "discovery_kv";
+  public static final int KEY_CHARS_MAX = 1024;
+
+  private static final System.Logger LOG = Component.logger(KvStore.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final String IN_RANGE = " FROM " + TABLE + " WHERE key BETWEEN ?1 AND ?2";
+  private static final String UPSERT =
+      "INSERT INTO " + TABLE + " (key, value, flags) VALUES (?1, ?2, ?3) ON CONFLICT (key) DO UPDATE SET value = ?2, flags = ?3 WHERE value IS NOT ?2 OR flags IS NOT ?3";
+
+  /// A stored key.
+  ///
+  /// @param flags an unsigned integer
+  public record Entry(String key, ByteBuffer value, long flags, long createIndex, long modifyIndex) {}
+
+  private final ClientSql store;
+  private final LiveQueries live;
+  private final KvIndex index;
+
+  /// Held while a range is read and recorded, so that an older state cannot overwrite a newer one.
+  private final ReentrantLock refreshLock = new ReentrantLock();
+
+  private final Semaphore wakeUp = new Semaphore(0);
+  private final Thread follower;
+  private volatile boolean isReady;
+  private volatile boolean isClosed;
+
+  /// Starts to load the keys in the background.
+  public KvStore(ClientSql store, LiveQueries live, LongSupplier nextIndex) {
+    this.store = store;
+    this.live = live;
+    this.index = new KvIndex(nextIndex);
+    follower = Thread.ofVirtual().name("consul-api-kv").unstarted(this::followUntilClosed);
+    follower.start();
+  }
+
+  /// Returns whether the indexes reflect the table.
+  public boolean isReady() {
+    return isReady;
+  }
+
+  /// Returns the number of keys. Does not block.
+  public int size() {
+    return index.size();
+  }
+
+  /// Does not block.
+  public boolean contains(String key) {
+    return index.version(key) != null;
+  }
+
+  /// Returns the index of the last change in a range. Does not block.
+  public long index(KeyRange range) {
+    return index.index(range);
+  }
+
+  /// Calls `listener`, which must not block, after each change in a range.
+  public Catalog.Watch watch(KeyRange range, Runnable listener) {
+    return index.watch(range, listener);
+  }
+
+  /// Passes the entries of a range to `action`, in the byte order of their keys.
+  public void forEach(KeyRange range, Consumer<Entry> action) {
+    scan(
+        "key, value, flags",
+        range,
+        row -> {
+          String key = key(row);
+          KvIndex.Version version = index.version(key);
+          if (version != null) { // Otherwise the key is so new that it has no index yet.
+            action.accept(
+                new Entry(key, ByteBuffer.wrap(value(row)), row.columnLong(2), version.createIndex(), version.modifyIndex()));
+          }
+        });
+  }
+
+  /// Returns the keys of a range, in byte order.
+  public List<String> keys(KeyRange range) {
+    var keys = new ArrayList<String>();
+    scan("key", range, row -> keys.add(key(row)));
+    return keys;
+  }
+
+  /// Stores a value. When this returns, the write is durable and reads on this node show it.
+  public void put(String key, byte[] value, long flags) {
+    store.transact(
+        Deadline.after(TIMEOUT),
+        session -> {
+          try (Statement upsert = session.prepare(UPSERT)) {
+            upsert.bindText(1, key).bindBlob(2, value).bindLong(3, flags).run();
+          }
+          return true;
+        });
+    refresh(KeyRange.of(key));
+  }
+
+  public void delete(KeyRange range) {
+    store.transact(
+        Deadline.after(TIMEOUT),
+        session -> {
+          try (Statement delete = session.prepare("DELETE" + IN_RANGE)) {
+            bind(delete, range).run();
+          }
+          return true;
+        });
+    refresh(range);
+  }
+
+  private void scan(String columns, KeyRange range, Consumer<Statement> action) {
+    store.query(
+        Deadline.after(TIMEOUT),
+        session -> {
+          try (Statement rows = session.prepare("SELECT " + columns + IN_RANGE + " ORDER BY key")) {
+            bind(rows, range);
+            while (rows.step()) {
+              action.accept(rows);
+            }
+          }
+          return true;
+        });
+  }
+
+  private static Statement bind(Statement statement, KeyRange range) {
+    byte[] first = range.key().getBytes(StandardCharsets.UTF_8);
+    byte[] last = first;
+    if (range.isPrefix()) {
+      last = Arrays.copyOf(first, first.length + 1);
+      last[first.length] = (byte) 0xff; // Greater than every byte of UTF-8.
+    }
+    return statement.bindTextUtf8(1, first).bindTextUtf8(2, last);
+  }
+
+  private static String key(Statement row) {
+    return Objects.requireNonNull(row.columnText(0));
+  }
+
+  private static byte[] value(Statement row) {
+    return Objects.requireNonNullElse(row.columnBlob(1), new byte[0]);
+  }
+
+  private void refresh(KeyRange range) {
+    refreshLock.lock();
+    try {
+      var fingerprints = new HashMap<String, Long>();
+      scan("key, value, flags", range, row -> fingerprints.put(key(row), fingerprint(row)));
+      index.update(range, fingerprints);
+    } finally {
+      refreshLock.unlock();
+    }
+  }
+
+  private static long fingerprint(Statement row) {
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(value(row));
+      return ByteBuffer.wrap(hash).getLong() + row.columnLong(2);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private void followUntilClosed() {
+    boolean hasFailed = false;
+    try {
+      while (!isClosed) {
+        try (EventStream updates = live.updates(TABLE).events()) {
+          refresh(KeyRange.ALL);
+          isReady = true;
+          hasFailed = false;
+          follow(updates);
+        } catch (RuntimeException failure) {
+          isReady = false;
+          if (!hasFailed && !isClosed) {
+            LOG.log(Level.WARNING, "cannot read the KV table, retrying error=" + failure.getMessage());
+          }
+          hasFailed = true;
+          var _ = wakeUp.tryAcquire(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        }
+      }
+    } catch (InterruptedException _) {
+      isReady = false;
+    }
+  }
+
+  /// Returns when the stream ends, for example because this thread has fallen too far behind.
+  private void follow(EventStream updates) throws InterruptedException {
+    while (!isClosed && !updates.isEnded()) {
+      byte[] lines = updates.next(wakeUp::release);
+      if (lines != null) {
+        new String(lines, StandardCharsets.UTF_8).lines().forEach(this::applyUpdate);
+      } else if (!updates.isEnded()) {
+        wakeUp.acquire();
+      }
+    }
+  }
+
+  /// @param line such as `{"notify":["update",["app/port"]]}`
+  private void applyUpdate(String line) {
+    if (JsonTree.parse(line.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> event
+        && event.get("notify") instanceof List<?> notification
+        && notification.getLast() instanceof List<?> primaryKey
+        && primaryKey.getFirst() instanceof String key) {
+      refresh(KeyRange.of(key));
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    wakeUp.release();
+    try {
+      follower.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
