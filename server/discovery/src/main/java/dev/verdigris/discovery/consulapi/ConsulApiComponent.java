@@ -37,7 +37,9 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
     NodeContext node = context.server().node();
     var access =
         new AccessPolicy(
-            context.server().identities(), ConsulApiConfig.isLoopback(addresses), config.anonymous());
+            context.server().identities(),
+            ConsulApiConfig.isLoopback(addresses),
+            config.anonymous());
     var agent = new Endpoints.Agent(context.server().version(), node.gossipAddress().getPort());
     var kv = new KvStore(node.store(), node.liveQueries(), context.catalog()::nextIndex);
     try {

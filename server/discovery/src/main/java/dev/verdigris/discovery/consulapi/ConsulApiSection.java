@@ -49,10 +49,18 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
     AnonymousAccess anonymous = values.find(ANONYMOUS).orElse(AnonymousAccess.NONE);
     if (anonymous == AnonymousAccess.AUTO && !hasTokens) {
       values.reject(
-          listener + " is not a loopback address, so clients need a token, but no user has one: create one with `verdigris access token`, or set " + ANONYMOUS.path() + " = \"read\"");
+          listener
+              + " is not a loopback address, so clients need a token, but no user has one: create"
+              + " one with `verdigris access token`, or set "
+              + ANONYMOUS.path()
+              + " = \"read\"");
     } else if (anonymous == AnonymousAccess.WRITE) {
       values.warn(
-          "any client that can reach " + listener + " can register services and make this node send requests, because " + ANONYMOUS.path() + " is \"write\"");
+          "any client that can reach "
+              + listener
+              + " can register services and make this node send requests, because "
+              + ANONYMOUS.path()
+              + " is \"write\"");
     }
   }
 

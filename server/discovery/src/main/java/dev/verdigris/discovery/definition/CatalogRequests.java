@@ -26,7 +26,8 @@ public final class CatalogRequests {
 
   public static CheckUpdate parseCheckUpdate(byte[] body) throws InvalidDefinitionException {
     var json = new Fields(Definitions.parseJson(body), "");
-    var update = new CheckUpdate(status(json, json.name("Status")), json.text("Output", Integer.MAX_VALUE));
+    var update =
+        new CheckUpdate(status(json, json.name("Status")), json.text("Output", Integer.MAX_VALUE));
     json.rejectUnknown();
     return update;
   }
@@ -57,7 +58,10 @@ public final class CatalogRequests {
     var json = new Fields(Definitions.parseJson(body), "");
     var target =
         new Deregistration(
-            nodeName(json, "Node", ""), orElse(json.name("Datacenter"), datacenter), json.name("ServiceID"), json.name("CheckID"));
+            nodeName(json, "Node", ""),
+            orElse(json.name("Datacenter"), datacenter),
+            json.name("ServiceID"),
+            json.name("CheckID"));
     json.take("Address"); // Obsolete, but the Go client still sends it.
     rejectOthers(json);
     return target;
@@ -72,7 +76,8 @@ public final class CatalogRequests {
     var tagged = new HashMap<String, String>();
     for (var each : json.map("TaggedAddresses", DefinitionLimits.ELEMENTS_MAX).entrySet()) {
       String path = "TaggedAddresses." + each.getKey();
-      tagged.put(each.getKey(), Fields.text(path, each.getValue(), DefinitionLimits.NAME_CHARS_MAX));
+      tagged.put(
+          each.getKey(), Fields.text(path, each.getValue(), DefinitionLimits.NAME_CHARS_MAX));
     }
     if (!Names.isHost(address)) {
       throw json.invalid("Address", "an IP address or a host name", written);
@@ -135,9 +140,12 @@ public final class CatalogRequests {
             json.text("Notes", DefinitionLimits.TEXT_CHARS_MAX),
             0);
     if (json.take("Definition") instanceof Map<?, ?> definition
-        && !definition.values().stream().allMatch(each -> Fields.isZero(each) || "0s".equals(each))) {
+        && !definition.values().stream()
+            .allMatch(each -> Fields.isZero(each) || "0s".equals(each))) {
       throw new InvalidDefinitionException(
-          json.pathOf("Definition") + " is not supported: nothing runs the checks of an external node; register the service with agent/service/register instead");
+          json.pathOf("Definition")
+              + " is not supported: nothing runs the checks of an external node; register the"
+              + " service with agent/service/register instead");
     }
     json.rejectIfSet("there is no service mesh", "ExposedPort");
     skipDerived(json, "ServiceName", "ServiceTags");
@@ -163,7 +171,11 @@ public final class CatalogRequests {
   }
 
   private static void rejectOthers(Fields json) throws InvalidDefinitionException {
-    json.rejectIfSet("there are no namespaces, partitions or cluster peering", "Namespace", "Partition", "PeerName");
+    json.rejectIfSet(
+        "there are no namespaces, partitions or cluster peering",
+        "Namespace",
+        "Partition",
+        "PeerName");
     json.rejectIfSet("send the token in the header X-Consul-Token", "WriteRequest");
     json.rejectUnknown();
   }

@@ -34,7 +34,13 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
       new ObjectType<Instance>()
           .string("AggregatedStatus", ConsulJson::aggregatedStatus)
           .field("Service", ConsulJson.AGENT_SERVICE, each -> each)
-          .field("Checks", JsonType.listOf(ConsulJson.CHECK), each -> CheckEntry.affecting(each).stream().filter(AgentEndpoints::isRegistered).toList());
+          .field(
+              "Checks",
+              JsonType.listOf(ConsulJson.CHECK),
+              each ->
+                  CheckEntry.affecting(each).stream()
+                      .filter(AgentEndpoints::isRegistered)
+                      .toList());
 
   private record Member(Node node, int port, boolean isAlive, Map<String, String> tags) {}
 
@@ -105,7 +111,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
                 JsonType.listOf(MEMBER),
                 catalog.nodes().stream()
                     .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
-                    .filter(each -> isAllDatacenters || each.node().datacenter().equalsIgnoreCase(datacenter))
+                    .filter(
+                        each ->
+                            isAllDatacenters
+                                || each.node().datacenter().equalsIgnoreCase(datacenter))
                     .map(each -> member(each.node(), each.liveness() == NodeLiveness.ALIVE))
                     .filter(selector.start())
                     .toList()));
@@ -158,7 +167,8 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
             () -> {
               Instance instance = localInstance(id);
               String hash = contentHash(instance);
-              return Response.json(ConsulJson.AGENT_SERVICE.string("ContentHash", _ -> hash), instance)
+              return Response.json(
+                      ConsulJson.AGENT_SERVICE.string("ContentHash", _ -> hash), instance)
                   .withHeader("X-Consul-ContentHash", hash);
             });
     return new Reply.Blocking(
@@ -179,20 +189,25 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   private Reply healthById(Request request) {
     String id = request.argument("a service ID");
     return health(
-        request, () -> List.of(localInstance(id)), found -> Response.json(INSTANCE_HEALTH, found.getFirst()));
+        request,
+        () -> List.of(localInstance(id)),
+        found -> Response.json(INSTANCE_HEALTH, found.getFirst()));
   }
 
   private Reply healthByName(Request request) {
     String name = request.argument("a service name");
     return health(
         request,
-        () -> localInstances().filter(each -> each.service().name().equalsIgnoreCase(name)).toList(),
+        () ->
+            localInstances().filter(each -> each.service().name().equalsIgnoreCase(name)).toList(),
         found -> Response.json(JsonType.listOf(INSTANCE_HEALTH), found));
   }
 
   /// Replies with a status code that a load balancer can use as a health check.
   private Reply health(
-      Request request, Supplier<List<Instance>> instances, Function<List<Instance>, Response> json) {
+      Request request,
+      Supplier<List<Instance>> instances,
+      Function<List<Instance>, Response> json) {
     String format = request.text("format");
     if (!List.of("", "json", "text").contains(format)) {
       throw Request.invalid("format", "json or text", format);
@@ -206,7 +221,8 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
               found.stream()
                   .map(Instance::status)
                   .reduce(Status::worst)
-                  .orElseThrow(() -> new ApiException(404, "this node has no service named " + name));
+                  .orElseThrow(
+                      () -> new ApiException(404, "this node has no service named " + name));
           int code =
               switch (worst) {
                 case PASSING -> 200;

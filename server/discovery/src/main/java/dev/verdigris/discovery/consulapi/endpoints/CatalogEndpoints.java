@@ -48,7 +48,10 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
   private Reply datacenters(Request request) {
     reader.requireLocalDatacenter(request);
     return reader.read(
-        request, Topic.Listing.NODES, true, () -> Response.json(ConsulJson.STRINGS, catalog.datacenters()));
+        request,
+        Topic.Listing.NODES,
+        true,
+        () -> Response.json(ConsulJson.STRINGS, catalog.datacenters()));
   }
 
   private Reply nodes(Request request) {
@@ -68,18 +71,28 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         request,
         Topic.Listing.SERVICES,
         true,
-        () -> Response.json(JsonType.mapOf(ConsulJson.STRINGS), tagsByService(nodes, selector.start())));
+        () ->
+            Response.json(
+                JsonType.mapOf(ConsulJson.STRINGS), tagsByService(nodes, selector.start())));
   }
 
-  private Map<String, List<String>> tagsByService(Predicate<Node> nodes, Predicate<Instance> filter) {
+  private Map<String, List<String>> tagsByService(
+      Predicate<Node> nodes, Predicate<Instance> filter) {
     var tags = new LinkedHashMap<String, List<String>>();
     for (ServiceView service : catalog.services()) {
       List<Instance> selected =
-          service.instances().stream().filter(each -> nodes.test(each.node())).filter(filter).toList();
+          service.instances().stream()
+              .filter(each -> nodes.test(each.node()))
+              .filter(filter)
+              .toList();
       if (!selected.isEmpty()) {
         tags.put(
             selected.getFirst().service().name(),
-            selected.stream().flatMap(each -> each.service().tags().stream()).distinct().sorted().toList());
+            selected.stream()
+                .flatMap(each -> each.service().tags().stream())
+                .distinct()
+                .sorted()
+                .toList());
       }
     }
     return tags;
@@ -109,7 +122,8 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
           if (node == null || !nodes.test(node.node())) {
             return Response.json(JsonGenerator::writeNull);
           }
-          List<Instance> instances = catalog.instancesOn(name).stream().filter(selector.start()).toList();
+          List<Instance> instances =
+              catalog.instancesOn(name).stream().filter(selector.start()).toList();
           return Response.json(type, new NodeServices(node, instances));
         });
   }

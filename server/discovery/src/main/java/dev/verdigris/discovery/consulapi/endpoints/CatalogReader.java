@@ -49,7 +49,8 @@ final class CatalogReader {
     String local = catalog.localNode().datacenter();
     String requested = request.text("dc");
     if (!requested.isEmpty() && !requested.equalsIgnoreCase(local)) {
-      throw Request.invalid("dc", "this node's datacenter, " + local + ", for this endpoint", requested);
+      throw Request.invalid(
+          "dc", "this node's datacenter, " + local + ", for this endpoint", requested);
     }
   }
 
@@ -57,9 +58,14 @@ final class CatalogReader {
   Predicate<Node> nodes(Request request) {
     requireReady();
     String requested = request.text("dc");
-    if (!requested.isEmpty() && catalog.datacenters().stream().noneMatch(requested::equalsIgnoreCase)) {
+    if (!requested.isEmpty()
+        && catalog.datacenters().stream().noneMatch(requested::equalsIgnoreCase)) {
       throw new ApiException(
-          500, "No path to datacenter " + requested + "; the known datacenters are " + catalog.datacenters());
+          500,
+          "No path to datacenter "
+              + requested
+              + "; the known datacenters are "
+              + catalog.datacenters());
     }
     String datacenter = requested.isEmpty() ? catalog.localNode().datacenter() : requested;
     List<String> meta = request.values("node-meta");
@@ -105,7 +111,9 @@ final class CatalogReader {
             selected =
                 selected.sorted(
                     Comparator.comparingLong(
-                        each -> nanos.computeIfAbsent(nodeOf.apply(each).name(), catalog::roundTripNanos)));
+                        each ->
+                            nanos.computeIfAbsent(
+                                nodeOf.apply(each).name(), catalog::roundTripNanos)));
           }
           return Response.json(JsonType.listOf(type), selected.toList());
         });
@@ -118,7 +126,9 @@ final class CatalogReader {
     }
     if (!near.equals("_agent") && !near.equalsIgnoreCase(catalog.localNode().name())) {
       throw Request.invalid(
-          "near", "_agent or this node's name, because a node measures only its own round-trip times", near);
+          "near",
+          "_agent or this node's name, because a node measures only its own round-trip times",
+          near);
     }
     return true;
   }
@@ -127,7 +137,11 @@ final class CatalogReader {
   /// parameters.
   Reply read(Request request, Topic topic, boolean isCacheable, Supplier<Response> render) {
     return read(
-        request, () -> catalog.index(topic), listener -> catalog.watch(topic, listener), isCacheable, render);
+        request,
+        () -> catalog.index(topic),
+        listener -> catalog.watch(topic, listener),
+        isCacheable,
+        render);
   }
 
   Reply read(

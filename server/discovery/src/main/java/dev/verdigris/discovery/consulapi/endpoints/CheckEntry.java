@@ -19,7 +19,8 @@ record CheckEntry(NodeView node, @Nullable Instance instance, Check check) {
 
   /// Returns the instance's own checks.
   static Stream<CheckEntry> of(Instance instance) {
-    return instance.checks().stream().map(check -> new CheckEntry(instance.host(), instance, check));
+    return instance.checks().stream()
+        .map(check -> new CheckEntry(instance.host(), instance, check));
   }
 
   /// Returns the checks that decide the status of an instance.
@@ -29,6 +30,7 @@ record CheckEntry(NodeView node, @Nullable Instance instance, Check check) {
 
   /// Returns the checks of a node and of all its instances.
   static Stream<CheckEntry> allOn(NodeView node, Catalog catalog) {
-    return Stream.concat(of(node), catalog.instancesOn(node.name()).stream().flatMap(CheckEntry::of));
+    return Stream.concat(
+        of(node), catalog.instancesOn(node.name()).stream().flatMap(CheckEntry::of));
   }
 }

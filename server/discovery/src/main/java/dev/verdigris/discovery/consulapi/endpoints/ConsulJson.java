@@ -67,10 +67,17 @@ final class ConsulJson {
           .string("Output", each -> each.check().output())
           .string("ServiceID", each -> each.check().serviceId())
           .string("ServiceName", each -> ofInstance(each, owner -> owner.service().name(), ""))
-          .field("ServiceTags", STRINGS, each -> ofInstance(each, owner -> owner.service().tags(), List.<String>of()))
+          .field(
+              "ServiceTags",
+              STRINGS,
+              each -> ofInstance(each, owner -> owner.service().tags(), List.<String>of()))
           .string("Type", each -> each.check().type())
-          .integer("CreateIndex", each -> ofInstance(each, Instance::createIndex, each.node().createIndex()))
-          .integer("ModifyIndex", each -> ofInstance(each, Instance::modifyIndex, each.node().modifyIndex()));
+          .integer(
+              "CreateIndex",
+              each -> ofInstance(each, Instance::createIndex, each.node().createIndex()))
+          .integer(
+              "ModifyIndex",
+              each -> ofInstance(each, Instance::modifyIndex, each.node().modifyIndex()));
 
   /// An element of `/v1/health/service`.
   static final ObjectType<Instance> HEALTH_ENTRY =
@@ -98,18 +105,27 @@ final class ConsulJson {
         .string(nameField, each -> each.service().name())
         .field(prefix + "Tags", STRINGS, each -> each.service().tags())
         .string(prefix + "Address", each -> each.service().address())
-        .optional(prefix + "TaggedAddresses", mapOf(TAGGED_ADDRESS), each -> extras(each).taggedAddresses(), Map::isEmpty)
+        .optional(
+            prefix + "TaggedAddresses",
+            mapOf(TAGGED_ADDRESS),
+            each -> extras(each).taggedAddresses(),
+            Map::isEmpty)
         .field(prefix + "Meta", STRING_MAP, each -> each.service().meta())
         .integer(prefix + "Port", each -> each.service().port())
         .optional(prefix + "Ports", listOf(NAMED_PORT), each -> extras(each).ports(), List::isEmpty)
         .optional(prefix + "SocketPath", STRING, each -> extras(each).socketPath(), String::isEmpty)
-        .optional(prefix + "Locality", LOCALITY, ConsulJson::extras, each -> each.region().isEmpty() && each.zone().isEmpty())
+        .optional(
+            prefix + "Locality",
+            LOCALITY,
+            ConsulJson::extras,
+            each -> each.region().isEmpty() && each.zone().isEmpty())
         .field(prefix + "Weights", WEIGHTS, each -> each.service().weights())
         .field(prefix + "EnableTagOverride", BOOLEAN, each -> extras(each).enableTagOverride());
   }
 
   private static ObjectType<Instance> withIndexes(ObjectType<Instance> type) {
-    return type.integer("CreateIndex", Instance::createIndex).integer("ModifyIndex", Instance::modifyIndex);
+    return type.integer("CreateIndex", Instance::createIndex)
+        .integer("ModifyIndex", Instance::modifyIndex);
   }
 
   private static Service.Extras extras(Instance instance) {

@@ -33,25 +33,52 @@ public final class Endpoints {
     var routes = new ArrayList<Route>();
     routes.add(rejected("session/", ApiException.needsConsensus("a session or lock")));
     routes.add(rejected("txn/", ApiException.needsConsensus("a transaction")));
-    reject(routes, "there is no service mesh",
-        "connect/", "agent/connect/", "config/", "discovery-chain/", "health/connect/",
-        "health/ingress/", "catalog/connect/", "catalog/gateway-services/", "exported-services/");
+    reject(
+        routes,
+        "there is no service mesh",
+        "connect/",
+        "agent/connect/",
+        "config/",
+        "discovery-chain/",
+        "health/connect/",
+        "health/ingress/",
+        "catalog/connect/",
+        "catalog/gateway-services/",
+        "exported-services/");
     reject(routes, "users and tokens are defined in the [access] section", "acl/", "agent/token/");
     reject(routes, "there are no prepared queries; define a DNS zone with SQL", "query/");
     reject(routes, "there are no events; write a row and subscribe to a live query", "event/");
     reject(routes, "there are no network coordinates; sort with near=_agent", "coordinate/");
-    reject(routes, "there are no namespaces, partitions or cluster peering",
-        "namespace/", "namespaces/", "partition/", "partitions/", "peering/", "peerings/");
-    reject(routes, "manage and monitor nodes with the verdigris command and its metrics",
-        "operator/", "snapshot/", "agent/join/", "agent/leave/", "agent/force-leave/",
-        "agent/reload/", "agent/monitor/", "agent/metrics/", "agent/host/", "agent/version/");
+    reject(
+        routes,
+        "there are no namespaces, partitions or cluster peering",
+        "namespace/",
+        "namespaces/",
+        "partition/",
+        "partitions/",
+        "peering/",
+        "peerings/");
+    reject(
+        routes,
+        "manage and monitor nodes with the verdigris command and its metrics",
+        "operator/",
+        "snapshot/",
+        "agent/join/",
+        "agent/leave/",
+        "agent/force-leave/",
+        "agent/reload/",
+        "agent/monitor/",
+        "agent/metrics/",
+        "agent/host/",
+        "agent/version/");
     return routes;
   }
 
   private static void reject(List<Route> routes, String reason, String... paths) {
     for (String path : paths) {
       String endpoint = "/v1/" + path.substring(0, path.length() - 1);
-      routes.add(rejected(path, ApiException.badRequest(endpoint + " is not supported: " + reason)));
+      routes.add(
+          rejected(path, ApiException.badRequest(endpoint + " is not supported: " + reason)));
     }
   }
 

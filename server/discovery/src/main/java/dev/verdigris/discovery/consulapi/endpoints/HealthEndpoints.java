@@ -37,7 +37,8 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader) {
         filter -> select(catalog.service(name), onlyPassing, instances.and(filter)));
   }
 
-  static Stream<Instance> select(ServiceView service, boolean onlyPassing, Predicate<Instance> selector) {
+  static Stream<Instance> select(
+      ServiceView service, boolean onlyPassing, Predicate<Instance> selector) {
     return onlyPassing
         ? service.available(null, true, selector).stream()
         : service.instances().stream().filter(selector);
@@ -56,7 +57,8 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader) {
     return checks(
         request,
         new Topic.OfNode(name),
-        () -> Stream.ofNullable(catalog.node(name)).flatMap(node -> CheckEntry.allOn(node, catalog)));
+        () ->
+            Stream.ofNullable(catalog.node(name)).flatMap(node -> CheckEntry.allOn(node, catalog)));
   }
 
   private Reply checksInState(Request request) {

@@ -46,7 +46,11 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
       render = () -> entries(range, isRaw);
     }
     return reader.read(
-        request, () -> kv.index(range), listener -> kv.watch(range, listener), true, guarded(render));
+        request,
+        () -> kv.index(range),
+        listener -> kv.watch(range, listener),
+        true,
+        guarded(render));
   }
 
   private Response keys(KeyRange range, String separator) {
@@ -59,7 +63,9 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
                 })
             .distinct()
             .toList();
-    return keys.isEmpty() && !range.key().isEmpty() ? NOT_FOUND : Response.json(ConsulJson.STRINGS, keys);
+    return keys.isEmpty() && !range.key().isEmpty()
+        ? NOT_FOUND
+        : Response.json(ConsulJson.STRINGS, keys);
   }
 
   private Response entries(KeyRange range, boolean isRaw) {
@@ -70,7 +76,9 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
         entry -> {
           if (bytes.addAndGet(entry.value().remaining()) > RESULT_BYTES_MAX) {
             throw ApiException.badRequest(
-                "the values are larger than " + (RESULT_BYTES_MAX >> 20) + " MiB in total; use a longer prefix, or the parameter keys");
+                "the values are larger than "
+                    + (RESULT_BYTES_MAX >> 20)
+                    + " MiB in total; use a longer prefix, or the parameter keys");
           }
           entries.add(entry);
         });
@@ -107,7 +115,8 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     String key = range(request, false).key();
     long flags = request.unsigned("flags");
     if (kv.size() >= KEYS_MAX && !kv.contains(key)) {
-      throw ApiException.badRequest("the limit of " + KEYS_MAX + " keys has been reached; delete some");
+      throw ApiException.badRequest(
+          "the limit of " + KEYS_MAX + " keys has been reached; delete some");
     }
     return write(() -> kv.put(key, request.body(), flags));
   }

@@ -24,7 +24,10 @@ record PrometheusEndpoint(Catalog catalog, CatalogReader reader) {
   private static final JsonType<List<Instance>> TARGET_GROUPS =
       JsonType.listOf(
           new ObjectType<Instance>()
-              .field("targets", ConsulJson.STRINGS, each -> List.of(hostAndPort(each.address(), each.service().port())))
+              .field(
+                  "targets",
+                  ConsulJson.STRINGS,
+                  each -> List.of(hostAndPort(each.address(), each.service().port())))
               .field("labels", ConsulJson.STRING_MAP, PrometheusEndpoint::labels));
 
   List<Route> routes() {
@@ -45,7 +48,9 @@ record PrometheusEndpoint(Catalog catalog, CatalogReader reader) {
           return Response.json(
               TARGET_GROUPS,
               catalog.services().stream()
-                  .filter(each -> names.isEmpty() || names.stream().anyMatch(each.name()::equalsIgnoreCase))
+                  .filter(
+                      each ->
+                          names.isEmpty() || names.stream().anyMatch(each.name()::equalsIgnoreCase))
                   .flatMap(each -> HealthEndpoints.select(each, onlyPassing, selected))
                   .toList());
         });

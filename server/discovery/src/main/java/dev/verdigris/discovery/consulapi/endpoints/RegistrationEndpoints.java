@@ -72,7 +72,8 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
   }
 
   private Reply registerCheck(Request request) {
-    return agentWrite(request, () -> registry.registerCheck(Definitions.parseCheck(request.body())));
+    return agentWrite(
+        request, () -> registry.registerCheck(Definitions.parseCheck(request.body())));
   }
 
   private Reply deregisterCheck(Request request) {
@@ -102,8 +103,10 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
     return write(
         TRUE,
         () -> {
-          CatalogRequests.Registration entry = CatalogRequests.parseRegistration(request.body(), datacenter);
-          registry.registerExternal(entry.node(), entry.keepNode(), entry.service(), entry.checks());
+          CatalogRequests.Registration entry =
+              CatalogRequests.parseRegistration(request.body(), datacenter);
+          registry.registerExternal(
+              entry.node(), entry.keepNode(), entry.service(), entry.checks());
         });
   }
 
@@ -113,10 +116,12 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
     return write(
         TRUE,
         () -> {
-          CatalogRequests.Deregistration target = CatalogRequests.parseDeregistration(request.body(), requested);
+          CatalogRequests.Deregistration target =
+              CatalogRequests.parseDeregistration(request.body(), requested);
           var node = catalog.node(target.node());
           if (node == null
-              || !(target.datacenter().isEmpty() || target.datacenter().equalsIgnoreCase(node.node().datacenter()))) {
+              || !(target.datacenter().isEmpty()
+                  || target.datacenter().equalsIgnoreCase(node.node().datacenter()))) {
             return; // As in Consul, removing what does not exist succeeds.
           }
           try {

@@ -82,7 +82,10 @@ public final class AccessPolicy {
     }
     if (anonymous == AnonymousAccess.AUTO && isPublicName(client.host())) {
       throw denied(
-          "the Host header is " + client.host() + ", which a web page could send after DNS rebinding; connect to localhost or an IP address, or set discovery.consul_api_anonymous");
+          "the Host header is "
+              + client.host()
+              + ", which a web page could send after DNS rebinding; connect to localhost or an IP"
+              + " address, or set discovery.consul_api_anonymous");
     }
   }
 

@@ -26,7 +26,9 @@ public final class ApiException extends RuntimeException {
   /// @param feature the subject of the message, in the singular
   public static ApiException needsConsensus(String feature) {
     return badRequest(
-        feature + " is not supported: it needs consensus, and Verdigris nodes keep working on both sides of a network partition");
+        feature
+            + " is not supported: it needs consensus, and Verdigris nodes keep working on both"
+            + " sides of a network partition");
   }
 
   Response response() {

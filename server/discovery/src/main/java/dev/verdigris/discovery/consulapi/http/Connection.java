@@ -62,13 +62,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void channelActive(ChannelHandlerContext context) {
     long period = shared.limits().idleTimeout().toNanos() / IDLE_CHECKS_PER_TIMEOUT;
     idleCheck =
-        channel.eventLoop().scheduleAtFixedRate(this::closeIfIdle, period, period, TimeUnit.NANOSECONDS);
+        channel
+            .eventLoop()
+            .scheduleAtFixedRate(this::closeIfIdle, period, period, TimeUnit.NANOSECONDS);
     int connectionsMax = shared.limits().connections();
     if (shared.stats().connections.incrementAndGet() > connectionsMax) {
       respondAndClose(
           Response.text(
               429,
-              "the limit of " + connectionsMax + " connections has been reached; raise discovery.consul_api_max_watchers"));
+              "the limit of "
+                  + connectionsMax
+                  + " connections has been reached; raise discovery.consul_api_max_watchers"));
     }
   }
 
@@ -93,7 +97,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     try {
       if (message.decoderResult().isFailure()) {
         respondAndClose(
-            Response.text(400, "malformed request: " + message.decoderResult().cause().getMessage()));
+            Response.text(
+                400, "malformed request: " + message.decoderResult().cause().getMessage()));
         return;
       }
       if (message instanceof HttpRequest head) {
@@ -155,7 +160,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     state = State.SENDING;
     lastProgressNanos = System.nanoTime();
     int status =
-        ResponseWriter.send(channel, shared.memory(), response, !isHead, isLastRequest, this::onSent);
+        ResponseWriter.send(
+            channel, shared.memory(), response, !isHead, isLastRequest, this::onSent);
     shared.stats().countResponse(status);
   }
 

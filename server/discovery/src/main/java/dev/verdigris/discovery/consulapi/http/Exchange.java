@@ -85,7 +85,8 @@ final class Exchange {
         case Response response -> respond.accept(isPretty ? response.pretty() : response);
         case Reply.Write write -> deliver(shared.runner().write(write), respond);
         case Reply.Read read -> read(read, respond);
-        case Reply.Blocking query when query.isOutdated().getAsBoolean() -> read(query.read(), respond);
+        case Reply.Blocking query when query.isOutdated().getAsBoolean() ->
+            read(query.read(), respond);
         case Reply.Blocking query -> {
           watcher = new Watcher(query, eventLoop, shared.stats(), () -> resume(query, respond));
           watcher.start(shared.limits().watchers());

@@ -97,7 +97,12 @@ public final class Listener implements AutoCloseable {
     if (!bound.isSuccess()) {
       close();
       throw new IOException(
-          "cannot listen for the Consul API on " + address.getHostString() + ":" + address.getPort() + ": " + bound.cause().getMessage()
+          "cannot listen for the Consul API on "
+              + address.getHostString()
+              + ":"
+              + address.getPort()
+              + ": "
+              + bound.cause().getMessage()
               + "; if Consul runs on this host, set discovery.consul_api_addr to another port",
           bound.cause());
     }

@@ -41,6 +41,7 @@ final class MemoryBudget {
   }
 
   static ApiException exhausted() {
-    return new ApiException(503, "too much data is being sent to or from other clients; retry later");
+    return new ApiException(
+        503, "too much data is being sent to or from other clients; retry later");
   }
 }

@@ -74,14 +74,16 @@ final class ReplyRunner implements AutoCloseable {
   private static CompletableFuture<Response> run(Executor executor, Supplier<Response> task) {
     try {
       return CompletableFuture.supplyAsync(task, executor)
-          .exceptionally(wrapped -> errorResponse(wrapped.getCause() == null ? wrapped : wrapped.getCause()));
+          .exceptionally(
+              wrapped -> errorResponse(wrapped.getCause() == null ? wrapped : wrapped.getCause()));
     } catch (RejectedExecutionException _) {
       return CompletableFuture.completedFuture(overloaded());
     }
   }
 
   private static Response overloaded() {
-    return Response.text(503, "the node has too many requests in progress, or is stopping; retry later");
+    return Response.text(
+        503, "the node has too many requests in progress, or is stopping; retry later");
   }
 
   static Response errorResponse(Throwable failure) {

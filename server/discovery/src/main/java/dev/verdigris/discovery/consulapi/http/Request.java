@@ -38,7 +38,8 @@ public final class Request {
     String rawPath = question < 0 ? target : target.substring(0, question);
     path = decode(rawPath);
     var key = new StringBuilder(target.length()).append(rawPath).append('?');
-    for (String pair : question < 0 ? new String[0] : target.substring(question + 1).split("&", -1)) {
+    for (String pair :
+        question < 0 ? new String[0] : target.substring(question + 1).split("&", -1)) {
       if (pair.isEmpty()) {
         continue;
       }
@@ -55,7 +56,9 @@ public final class Request {
 
   private static String decode(String encoded) {
     int plain = 0;
-    while (plain < encoded.length() && encoded.charAt(plain) != '%' && encoded.charAt(plain) < 128) {
+    while (plain < encoded.length()
+        && encoded.charAt(plain) != '%'
+        && encoded.charAt(plain) < 128) {
       plain++;
     }
     if (plain == encoded.length()) {
@@ -65,7 +68,8 @@ public final class Request {
       var bytes = ByteBuffer.allocate(encoded.length());
       for (int i = 0; i < encoded.length(); ) {
         boolean isEscape = encoded.charAt(i) == '%';
-        bytes.put((byte) (isEscape ? HexFormat.fromHexDigits(encoded, i + 1, i + 3) : encoded.charAt(i)));
+        bytes.put(
+            (byte) (isEscape ? HexFormat.fromHexDigits(encoded, i + 1, i + 3) : encoded.charAt(i)));
         i += isEscape ? 3 : 1;
       }
       return StandardCharsets.UTF_8.newDecoder().decode(bytes.flip()).toString();
@@ -182,7 +186,8 @@ public final class Request {
       String feature = "the parameter " + each.name();
       String reason =
           switch (each.name()) {
-            case "cas", "acquire", "release", "consistent" -> throw ApiException.needsConsensus(feature);
+            case "cas", "acquire", "release", "consistent" ->
+                throw ApiException.needsConsensus(feature);
             case "ns", "partition" ->
                 each.value().isEmpty() || each.value().equals("default")
                     ? null

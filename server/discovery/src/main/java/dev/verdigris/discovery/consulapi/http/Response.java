@@ -19,7 +19,9 @@ public final class Response implements Reply {
 
   /// The other headers keep a browser from running a stored value or an echoed name as a page.
   private static final String TEXT =
-      "Content-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: sandbox\r\n";
+      "Content-Type: text/plain; charset=utf-8\r\n"
+          + "X-Content-Type-Options: nosniff\r\n"
+          + "Content-Security-Policy: sandbox\r\n";
 
   /// The response to a successful write.
   public static final Response OK = new Response(200, "", new byte[0]);

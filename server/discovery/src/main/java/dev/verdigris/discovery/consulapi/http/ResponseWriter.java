@@ -47,9 +47,14 @@ final class ResponseWriter {
       return send(channel, memory, MemoryBudget.exhausted().response(), true, isLast, progress);
     }
     String head =
-        "HTTP/1.1 " + response.status() + " " + HttpResponseStatus.valueOf(response.status()).reasonPhrase() + "\r\n"
+        "HTTP/1.1 "
+            + response.status()
+            + " "
+            + HttpResponseStatus.valueOf(response.status()).reasonPhrase()
+            + "\r\n"
             + response.headerLines()
-            + "Content-Length: " + response.body().length
+            + "Content-Length: "
+            + response.body().length
             + (isLast ? "\r\nConnection: close\r\n\r\n" : "\r\nConnection: keep-alive\r\n\r\n");
     new ResponseWriter(channel, memory, response, length, progress).sendPiece(head, 0);
     return response.status();

@@ -43,6 +43,7 @@ final class Router {
         return new Match(routes, path.substring(slash + 1));
       }
     }
-    throw new ApiException(404, "unknown endpoint " + path + "; see the Consul API reference of Verdigris");
+    throw new ApiException(
+        404, "unknown endpoint " + path + "; see the Consul API reference of Verdigris");
   }
 }

@@ -31,7 +31,9 @@ final class Watcher {
       stats.watchers.decrementAndGet();
       throw new ApiException(
           429,
-          "the limit of " + watchersMax + " blocking queries has been reached; raise discovery.consul_api_max_watchers");
+          "the limit of "
+              + watchersMax
+              + " blocking queries has been reached; raise discovery.consul_api_max_watchers");
     }
     watch = query.watch().apply(this::wake);
     timer = eventLoop.schedule(this::end, query.timeout().toNanos(), TimeUnit.NANOSECONDS);

@@ -156,7 +156,10 @@ public final class Filter<T> {
   private Pattern pattern(String source) throws FilterException {
     if (source.length() > PATTERN_LENGTH_MAX) {
       throw new FilterException(
-          "a regular expression has " + source.length() + " characters, and the limit is " + PATTERN_LENGTH_MAX);
+          "a regular expression has "
+              + source.length()
+              + " characters, and the limit is "
+              + PATTERN_LENGTH_MAX);
     }
     if (repetitionBound(source) <= PATTERN_INSTRUCTIONS_MAX) {
       try {
@@ -218,7 +221,11 @@ public final class Filter<T> {
   private FilterException expected(String what) {
     Token found = peek();
     return new FilterException(
-        "expected " + what + " at position " + found.position() + ", but found "
+        "expected "
+            + what
+            + " at position "
+            + found.position()
+            + ", but found "
             + (found.kind() == Kind.END ? "the end of the filter" : "\"" + found.text() + "\""));
   }
 }

@@ -91,6 +91,10 @@ final class FilterLexer {
       return (char) HexFormat.fromHexDigits(source, end - 4, end);
     }
     throw new FilterException(
-        "unknown escape \\" + c + " at position " + position + "; double the backslash, or put the string in backticks");
+        "unknown escape \\"
+            + c
+            + " at position "
+            + position
+            + "; double the backslash, or put the string in backticks");
   }
 }

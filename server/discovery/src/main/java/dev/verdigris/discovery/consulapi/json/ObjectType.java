@@ -64,16 +64,20 @@ public final class ObjectType<T> extends JsonType<T> {
     throw comparison.error(
         depth == 0
             ? "must start with one of " + names
-            : "must continue after " + comparison.selector().get(depth - 1) + " with one of " + names);
+            : "must continue after "
+                + comparison.selector().get(depth - 1)
+                + " with one of "
+                + names);
   }
 
-  private record Field<T, F>(SerializedString name, JsonType<F> type, Function<T, F> getter, Predicate<F> isEmpty) {
+  private record Field<T, F>(
+      SerializedString name, JsonType<F> type, Function<T, F> getter, Predicate<F> isEmpty) {
     void write(JsonGenerator out, T owner) {
       F value = getter.apply(owner);
       if (!isEmpty.test(value)) {
- out.writeName(name);
-      type.write(out, value);
-}
+        out.writeName(name);
+        type.write(out, value);
+      }
     }
 
     Predicate<T> compile(Comparison comparison, int depth) throws FilterException {

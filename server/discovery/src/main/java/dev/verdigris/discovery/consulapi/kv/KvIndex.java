@@ -61,7 +61,8 @@ final class KvIndex {
           (key, fingerprint) -> {
             Version old = versions.get(key);
             if (old == null || old.fingerprint() != fingerprint) {
-              versions.put(key, new Version(old == null ? index : old.createIndex(), index, fingerprint));
+              versions.put(
+                  key, new Version(old == null ? index : old.createIndex(), index, fingerprint));
               deletions.remove(key);
               changed.add(key);
             }

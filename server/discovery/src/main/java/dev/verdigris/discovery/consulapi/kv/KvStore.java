@@ -38,12 +38,16 @@ public final class KvStore implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final String IN_RANGE = " FROM " + TABLE + " WHERE key BETWEEN ?1 AND ?2";
   private static final String UPSERT =
-      "INSERT INTO " + TABLE + " (key, value, flags) VALUES (?1, ?2, ?3) ON CONFLICT (key) DO UPDATE SET value = ?2, flags = ?3 WHERE value IS NOT ?2 OR flags IS NOT ?3";
+      "INSERT INTO "
+          + TABLE
+          + " (key, value, flags) VALUES (?1, ?2, ?3) ON CONFLICT (key) DO UPDATE SET value = ?2,"
+          + " flags = ?3 WHERE value IS NOT ?2 OR flags IS NOT ?3";
 
   /// A stored key.
   ///
   /// @param flags an unsigned integer
-  public record Entry(String key, ByteBuffer value, long flags, long createIndex, long modifyIndex) {}
+  public record Entry(
+      String key, ByteBuffer value, long flags, long createIndex, long modifyIndex) {}
 
   private final ClientSql store;
   private final LiveQueries live;
@@ -101,7 +105,12 @@ public final class KvStore implements AutoCloseable {
           KvIndex.Version version = index.version(key);
           if (version != null) { // Otherwise the key is so new that it has no index yet.
             action.accept(
-                new Entry(key, ByteBuffer.wrap(value(row)), row.columnLong(2), version.createIndex(), version.modifyIndex()));
+                new Entry(
+                    key,
+                    ByteBuffer.wrap(value(row)),
+                    row.columnLong(2),
+                    version.createIndex(),
+                    version.modifyIndex()));
           }
         });
   }
@@ -202,7 +211,8 @@ public final class KvStore implements AutoCloseable {
         } catch (RuntimeException failure) {
           isReady = false;
           if (!hasFailed && !isClosed) {
-            LOG.log(Level.WARNING, "cannot read the KV table, retrying error=" + failure.getMessage());
+            LOG.log(
+                Level.WARNING, "cannot read the KV table, retrying error=" + failure.getMessage());
           }
           hasFailed = true;
           var _ = wakeUp.tryAcquire(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,0 +1,1 @@
+"""Installs the clients, and starts servers and clients on loopback."""

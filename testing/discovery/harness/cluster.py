@@ -1,0 +1,176 @@
+"""Clusters of Verdigris nodes or Consul agents, behind one interface."""
+
+import json
+from abc import ABC, abstractmethod
+from pathlib import Path
+from typing import Any
+
+from harness import tools
+from harness.processes import Command, Process, await_equal, await_true, free_port
+from harness.web import Response, request
+
+
+class Agent(ABC):
+    """One member of a cluster. All of its ports are on 127.0.0.1."""
+
+    def __init__(self, name: str, directory: Path, seed: "Agent | None") -> None:
+        self.name = name
+        self.directory = directory
+        self.gossip_port = free_port()
+        self.http_port = free_port()
+        self.dns_port = free_port()
+        self.address = f"127.0.0.1:{self.http_port}"
+        self.bootstrap: list[str] = [f"127.0.0.1:{seed.gossip_port}"] if seed else []
+        directory.mkdir()
+        self._command = self._configure()
+        self.start()
+
+    @abstractmethod
+    def _configure(self) -> Command:
+        """Writes the configuration, and returns the command that starts the agent."""
+
+    def start(self) -> None:
+        self.process = Process(self._command, self.directory / "agent.log")
+
+    def await_ready(self) -> None:
+        def is_listed() -> bool:
+            self.process.require_running()
+            response = self.get(f"health/node/{self.name}")
+            return response.status == 200 and bool(response.json())
+
+        await_true(f"{self.name} to start", is_listed)
+
+    def get(self, path: str) -> Response:
+        """Sends a GET for a path below /v1/."""
+        return request(self.http_port, "GET", f"/v1/{path}")
+
+    def put(self, path: str, body: object = None) -> Response:
+        return request(self.http_port, "PUT", f"/v1/{path}", body)
+
+    def delete(self, path: str) -> Response:
+        return request(self.http_port, "DELETE", f"/v1/{path}")
+
+    def write(self, path: str, body: object = None) -> None:
+        """Sends a PUT that must succeed."""
+        response = self.put(path, body)
+        assert response.status == 200, f"PUT {path}: status {response.status}: {response.text}"
+
+    def register(self, name: str, **definition: Any) -> None:
+        """Registers an instance, which is removed again at the end of the case."""
+        self.write("agent/service/register", {"Name": name, **definition})
+
+    def instances(self, service: str, query: str = "") -> list[str]:
+        """Returns the sorted IDs that /v1/health/service reports."""
+        entries = self.get(f"health/service/{service}?{query}").json()
+        return sorted(entry["Service"]["ID"] for entry in entries)
+
+
+class VerdigrisAgent(Agent):
+    def _configure(self) -> Command:
+        self.api_port = free_port()
+        self.xds_port = free_port()
+        self.config = self.directory / "verdigris.toml"
+        self.config.write_text(f"""
+db.path = "{self.directory}/state.db"
+admin.uds_path = "{self.directory}/admin.sock"
+api.bind_addr = "127.0.0.1:{self.api_port}"
+
+[gossip]
+bind_addr = "127.0.0.1:{self.gossip_port}"
+bootstrap = {json.dumps(self.bootstrap)}
+plaintext = true
+
+[discovery]
+node_name = "{self.name}"
+consul_api_addr = "{self.address}"
+dns_addr = "127.0.0.1:{self.dns_port}"
+xds_addr = "127.0.0.1:{self.xds_port}"
+""")
+        return [tools.verdigris(), "agent", "--config", self.config]
+
+
+class ConsulAgent(Agent):
+    """The first agent of a cluster is its only server."""
+
+    def _configure(self) -> Command:
+        is_server = not self.bootstrap
+        config = {
+            "node_name": self.name,
+            "data_dir": str(self.directory / "data"),
+            "bind_addr": "127.0.0.1",
+            "client_addr": "127.0.0.1",
+            "server": is_server,
+            "bootstrap": is_server,
+            "retry_join": self.bootstrap,
+            "retry_interval": "1s",
+            "performance": {"raft_multiplier": 1},
+            "disable_update_check": True,
+            "disable_anonymous_signature": True,
+            "ports": {
+                "http": self.http_port,
+                "dns": self.dns_port,
+                "serf_lan": self.gossip_port,
+                "serf_wan": -1,
+                "server": free_port(),
+            },
+        }
+        file = self.directory / "consul.json"
+        file.write_text(json.dumps(config))
+        return [tools.conda("consul"), "agent", "-config-file", file]
+
+
+class Cluster:
+    """Agents named `first` and `second`, in the datacenter `dc1`."""
+
+    def __init__(self, agent_type: type[Agent], directory: Path) -> None:
+        self._agent_type = agent_type
+        self._directory = directory
+        self.agents: list[Agent] = []
+
+    @property
+    def first(self) -> Agent:
+        return self.agents[0]
+
+    @property
+    def second(self) -> Agent:
+        return self.agents[1]
+
+    def start(self, names: tuple[str, ...] = ("first", "second")) -> None:
+        for name in names:
+            seed = self.first if self.agents else None
+            self.agents.append(self._agent_type(name, self._directory / name, seed))
+        for agent in self.agents:
+            agent.await_ready()
+
+        def alive_counts() -> set[int]:
+            states = (agent.get("health/state/passing").json() for agent in self.agents)
+            return {sum(check["CheckID"] == "serfHealth" for check in each) for each in states}
+
+        await_equal(alive_counts, {len(self.agents)})
+
+    def reset(self) -> None:
+        """Removes all registrations, and waits until every agent has seen that."""
+        for agent in self.agents:
+            agent.write("agent/maintenance?enable=false")
+            for service in agent.get("agent/services").json():
+                agent.write(f"agent/service/deregister/{service}")
+            for check in agent.get("agent/checks").json():
+                agent.write(f"agent/check/deregister/{check}")
+
+        def leftovers() -> set[str]:
+            names: set[str] = set()
+            for agent in self.agents:
+                names.update(agent.get("catalog/services").json())
+                names.update(check["CheckID"] for check in agent.get("health/state/any").json())
+            return names - {"consul", "serfHealth"}
+
+        await_equal(leftovers, set())
+
+    def print_logs(self) -> None:
+        """Prints the end of each log, which pytest shows if the case has failed."""
+        for agent in self.agents:
+            print(f"--- {agent.name}\n{agent.process.tail()}")
+
+    def stop(self) -> None:
+        for agent in self.agents:
+            agent.process.kill()

@@ -1,0 +1,83 @@
+"""Installs pinned versions of programs into the cache directory, on first use."""
+
+import hashlib
+import os
+import shutil
+import subprocess
+from collections.abc import Callable
+from functools import cache
+from pathlib import Path
+
+SUITE = Path(__file__).resolve().parent.parent
+REPOSITORY = SUITE.parent.parent
+CACHE = Path(os.environ["VERDIGRIS_DISCOVERY_CACHE"])
+
+CONDA_VERSIONS = {"consul": "1.7.3", "prometheus": "2.34.0", "traefik": "3.7.1"}
+
+
+def verdigris() -> Path:
+    """Returns the launcher that VERDIGRIS names, or that of the built distribution."""
+    launcher = Path(
+        os.environ.get("VERDIGRIS") or REPOSITORY / "cli/target/dist/verdigris/bin/verdigris"
+    )
+    if not launcher.is_file():
+        raise FileNotFoundError(f"{launcher} does not exist: run `mvn package`, or set VERDIGRIS")
+    return launcher
+
+
+def installed(name: str, install: Callable[[Path], object]) -> Path:
+    """Returns the cache directory `name`, after filling it with `install` if it is incomplete."""
+    directory = CACHE / name
+    marker = CACHE / f"{name}.installed"
+    if not (marker.exists() and directory.exists()):
+        shutil.rmtree(directory, ignore_errors=True)
+        install(directory)
+        marker.touch()
+    return directory
+
+
+def conda(package: str, program: str | None = None) -> Path:
+    """Returns a program of a conda-forge package that is listed in CONDA_VERSIONS."""
+    version = CONDA_VERSIONS[package]
+
+    def install(prefix: Path) -> None:
+        channel = ["--override-channels", "--channel", "conda-forge"]
+        _run("micromamba", "create", "-qy", "--prefix", prefix, *channel, f"{package}={version}")
+
+    return installed(f"{package}-{version}", install) / "bin" / (program or package)
+
+
+@cache
+def go(package: str) -> Path:
+    """Builds a command at the version in go/go.mod. Go's own cache makes a rebuild fast."""
+    program = CACHE / "go" / package.rsplit("/", 1)[-1]
+    _run("go", "build", "-buildvcs=false", "-o", program, package, cwd=SUITE / "go")
+    return program
+
+
+@cache
+def spring_application() -> list[str | Path]:
+    """Returns the command that starts the application in spring/."""
+    pom = SUITE / "spring/pom.xml"
+
+    def install(directory: Path) -> None:
+        _run(
+            "mvn",
+            "-B",
+            "-q",
+            "-f",
+            pom,
+            "dependency:copy-dependencies",
+            f"-DoutputDirectory={directory}",
+        )
+
+    libraries = installed(f"spring-{hashlib.sha256(pom.read_bytes()).hexdigest()[:12]}", install)
+    jdk = Path(subprocess.check_output([REPOSITORY / "build/find-jdk"], text=True).strip())
+    classes = CACHE / "spring-classes"
+    _run(jdk / "bin/javac", "-d", classes, "-cp", f"{libraries}/*", SUITE / "spring/Greeter.java")
+    options = ["-XX:TieredStopAtLevel=1", "-cp", f"{classes}:{libraries}/*"]
+    return [jdk / "bin/java", *options, "greeter.Greeter"]
+
+
+def _run(*command: str | Path, cwd: Path = SUITE) -> None:
+    subprocess.run(command, cwd=cwd, check=True)

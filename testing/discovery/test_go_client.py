@@ -1,0 +1,16 @@
+"""Consul's Go client. The cases are in go/main.go."""
+
+import pytest
+
+from harness import tools
+from harness.cluster import Cluster
+from harness.processes import output
+
+
+@pytest.mark.parametrize(
+    "case",
+    ["register", "maintenance", "kv", pytest.param("lock", marks=pytest.mark.verdigris_only)],
+)
+def test_go_client(cluster: Cluster, case: str) -> None:
+    client = tools.go("verdigris.dev/testing/discovery")
+    output([client, case, cluster.first.address, cluster.second.address])

@@ -1,0 +1,38 @@
+"""Traefik, with the Consul catalog provider."""
+
+from pathlib import Path
+
+import pytest
+
+from harness import tools
+from harness.cluster import Cluster
+from harness.processes import Process, await_equal, free_port
+from harness.web import Backend, request
+
+
+@pytest.mark.parametrize("mode", ["refreshInterval=1s", "watch=true"])
+def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, mode: str) -> None:
+    port = free_port()
+    command: list[str | Path] = [
+        tools.conda("traefik"),
+        "--global.checkNewVersion=false",
+        "--global.sendAnonymousUsage=false",
+        f"--entryPoints.web.address=127.0.0.1:{port}",
+        "--providers.providersThrottleDuration=100ms",
+        f"--providers.consulCatalog.endpoint.address={cluster.second.address}",
+        "--providers.consulCatalog.exposedByDefault=false",
+        f"--providers.consulCatalog.{mode}",
+    ]
+
+    def responders() -> set[str]:
+        return {request(port, "GET", "/", headers={"Host": "web"}).text for _ in range(6)}
+
+    with Backend("a") as a, Backend("b") as b, Process(command, tmp_path / "log"):
+        # Both instances have the same ID, so Traefik must tell them apart by node.
+        for agent, backend in [(cluster.first, a), (cluster.second, b)]:
+            agent.register(
+                "web", Port=backend.port, Tags=["traefik.enable=true"], Check=backend.check()
+            )
+        await_equal(responders, {"a", "b"})
+        a.stop()
+        await_equal(responders, {"b"})
