@@ -58,7 +58,7 @@ final class DnsService implements AutoCloseable {
           zones.stream()
               .filter(zone -> zone.config().equals(definition))
               .findFirst()
-              .orElseGet(() -> SqlZone.start(definition, liveQueries.get(), SqlZone.ROWS_MAX)));
+              .orElseGet(() -> SqlZone.start(definition, catalog, liveQueries.get(), SqlZone.ROWS_MAX)));
     }
     return List.copyOf(next);
   }

@@ -2,6 +2,8 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.dns.SqlZoneRecords.InvalidException;
 import dev.verdigris.live.EventStream;
 import dev.verdigris.live.LiveQueries;
@@ -28,6 +30,9 @@ final class SqlZone implements Zone, AutoCloseable {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  /// The delay after an unusable result, which may have been expensive to read.
+  private static final Duration INVALID_RETRY_DELAY = Duration.ofSeconds(15);
+
   private static final Answer UNAVAILABLE =
       new Answer.Failure(
           Rcode.SERVFAIL,
@@ -36,6 +41,7 @@ final class SqlZone implements Zone, AutoCloseable {
 
   private final DnsConfig.SqlZone config;
   private final Name origin;
+  private final Catalog catalog;
   private final LiveQueries liveQueries;
   private final int rowsMax;
   private final Thread thread;
@@ -45,7 +51,8 @@ final class SqlZone implements Zone, AutoCloseable {
   private volatile int invalidRowCount;
   private volatile boolean closed;
 
-  private SqlZone(DnsConfig.SqlZone config, LiveQueries liveQueries, int rowsMax) {
+  private SqlZone(DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
+    this.catalog = catalog;
     this.config = config;
     this.origin = Names.child(config.name(), Name.root);
     this.liveQueries = liveQueries;
@@ -53,8 +60,8 @@ final class SqlZone implements Zone, AutoCloseable {
     this.thread = Thread.ofVirtual().name("dns-zone").unstarted(this::run);
   }
 
-  static SqlZone start(DnsConfig.SqlZone config, LiveQueries liveQueries, int rowsMax) {
-    var zone = new SqlZone(config, liveQueries, rowsMax);
+  static SqlZone start(DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
+    var zone = new SqlZone(config, catalog, liveQueries, rowsMax);
     zone.thread.start();
     return zone;
   }
@@ -105,16 +112,29 @@ final class SqlZone implements Zone, AutoCloseable {
 
   private void run() {
     try {
+      awaitCaughtUp();
       while (!closed) {
+        Duration delay = RETRY_DELAY;
         try {
           subscribe();
         } catch (InvalidException | RuntimeException failure) {
           fail(String.valueOf(failure.getMessage()));
+          delay = failure instanceof InvalidException ? INVALID_RETRY_DELAY : RETRY_DELAY;
         }
-        Thread.sleep(RETRY_DELAY);
+        Thread.sleep(delay);
       }
     } catch (InterruptedException _) {
       // The zone was closed.
+    }
+  }
+
+  /// Until the node has caught up, its tables may be missing or incomplete.
+  private void awaitCaughtUp() throws InterruptedException {
+    var changes = new Semaphore(0);
+    try (var _ = catalog.watch(Topic.Listing.NODES, changes::release)) {
+      while (!catalog.isReady()) {
+        changes.acquire();
+      }
     }
   }
 

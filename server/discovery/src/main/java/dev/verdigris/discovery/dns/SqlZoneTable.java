@@ -27,7 +27,7 @@ final class SqlZoneTable {
   private final Name origin;
   private final Map<Long, Entry> entriesByRow = new HashMap<>();
   private final Map<Name, Rows> rowsByName = new HashMap<>();
-  private final Set<Rdata> removed = new HashSet<>();
+  private Set<Rdata> removed = new HashSet<>();
   private Set<Name> changed = new HashSet<>();
 
   /// The record sets of every name that exists, ordered by type. A name that only has names below
@@ -87,9 +87,9 @@ final class SqlZoneTable {
         published.remove(name);
       }
     }
-    // Clearing would keep the capacity that the initial result needed.
+    // Clearing would keep the capacity that the largest batch needed.
     changed = new HashSet<>();
-    removed.clear();
+    removed = new HashSet<>();
   }
 
   private static List<Typed> byType(List<Rdata> records) {

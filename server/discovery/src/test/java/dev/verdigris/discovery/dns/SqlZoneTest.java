@@ -164,6 +164,21 @@ class SqlZoneTest {
   }
 
   @Test
+  void loadsWhenTheNodeHasCaughtUp() {
+    var starting = new DnsFixture();
+    zones.add(SqlZone.start(new DnsConfig.SqlZone("internal", ALL, 0), starting.catalog, live, 9));
+    starting.responder = new Responder(starting.catalog, zones, DnsFixture.CONFIG, starting.stats);
+    insert("('app', NULL, '10.2.0.1')");
+    assertThat(starting.lookup("app.internal", "A")).isEqualTo("SERVFAIL");
+    assertThat(live.list()).isEmpty();
+
+    starting.catalog.markReady();
+
+    await().until(() -> !starting.lookup("app.internal", "A").equals("SERVFAIL"));
+    assertThat(starting.lookup("app.internal", "A")).isEqualTo("A 10.2.0.1");
+  }
+
+  @Test
   void rejectsUnknownColumnsAndStatementsThatWrite() {
     insert("('app', NULL, '10.2.0.1')");
 
@@ -226,7 +241,7 @@ class SqlZoneTest {
   }
 
   private SqlZone serve(String name, String query, int rowsMax) {
-    zones.add(SqlZone.start(new DnsConfig.SqlZone(name, query, 7), live, rowsMax));
+    zones.add(SqlZone.start(new DnsConfig.SqlZone(name, query, 7), dns.catalog, live, rowsMax));
     dns.responder = new Responder(dns.catalog, zones, DnsFixture.CONFIG, dns.stats);
     return zones.getLast();
   }
