@@ -27,6 +27,9 @@ public enum ProblemCode {
   DUPLICATE_NODE_NAME(false),
   /// A file with service definitions cannot be applied.
   INVALID_SERVICE_FILE(false),
+
+  /// The query of a DNS zone fails, so the zone is not served.
+  DNS_ZONE_FAILING(false),
   /// This node may still be missing data that its peers had when it started.
   NOT_CAUGHT_UP(false),
   /// This node should have peers but has none.

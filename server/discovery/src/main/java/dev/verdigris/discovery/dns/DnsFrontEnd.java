@@ -1,7 +1,7 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.component.HealthProblem;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.component.Metric;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.live.LiveQueries;
@@ -61,7 +61,7 @@ final class DnsFrontEnd implements Component<DnsConfig> {
     metrics.add(
         Metric.gauge(
             "verdigris_dns_zone_invalid_rows",
-            "Rows of those zones that are skipped because they define no valid record.",
+            "Rows of SQL zones that are skipped because they define no valid record.",
             () -> read(DnsService::invalidRowCount)));
     return metrics;
   }
@@ -71,8 +71,8 @@ final class DnsFrontEnd implements Component<DnsConfig> {
     return started == null ? 0 : count.applyAsInt(started);
   }
 
-  @Override
-  public List<HealthProblem> healthProblems() {
+  /// Returns the problems of the SQL zones.
+  List<NodeProblem> problems() {
     DnsService started = service;
     return started == null ? List.of() : started.problems();
   }

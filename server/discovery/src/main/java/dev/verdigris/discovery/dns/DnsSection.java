@@ -9,6 +9,7 @@ import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
+import dev.verdigris.node.runtime.NodeContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -73,7 +74,10 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
 
   @Override
   public Component<DnsConfig> create(DiscoveryContext context, DnsConfig config) {
-    return new DnsFrontEnd(context.catalog(), context.server().node()::liveQueries, config);
+    NodeContext node = context.server().node();
+    var frontEnd = new DnsFrontEnd(context.catalog(), node::liveQueries, config);
+    node.problems().addSource(frontEnd::problems);
+    return frontEnd;
   }
 
   @Override

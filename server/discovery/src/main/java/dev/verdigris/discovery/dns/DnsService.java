@@ -1,7 +1,7 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.component.HealthProblem;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.live.LiveQueries;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class DnsService implements AutoCloseable {
     return server;
   }
 
-  List<HealthProblem> problems() {
+  List<NodeProblem> problems() {
     return zones.stream().flatMap(zone -> Stream.ofNullable(zone.problem())).toList();
   }
 

@@ -1,7 +1,8 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.component.HealthProblem;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.dns.SqlZoneRecords.InvalidException;
@@ -20,8 +21,9 @@ import org.xbill.DNS.Rcode;
 
 /// A zone whose records are the rows of a live query, which a virtual thread keeps in memory.
 ///
-/// While the query fails, the zone answers SERVFAIL and is a health problem. The query is retried,
-/// because its tables may arrive later by replication.
+/// While the query fails, the zone answers SERVFAIL. The problem is not critical, because a dropped
+/// table would make every node unhealthy at once. The query is retried, because its tables may
+/// arrive later by replication.
 final class SqlZone implements Zone, AutoCloseable {
   private static final System.Logger LOG = Component.logger(SqlZone.class);
 
@@ -46,7 +48,7 @@ final class SqlZone implements Zone, AutoCloseable {
   private final int rowsMax;
   private final Thread thread;
   private volatile @Nullable SqlZoneTable table;
-  private volatile @Nullable HealthProblem problem;
+  private volatile @Nullable NodeProblem problem;
   private volatile int recordCount;
   private volatile int invalidRowCount;
   private volatile boolean closed;
@@ -87,7 +89,7 @@ final class SqlZone implements Zone, AutoCloseable {
   }
 
   /// Returns why the zone cannot be served, or null.
-  @Nullable HealthProblem problem() {
+  @Nullable NodeProblem problem() {
     return problem;
   }
 
@@ -186,11 +188,11 @@ final class SqlZone implements Zone, AutoCloseable {
     table = null;
     recordCount = 0;
     invalidRowCount = 0;
-    String reason = "the query of the DNS zone " + config.name() + " failed: " + cause;
-    HealthProblem previous = problem;
-    if (previous == null || !previous.reason().equals(reason)) {
+    String reason = "the query of the DNS zone " + config.name() + " failed: " + cause + "; correct it in discovery.dns_zones";
+    NodeProblem previous = problem;
+    if (previous == null || !previous.message().equals(reason)) {
       LOG.log(Level.WARNING, "cannot load a DNS zone zone={0} reason={1}", config.name(), cause);
-      problem = new HealthProblem(previous == null ? Instant.now() : previous.since(), reason);
+      problem = new NodeProblem(ProblemCode.DNS_ZONE_FAILING, previous == null ? Instant.now() : previous.since(), reason);
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.verdigris.discovery.dns;
 import static dev.verdigris.discovery.dns.DnsFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.component.HealthProblem;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
@@ -252,8 +252,8 @@ class SqlZoneTest {
 
   private static String awaitProblem(SqlZone zone) {
     await().until(() -> zone.problem() != null);
-    HealthProblem problem = zone.problem();
-    return problem == null ? "" : problem.reason();
+    NodeProblem problem = zone.problem();
+    return problem == null || problem.code().isCritical() ? "" : problem.message();
   }
 
   /// @param rows values for `name`, `type` and `value`
