@@ -85,6 +85,7 @@ node_name = "{self.name}"
 consul_api_addr = "{self.address}"
 dns_addr = "127.0.0.1:{self.dns_port}"
 xds_addr = "127.0.0.1:{self.xds_port}"
+xds_nearest_first = false  # A busy host can make a loopback peer look distant.
 """)
         return [tools.verdigris(), "agent", "--config", self.config]
 

@@ -12,7 +12,7 @@ SUITE = Path(__file__).resolve().parent.parent
 REPOSITORY = SUITE.parent.parent
 CACHE = Path(os.environ["VERDIGRIS_DISCOVERY_CACHE"])
 
-CONDA_VERSIONS = {"consul": "1.7.3", "prometheus": "2.34.0", "traefik": "3.7.1"}
+CONDA_VERSIONS = {"consul": "1.7.3", "coredns": "1.8.4", "prometheus": "2.34.0", "traefik": "3.7.1"}
 
 
 def verdigris() -> Path:

@@ -1,10 +1,10 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.component.Metric;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.node.health.NodeProblem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

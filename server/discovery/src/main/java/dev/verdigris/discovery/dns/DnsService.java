@@ -1,9 +1,9 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.node.health.NodeProblem;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -58,7 +58,8 @@ final class DnsService implements AutoCloseable {
           zones.stream()
               .filter(zone -> zone.config().equals(definition))
               .findFirst()
-              .orElseGet(() -> SqlZone.start(definition, catalog, liveQueries.get(), SqlZone.ROWS_MAX)));
+              .orElseGet(
+                  () -> SqlZone.start(definition, catalog, liveQueries.get(), SqlZone.ROWS_MAX)));
     }
     return List.copyOf(next);
   }

@@ -1,8 +1,6 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.node.health.NodeProblem;
-import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.dns.SqlZoneRecords.InvalidException;
@@ -10,6 +8,8 @@ import dev.verdigris.live.EventStream;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.ParameterExpander;
 import dev.verdigris.live.Start;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.health.ProblemCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +62,8 @@ final class SqlZone implements Zone, AutoCloseable {
     this.thread = Thread.ofVirtual().name("dns-zone").unstarted(this::run);
   }
 
-  static SqlZone start(DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
+  static SqlZone start(
+      DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
     var zone = new SqlZone(config, catalog, liveQueries, rowsMax);
     zone.thread.start();
     return zone;
@@ -188,11 +189,20 @@ final class SqlZone implements Zone, AutoCloseable {
     table = null;
     recordCount = 0;
     invalidRowCount = 0;
-    String reason = "the query of the DNS zone " + config.name() + " failed: " + cause + "; correct it in discovery.dns_zones";
+    String reason =
+        "the query of the DNS zone "
+            + config.name()
+            + " failed: "
+            + cause
+            + "; correct it in discovery.dns_zones";
     NodeProblem previous = problem;
     if (previous == null || !previous.message().equals(reason)) {
       LOG.log(Level.WARNING, "cannot load a DNS zone zone={0} reason={1}", config.name(), cause);
-      problem = new NodeProblem(ProblemCode.DNS_ZONE_FAILING, previous == null ? Instant.now() : previous.since(), reason);
+      problem =
+          new NodeProblem(
+              ProblemCode.DNS_ZONE_FAILING,
+              previous == null ? Instant.now() : previous.since(),
+              reason);
     }
   }
 }

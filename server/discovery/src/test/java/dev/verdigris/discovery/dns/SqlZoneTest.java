@@ -3,11 +3,11 @@ package dev.verdigris.discovery.dns;
 import static dev.verdigris.discovery.dns.DnsFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.Store;
