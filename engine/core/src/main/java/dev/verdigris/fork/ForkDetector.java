@@ -77,7 +77,13 @@ public final class ForkDetector {
   public void start(Moment now) {
     history.actors().forEach(actor -> reissues.contest(actor, history.contested(actor)));
     reissues.start(now);
-    if (reissues.isContested(self)
+    checkSelf(now);
+  }
+
+  /// Ends this actor if another copy of its database has written: either versions that this node
+  /// has used too, or ones that it would use next.
+  private void checkSelf(Moment now) {
+    if (!history.contested(self).isEmpty()
         || history.of(self).stream().anyMatch(epoch -> epoch.last() > localHead())) {
       endActor(new Event.ActorForked(self, true), now);
     }
@@ -109,11 +115,11 @@ public final class ForkDetector {
         continue;
       }
       ActorId actor = epoch.actor();
-      if (actor.equals(self)) { // this node knows all that it has written
+      if (actor.equals(self)) {
         if (current != null && epoch.id() == current.id()) {
           contestCurrentEpoch();
         }
-        endActor(new Event.ActorForked(self, true), now);
+        checkSelf(now);
       } else {
         boolean wasContested = reissues.isContested(actor);
         if (reissues.contest(actor, history.contested(actor))) {

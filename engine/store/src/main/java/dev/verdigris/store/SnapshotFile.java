@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
@@ -131,6 +132,7 @@ public final class SnapshotFile {
         previousDatabase,
         connection -> {
           try (var sql = new EngineSql(connection)) {
+            replica.apply(List.of(), new EpochTable(sql, new Sites(sql)).load());
             copyMissingVersions(
                 replica,
                 sql,

@@ -8,11 +8,13 @@ import dev.verdigris.sim.check.ReplicaCheck;
 import dev.verdigris.sim.check.ReplicaState;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Records every transaction committed on any node, which defines the expected converged state.
 final class CommitLedger {
   private final ModelReplica model = new ModelReplica();
   private final TreeMap<ActorId, ActorVersions> expected = new TreeMap<>();
+  private final TreeSet<ActorId> forked = new TreeSet<>();
   private long commits;
 
   /// Records a local commit.
@@ -33,6 +35,19 @@ final class CommitLedger {
                     chunk.seqs(),
                     chunk.lastSeq(),
                     chunk.timestamp())));
+  }
+
+  /// Records that a second copy of an actor's database is in use.
+  void forked(ActorId actor) {
+    forked.add(actor);
+  }
+
+  boolean isForked(ActorId actor) {
+    return forked.contains(actor);
+  }
+
+  boolean hasForks() {
+    return !forked.isEmpty();
   }
 
   long commits() {
@@ -58,7 +73,7 @@ final class CommitLedger {
     ReplicaCheck.checkConverged(replicaState(host), model);
   }
 
-  private static ReplicaState replicaState(SimHost host) {
-    return new ReplicaState(host.toString(), host.versionVector(), host.store.rows());
+  private ReplicaState replicaState(SimHost host) {
+    return new ReplicaState(host.toString(), host.versionVector(), host.store.rows(), forked);
   }
 }

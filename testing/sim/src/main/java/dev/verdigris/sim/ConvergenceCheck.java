@@ -81,7 +81,8 @@ final class ConvergenceCheck {
       if (host.process() != null && host.process().isWriting()) {
         return host + " is writing";
       }
-      @Nullable String missing = missing(host, up);
+      @Nullable String missing =
+          world.ledger.hasForks() ? DiskCopies.unrecovered(host, up.getFirst()) : missing(host, up);
       if (missing != null) {
         return missing;
       }
@@ -89,6 +90,9 @@ final class ConvergenceCheck {
           && host.process() != null
           && !host.process().isCaughtUp()) {
         return host + " has not caught up";
+      }
+      if (up.stream().anyMatch(other -> other != host && other.actor.equals(host.actor))) {
+        return host + " shares its actor with another node";
       }
       @Nullable String wrong = wrongMemberState(host);
       if (wrong != null) {

@@ -55,6 +55,11 @@ final class HostFaults implements FaultyHosts {
   }
 
   @Override
+  public DiskImage copyDisk(int host) {
+    return world.diskCopies.copy(world.hosts.get(host));
+  }
+
+  @Override
   public void restart(int host) {
     restart.accept(world.hosts.get(host));
   }

@@ -13,6 +13,7 @@ import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
@@ -34,6 +35,29 @@ interface HostStore extends AutoCloseable {
   /// transaction.
   default void losePower() {
     crash();
+  }
+
+  /// Makes everything that is committed survive a power failure.
+  default void syncDisk() {}
+
+  /// The contents of a disk.
+  ///
+  /// @param schemaChanged whether the host had [changed][#changeSchema] its schema
+  record Image(ReplicaConfig.Location database, boolean schemaChanged) {}
+
+  /// Copies the committed data. May be called while the host is down.
+  default Image copyDisk() {
+    throw new UnsupportedOperationException("this store has no rows");
+  }
+
+  /// Overwrites the disk. The host must be down.
+  default void replaceDisk(Image image) {
+    throw new UnsupportedOperationException("this store has no rows");
+  }
+
+  /// Calls [dev.verdigris.store.Replica#assignNewActor]. The host must be down.
+  default void assignNewActor(ActorId newActor, long lastPreviousVersion) {
+    throw new UnsupportedOperationException("this store has no rows");
   }
 
   /// Sets whether the database rejects certain changes. May be called while the host is down.

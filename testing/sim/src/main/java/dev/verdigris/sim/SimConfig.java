@@ -32,6 +32,9 @@ public record SimConfig(
     ClientDdl clientDdl) {
   public static final int NODES_MAX = 1_000;
 
+  /// One in this many runs restores a disk, and independently one in this many clones a host.
+  private static final int RUNS_PER_DISK_COPY = 4;
+
   /// Long enough for faults to overlap, and short enough to run hundreds of seeds.
   private static final Duration WORKLOAD_DURATION = Duration.ofSeconds(12);
 
@@ -46,6 +49,12 @@ public record SimConfig(
   public static SimConfig swarm(int nodes, long seed) {
     RandomGenerator random = new SeededRandom(seed).stream("config");
     Set<Fault> faults = Fault.swarm(random);
+    RandomGenerator copies = new SeededRandom(seed).stream("disk copies");
+    for (Fault fault : Fault.values()) {
+      if (fault.copiesDisks() && copies.nextInt(RUNS_PER_DISK_COPY) == 0) {
+        faults.add(fault);
+      }
+    }
     int writes = 15 + random.nextInt(30);
     int largeRows = random.nextInt(4) == 0 ? 200 + random.nextInt(1_000) : 0;
     boolean encoded = random.nextInt(4) == 0;

@@ -9,6 +9,7 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.WallClock;
 import java.time.Duration;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state that survives a process restart: the database, the wall clock and the address.
@@ -35,6 +36,13 @@ final class SimHost {
 
   /// The number of processes started so far.
   int processCount;
+
+  /// The last version of the actor when the current process started.
+  long initialHead;
+
+  /// The marker in the lock file: if set, the next process starts as a new actor, and the previous
+  /// one keeps its versions up to this one.
+  @Nullable Long actorEndsAfter;
 
   private final WallClock trueTime;
   private long clockErrorNanos;
@@ -106,6 +114,24 @@ final class SimHost {
     actor = newActor;
     store.restartAsNewActor(
         newActor, TombstoneGcState.joining(gcWatermark, unixNanos() / 1_000_000_000));
+    checker.onDataLoss();
+  }
+
+  /// Gives the database a new actor if the previous one has ended. The host must be down.
+  void renewActorIfEnded(Supplier<ActorId> newActor) {
+    if (actorEndsAfter != null) {
+      actor = newActor.get();
+      store.assignNewActor(actor, actorEndsAfter);
+      actorEndsAfter = null;
+      checker.onDataLoss();
+    }
+  }
+
+  /// Overwrites the disk with an image of `owner`. The host must be down.
+  void replaceDisk(HostStore.Image image, ActorId owner) {
+    actor = owner;
+    actorEndsAfter = null;
+    store.replaceDisk(image);
     checker.onDataLoss();
   }
 

@@ -368,6 +368,7 @@ final class SimProcess {
     }
     var chunks = new ArrayList<Changeset>();
     if (!versions.isEmpty()) {
+      host.store.syncDisk(); // as for local transactions
       host.store.read(new Need.Whole(reissue.newActor(), VersionRange.single(head)), chunks::add);
     }
     handle(

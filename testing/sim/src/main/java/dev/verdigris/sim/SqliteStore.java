@@ -62,6 +62,7 @@ final class SqliteStore implements HostStore {
   private static final List<String> ACCEPTING =
       List.of("DROP TRIGGER IF EXISTS no_insert", "DROP TRIGGER IF EXISTS no_update");
 
+  private final ActorId firstActor;
   private final Template template;
   private final boolean usesClientDdl;
   private final boolean resolvesOrphansEagerly;
@@ -90,6 +91,7 @@ final class SqliteStore implements HostStore {
     this.usesClientDdl = clientDdl != ClientDdl.NONE;
     this.template =
         clientDdl == ClientDdl.PRECREATED_TABLES ? WITH_PRECREATED_TABLES : WITHOUT_ROWS;
+    firstActor = actor;
     disk = empty(actor);
     synced = disk;
   }
@@ -159,9 +161,10 @@ final class SqliteStore implements HostStore {
 
   @Override
   public void open(HybridClock clock) {
+    // The ID is not used as an actor. It seeds the epoch, which must differ between hosts.
     replica =
         Replica.open(
-            new ReplicaConfig(disk, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL), clock);
+            new ReplicaConfig(disk, firstActor, CACHE_KIB, ReplicaConfig.Durability.NORMAL), clock);
     if (usesClientDdl) {
       replica.setDdlMode(Ddl.CLUSTER);
     }
@@ -181,6 +184,31 @@ final class SqliteStore implements HostStore {
   public void losePower() {
     disk = synced;
     close();
+  }
+
+  @Override
+  public void syncDisk() {
+    synced = image();
+  }
+
+  @Override
+  public Image copyDisk() {
+    return new Image(replica == null ? disk : image(), schemaChanged);
+  }
+
+  @Override
+  public void replaceDisk(Image image) {
+    disk = image.database();
+    schemaChanged |= image.schemaChanged();
+    hasRejected = true; // the image may contain the rejecting triggers
+  }
+
+  @Override
+  public void assignNewActor(ActorId newActor, long lastPreviousVersion) {
+    byte[] bytes = ((ReplicaConfig.Location.Image) disk).bytes();
+    disk =
+        new ReplicaConfig.Location.Image(
+            Replica.assignNewActor(bytes, newActor, lastPreviousVersion));
   }
 
   private ReplicaConfig.Location image() {

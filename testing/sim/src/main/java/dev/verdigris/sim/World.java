@@ -1,6 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;
@@ -9,6 +10,7 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.check.InvariantChecker;
+import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.SimNetwork;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sim.schedule.SeededRandom;
@@ -41,6 +43,7 @@ final class World {
   final CommitLedger ledger = new CommitLedger();
   final EventCounters counters = new EventCounters();
   final List<SimHost> hosts = new ArrayList<>();
+  final DiskCopies diskCopies = new DiskCopies(this);
 
   /// Whether any host has migrated to the newer schema.
   boolean schemaChanged;
@@ -85,7 +88,12 @@ final class World {
   void onEvent(SimHost host, Event event) {
     counters.count(event);
     worldConfig.observer().onEvent(host, event);
-    if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
+    if (event instanceof Event.HistoryLost) {
+      endActor(host, host.initialHead);
+    } else if (event instanceof Event.ActorForked(_, var isSelf) && isSelf
+        || event instanceof Event.DuplicateActorId) {
+      endActor(host, Long.MAX_VALUE);
+    } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
       @Nullable SimProcess staleProcess = host.process();
       schedule.after(
           RESTART_TIME,
@@ -95,6 +103,23 @@ final class World {
             }
           });
     }
+  }
+
+  /// Restarts a forked node as a new actor, as the agent does. It keeps writing until then.
+  private void endActor(SimHost host, long lastVersion) {
+    LazyAssert.check(
+        ledger.isForked(host.actor), () -> host + " reports a fork, but its disk was never copied");
+    host.actorEndsAfter = lastVersion;
+    @Nullable SimProcess ending = host.process();
+    schedule.after(
+        RESTART_TIME,
+        () -> {
+          if (host.process() == ending) {
+            crash(host);
+            counters.actorResets++;
+            start(host);
+          }
+        });
   }
 
   /// Restarts a stale node as a new actor, as the agent does.
@@ -128,7 +153,10 @@ final class World {
   void start(SimHost host) {
     trace.add(schedule.elapsedNanos(), host.index, InputCodes.START);
     var clock = new HybridClock(host::unixNanos);
+    host.renewActorIfEnded(() -> new ActorId(newActorIds.nextLong(), newActorIds.nextLong()));
     host.open(clock);
+    host.initialHead =
+        host.versionVector().getOrDefault(host.actor, ActorVersions.EMPTY).head().value();
     host.checker.restarted(host.versionVector());
     var self = new Identity(host.actor, host.address, clock.now(), ClusterId.DEFAULT);
     RandomGenerator random =

@@ -40,21 +40,27 @@ public final class EpochTable {
     ActorId self = sites.actor(Sites.OWN);
     long head = localHead();
     var epochs = new ArrayList<Epoch>();
-    boolean hasLocalEpoch = false;
-    Statement rows =
-        sql.get("SELECT actor, id, first, last, is_open FROM __vg_epoch ORDER BY actor, id");
-    while (rows.step()) {
-      ActorId actor = ActorId.ofBytes(Objects.requireNonNull(rows.columnBlob(0)));
-      boolean isLocal = actor.equals(self);
-      long last = Math.max(rows.columnLong(3), isLocal && rows.columnLong(4) != 0 ? head : 0);
-      epochs.add(new Epoch(actor, rows.columnLong(1), rows.columnLong(2), last));
-      hasLocalEpoch |= isLocal;
+    if (exists()) {
+      Statement rows =
+          sql.get("SELECT actor, id, first, last, is_open FROM __vg_epoch ORDER BY actor, id");
+      while (rows.step()) {
+        ActorId actor = ActorId.ofBytes(Objects.requireNonNull(rows.columnBlob(0)));
+        boolean endsAtHead = actor.equals(self) && rows.columnLong(4) != 0;
+        long last = Math.max(rows.columnLong(3), endsAtHead ? head : 0);
+        epochs.add(new Epoch(actor, rows.columnLong(1), rows.columnLong(2), last));
+      }
+      rows.reset();
     }
-    rows.reset();
-    if (!hasLocalEpoch && head > 0) {
+    if (head > 0 && epochs.stream().noneMatch(epoch -> epoch.actor().equals(self))) {
       epochs.add(new Epoch(self, Epoch.LEGACY_ID, 1, head));
     }
     return epochs;
+  }
+
+  /// A database that only release 0.1.0 has opened lacks the table.
+  private boolean exists() {
+    return sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '__vg_epoch')")
+        != 0;
   }
 
   /// Returns the last version of the local actor.

@@ -20,7 +20,9 @@ public final class ReplicaCheck {
   /// @throws dev.verdigris.model.InvariantViolationError if one is violated
   public static void checkAlways(ReplicaState node, ModelReplica model) {
     for (Map.Entry<RowKey, ModelReplica.Row> entry : model.rows().entrySet()) {
-      checkClaimed(node, entry.getKey(), entry.getValue());
+      if (node.isDeterminedByVersions(entry.getValue())) {
+        checkClaimed(node, entry.getKey(), entry.getValue());
+      }
     }
     for (RowKey key : node.rows().keySet()) {
       ModelReplica.@Nullable Row row = model.rows().get(key);
@@ -29,7 +31,7 @@ public final class ReplicaCheck {
             node.node() + " shows a row that was never written: " + key);
       }
       LazyAssert.check(
-          row.writers().stream().anyMatch(node::hasApplied),
+          !node.isDeterminedByVersions(row) || row.writers().stream().anyMatch(node::hasApplied),
           () ->
               node.node()
                   + " shows "

@@ -39,6 +39,10 @@ public enum Fault {
   SCHEMA_CHANGE,
   /// Clocks differ by less than the drift that hybrid clocks tolerate.
   CLOCK_SKEW,
+  /// A host is rolled back to an earlier image of its disk, and keeps its actor ID.
+  RESTORED_DISK,
+  /// A host is replaced by a copy of another, and both run with the same actor ID.
+  CLONED_HOST,
   /// A clock jumps forward or backward by seconds.
   CLOCK_JUMP;
 
@@ -51,15 +55,22 @@ public enum Fault {
   public static Set<Fault> swarm(RandomGenerator random) {
     var set = EnumSet.noneOf(Fault.class);
     for (Fault fault : values()) {
-      if (random.nextInt(fault == SCHEMA_CHANGE ? RUNS_PER_SCHEMA_CHANGE : 2) == 0) {
+      if (!fault.copiesDisks()
+          && random.nextInt(fault == SCHEMA_CHANGE ? RUNS_PER_SCHEMA_CHANGE : 2) == 0) {
         set.add(fault);
       }
     }
     return set;
   }
 
+  /// Returns whether the fault forks an actor. [#swarm] omits these, because they relax the checks
+  /// that apply during a run.
+  public boolean copiesDisks() {
+    return this == RESTORED_DISK || this == CLONED_HOST;
+  }
+
   /// Returns whether the fault requires hosts with real databases.
   public boolean needsRows() {
-    return this == POWER_LOSS || this == POISONED_CHANGE || this == SCHEMA_CHANGE;
+    return copiesDisks() || this == POWER_LOSS || this == POISONED_CHANGE || this == SCHEMA_CHANGE;
   }
 }

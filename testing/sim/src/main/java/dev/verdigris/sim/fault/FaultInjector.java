@@ -7,6 +7,7 @@ import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -26,6 +27,7 @@ public final class FaultInjector {
   private static final Duration SLOW_MAX = Duration.ofMillis(400);
   private static final Duration SKEW_MAX = Duration.ofMillis(140);
   private static final Duration JUMP_MAX = Duration.ofSeconds(5);
+  private static final Duration RESTORE_RETRY_DELAY = Duration.ofMillis(200);
 
   private final Schedule schedule;
   private final SimNetwork network;
@@ -65,6 +67,8 @@ public final class FaultInjector {
           schedule.at(between(random), () -> hosts.changeSchema(changing));
         }
       }
+      case RESTORED_DISK -> schedule.at(early(random), () -> copyDisk(random, false));
+      case CLONED_HOST -> schedule.at(early(random), () -> copyDisk(random, true));
       case CLOCK_SKEW -> skewClocks(random);
       case CLOCK_JUMP ->
           repeat(
@@ -193,6 +197,42 @@ public final class FaultInjector {
     if (hosts.isUp(host)) {
       hosts.losePower(host);
       undoAfter(faultDuration(random), () -> hosts.restart(host));
+    }
+  }
+
+  /// Returns a random moment in the first quarter of the remaining time.
+  private long early(RandomGenerator random) {
+    long now = schedule.elapsedNanos();
+    return now + (between(random) - now) / 4;
+  }
+
+  /// Copies a disk, and later starts the same host or another one on the copy.
+  private void copyDisk(RandomGenerator random, boolean clones) {
+    int source = anyHost(random);
+    FaultyHosts.DiskImage image = hosts.copyDisk(source);
+    schedule.at(
+        (early(random) + between(random)) / 2,
+        () -> restoreWhenPossible(image, () -> clones ? anyHost(random) : source, random));
+  }
+
+  /// Half of the restored hosts are isolated for a while, so that they write before they can know.
+  private void restoreWhenPossible(
+      FaultyHosts.DiskImage image, IntSupplier target, RandomGenerator random) {
+    int host = target.getAsInt();
+    if (!image.restoreTo(host)) {
+      long retryAt = schedule.elapsedNanos() + RESTORE_RETRY_DELAY.toNanos();
+      if (retryAt < endNanos) {
+        schedule.at(retryAt, () -> restoreWhenPossible(image, target, random));
+      }
+    } else if (random.nextBoolean()) {
+      var links = new ArrayList<int[]>();
+      for (int other = 0; other < hosts.count(); other++) {
+        if (other != host) {
+          links.add(new int[] {host, other});
+          links.add(new int[] {other, host});
+        }
+      }
+      cut(links, faultDuration(random));
     }
   }
 

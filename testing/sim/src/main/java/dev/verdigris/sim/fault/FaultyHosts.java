@@ -16,6 +16,18 @@ public interface FaultyHosts {
 
   void restart(int host);
 
+  /// Copies the host's disk, whether or not the host is running.
+  DiskImage copyDisk(int host);
+
+  /// A copy of a disk, including its actor ID.
+  @FunctionalInterface
+  interface DiskImage {
+    /// Overwrites a running host's disk with this image and restarts the host.
+    ///
+    /// @return false, with nothing changed, if that could destroy the only copy of a transaction
+    boolean restoreTo(int host);
+  }
+
   /// Adds `perCommit` to the duration of every later batch and transaction.
   void slowDisk(int host, Duration perCommit);
 

@@ -1,0 +1,192 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.sim.fault.Fault;
+import dev.verdigris.sim.fault.FaultyHosts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Tests restored disks and cloned hosts. Each convergence check compares all nodes with a model of
+/// every committed transaction, of both branches.
+///
+/// `-Dverdigris.sim.fork-seeds=N` runs N random seeds.
+class ForkSimulationTest {
+  private static final int NODES = 5;
+  private static final int WRITER = 4;
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private static final BugInjection WITHOUT_REISSUE =
+      new BugInjection() {
+        @Override
+        public List<Effect> filterEffect(int host, Effect effect) {
+          return List.of(
+              effect instanceof Effect.Reissue(_, var actor)
+                  ? new Effect.Reissue(List.of(), actor)
+                  : effect);
+        }
+      };
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.fork-seeds", 4));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void forksAmongOtherFaultsLoseNoWrite(long seed) {
+    SimConfig swarm = SimConfig.swarm(4 + (int) (seed % 4), seed);
+    var faults = new TreeSet<>(swarm.faults());
+    faults.addAll(List.of(Fault.RESTORED_DISK, Fault.CLONED_HOST));
+    var config =
+        new SimConfig(
+            swarm.nodes(),
+            faults,
+            swarm.workloadDuration(),
+            100,
+            swarm.largeRows(),
+            swarm.encoded(),
+            swarm.convergenceTimeout());
+    try (var cluster = new SimCluster(config, seed)) {
+      assertThat(cluster.runWorkload().commits()).isPositive();
+    }
+  }
+
+  @Test
+  void restoredNodeThatRestartsInIsolationKeepsBothBranches() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      restoreInIsolation(cluster);
+      cluster.awaitConvergence();
+      assertRows(cluster, "2:restored", "3:lost branch", "10:", "20:", "21:", "22:", "23:");
+    }
+  }
+
+  @Test
+  void checksDetectLostWritesIfVersionsAreNotReissued() {
+    try (SimCluster cluster = started(WITHOUT_REISSUE)) {
+      restoreInIsolation(cluster);
+      assertThatThrownBy(cluster::awaitConvergence).hasMessageContaining("after convergence");
+    }
+  }
+
+  /// Both branches insert, update and delete. The restored one writes more than was lost.
+  private static void restoreInIsolation(SimCluster cluster) {
+    FaultyHosts.DiskImage image = cluster.hostFaults().copyDisk(WRITER);
+    insert(cluster, WRITER, 10);
+    run(cluster, WRITER, "UPDATE service SET name = 'lost branch' WHERE id = 3");
+    run(cluster, WRITER, "DELETE FROM service WHERE id = 4");
+    cluster.isolate(WRITER);
+    assertThat(image.restoreTo(WRITER)).isTrue();
+    run(cluster, WRITER, "DELETE FROM service WHERE id = 1");
+    run(cluster, WRITER, "UPDATE service SET name = 'restored' WHERE id = 2");
+    for (int id = 20; id <= 23; id++) {
+      cluster.crash(WRITER);
+      cluster.restart(WRITER);
+      insert(cluster, WRITER, id);
+    }
+    cluster.heal(WRITER);
+  }
+
+  @Test
+  void cloneThatKeepsRunningLosesNoWrite() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      assertThat(cluster.hostFaults().copyDisk(WRITER).restoreTo(3)).isTrue();
+      var expected = new ArrayList<>(List.of("1:", "2:", "3:", "4:"));
+      for (int id = 10; id < 30; id++) {
+        expected.add(id + ":");
+        // Each write waits for the node, which may be restarting as a new actor.
+        int host = id % 2 == 0 ? WRITER : 3;
+        do {
+          run(cluster, host, "INSERT OR IGNORE INTO service (id) VALUES (" + id + ")");
+        } while (cluster.query(host, "SELECT id FROM service WHERE id = " + id).isEmpty());
+      }
+      cluster.awaitConvergence();
+      assertRows(cluster, expected.toArray(String[]::new));
+    }
+  }
+
+  @Test
+  void idleCloneBecomesAnotherActor() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      assertThat(cluster.hostFaults().copyDisk(WRITER).restoreTo(3)).isTrue();
+      cluster.awaitConvergence(); // requires distinct actors
+      assertRows(cluster, "1:", "2:", "3:", "4:");
+    }
+  }
+
+  @Test
+  void thirdNodesRecoverMixedBranchesOfDeadWriters() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      cluster.isolate(1, 3);
+      assertThat(cluster.hostFaults().copyDisk(WRITER).restoreTo(3)).isTrue();
+      cluster.run(SECOND.multipliedBy(5));
+      insert(cluster, WRITER, 10);
+      run(cluster, WRITER, "DELETE FROM service WHERE id = 1");
+      insert(cluster, WRITER, 11); // node 1 accepts this one on top of the other branch
+      insert(cluster, 3, 20);
+      run(cluster, 3, "UPDATE service SET name = 'clone' WHERE id = 2");
+      cluster.run(SECOND.multipliedBy(40));
+      cluster.crash(WRITER);
+      cluster.crash(3);
+      for (int host = 0; host < 3; host++) { // the epochs must have been stored
+        cluster.crash(host);
+        cluster.restart(host);
+      }
+      cluster.heal(1, 3);
+      cluster.run(SECOND.multipliedBy(60));
+      cluster.awaitConvergence();
+      assertRows(cluster, "2:clone", "3:", "4:", "10:", "11:", "20:");
+    }
+  }
+
+  @Test
+  void ordinaryRestartsKeepTheActorWhileAPeerIsAway() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      List<?> actor = cluster.query(WRITER, "SELECT hex(crsql_site_id())");
+      cluster.crash(0); // keeps epochs that the others drop
+      for (int id = 10; id < 50; id++) {
+        cluster.crash(WRITER);
+        cluster.restart(WRITER);
+        insert(cluster, WRITER, id);
+      }
+      cluster.restart(0);
+      cluster.awaitConvergence();
+      assertThat(cluster.query(WRITER, "SELECT hex(crsql_site_id())")).isEqualTo(actor);
+      assertThat(cluster.query(0, "SELECT count(*) FROM crsql_db_versions"))
+          .containsExactly(List.of("1"));
+    }
+  }
+
+  private static SimCluster started(BugInjection bugInjection) {
+    var cluster = new SimCluster(SimConfig.withoutFaults(NODES), 1, bugInjection);
+    cluster.run(SECOND.multipliedBy(5));
+    run(cluster, WRITER, "INSERT INTO service (id) VALUES (1), (2), (3), (4)");
+    cluster.awaitConvergence();
+    return cluster;
+  }
+
+  private static void insert(SimCluster cluster, int host, int id) {
+    run(cluster, host, "INSERT INTO service (id) VALUES (" + id + ")");
+  }
+
+  private static void run(SimCluster cluster, int host, String sql) {
+    cluster.write(host, sql);
+    cluster.run(SECOND);
+  }
+
+  private static void assertRows(SimCluster cluster, String... rows) {
+    for (int host = 0; host < 3; host++) {
+      assertThat(cluster.query(host, "SELECT id || ':' || name FROM service ORDER BY id"))
+          .as("node %d", host)
+          .extracting(List::getFirst)
+          .containsExactly(rows);
+    }
+  }
+}
