@@ -1,5 +1,6 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.component.HttpUrls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -23,22 +24,18 @@ public record ApiAddress(URI node) {
       var uri =
           new URI(
               isUrl ? address : "http://" + (address.startsWith(":") ? "127.0.0.1" : "") + address);
+      String scheme = lower.startsWith("https:") ? "https" : "http";
+      var base = new URI(scheme + "://" + uri.getRawAuthority());
+      int port = HttpUrls.port(base);
       boolean isBaseUrl =
-          uri.getHost() != null
+          uri.getRawAuthority() != null
+              && HttpUrls.isValid(base)
               && uri.getUserInfo() == null
               && (uri.getPath().isEmpty() || isUrl && uri.getPath().equals("/"))
               && uri.getQuery() == null
               && uri.getFragment() == null;
-      if (isBaseUrl && uri.getPort() <= PORT_MAX && (isUrl || uri.getPort() >= 0)) {
-        return new ApiAddress(
-            new URI(
-                lower.startsWith("https:") ? "https" : "http",
-                null,
-                uri.getHost(),
-                uri.getPort(),
-                null,
-                null,
-                null));
+      if (isBaseUrl && port <= PORT_MAX && (isUrl || port >= 0)) {
+        return new ApiAddress(base);
       }
     } catch (URISyntaxException _) {
       // Reported below, with the same message as any other invalid address.
@@ -58,14 +55,16 @@ public record ApiAddress(URI node) {
   ///
   /// @throws CommandFailedException if the address uses HTTPS, has no port or cannot be resolved
   InetSocketAddress toBindAddress() {
-    if (node.getScheme().equals("https") || node.getPort() < 0) {
+    if (node.getScheme().equals("https") || HttpUrls.port(node) < 0) {
       throw new CommandFailedException(
           "a node serves plain HTTP and needs an explicit port; use --api-addr HOST:PORT");
     }
     try {
-      return new InetSocketAddress(InetAddress.getByName(node.getHost()), node.getPort());
+      URI url = HttpUrls.connectable(node);
+      return new InetSocketAddress(InetAddress.getByName(url.getHost()), url.getPort());
     } catch (UnknownHostException _) {
-      throw new CommandFailedException("cannot resolve host " + node.getHost());
+      throw new CommandFailedException(
+          "cannot resolve host " + node.getAuthority().replaceFirst(":\\d+$", ""));
     }
   }
 }

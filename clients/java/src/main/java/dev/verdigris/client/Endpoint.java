@@ -2,8 +2,10 @@ package dev.verdigris.client;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.MalformedURLException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URL;
 import java.net.UnknownHostException;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLParameters;
@@ -25,12 +27,28 @@ record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean i
   /// Returns the endpoint for `node`, with the TLS settings that `HttpsURLConnection` would use.
   static Endpoint of(URI node, boolean isUninterruptible) {
     boolean isHttps = isHttps(node);
-    int port = node.getPort() >= 0 ? node.getPort() : isHttps ? HTTPS_PORT : HTTP_PORT;
+    URL url = toUrl(node);
+    int port = url.getPort() >= 0 ? url.getPort() : isHttps ? HTTPS_PORT : HTTP_PORT;
     return new Endpoint(
-        node.getHost(),
+        url.getHost(),
         port,
         isHttps ? HttpsURLConnection.getDefaultSSLSocketFactory() : null,
         isUninterruptible);
+  }
+
+  /// Converts to a URL, because [URI] reports no host or port if the host name has an underscore.
+  ///
+  /// @throws IllegalArgumentException if `node` is not a URL with a host
+  static URL toUrl(URI node) {
+    try {
+      URL url = node.toURL();
+      if (!url.getHost().isEmpty()) {
+        return url;
+      }
+    } catch (MalformedURLException | IllegalArgumentException malformed) {
+      // Reported below.
+    }
+    throw new IllegalArgumentException("expected a node URI with a host, but got " + node);
   }
 
   static boolean isHttps(URI node) {

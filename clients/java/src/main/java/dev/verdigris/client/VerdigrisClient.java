@@ -67,7 +67,8 @@ public final class VerdigrisClient {
     this.grace = grace;
     this.nodes = List.copyOf(nodes);
     this.bearerToken = bearerToken;
-    if (nodes.isEmpty() || nodes.stream().anyMatch(node -> node.getHost() == null)) {
+    nodes.forEach(Endpoint::toUrl);
+    if (nodes.isEmpty()) {
       throw new IllegalArgumentException(
           "expected one or more node URIs with a host, but got " + nodes);
     }

@@ -2,6 +2,7 @@ package dev.verdigris.traces;
 
 import static io.opentelemetry.api.common.AttributeKey.stringKey;
 
+import dev.verdigris.component.HttpUrls;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import io.opentelemetry.api.common.Attributes;
@@ -13,6 +14,7 @@ import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.spi.ConfigProperties;
@@ -99,6 +101,13 @@ public final class Traces implements AutoCloseable {
                                   stringKey("service.instance.id"),
                                   self.toString()))
                           .merge(given))
+              .addSpanExporterCustomizer(
+                  (exporter, _) ->
+                      collector != null
+                              && HttpUrls.needsResolving(collector)
+                              && exporter instanceof OtlpHttpSpanExporter http
+                          ? new ResolvingSpanExporter(collector, http)
+                          : exporter)
               .addTracerProviderCustomizer(
                   (tracers, _) -> tracers.setIdGenerator(new SpanIdGenerator()))
               .build()
@@ -127,7 +136,11 @@ public final class Traces implements AutoCloseable {
                 "otel.exporter.otlp.traces.protocol",
                 "http/protobuf"));
     String generalEndpoint =
-        collector == null ? variables.getString(ENDPOINT) : collector.toString();
+        collector == null
+            ? variables.getString(ENDPOINT)
+            : HttpUrls.needsResolving(collector)
+                ? ResolvingSpanExporter.PLACEHOLDER_ENDPOINT
+                : collector.toString();
     if (generalEndpoint != null) {
       properties.put(ENDPOINT, overHttp(generalEndpoint, ""));
     }

@@ -3,6 +3,7 @@ package dev.verdigris.metrics.component;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.HttpUrls;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
@@ -53,8 +54,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
   private static URI url(Setting setting) throws InvalidValueException {
     try {
       URI url = URI.create(Types.TEXT.read(setting));
-      if (url.getHost() != null
-          && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+      if (HttpUrls.isValid(url)) {
         return url;
       }
     } catch (IllegalArgumentException _) {
@@ -72,7 +72,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
     }
     values
         .find(ENDPOINT)
-        .filter(url -> url.getPort() == GRPC_PORT)
+        .filter(url -> HttpUrls.port(url) == GRPC_PORT)
         .ifPresent(
             url ->
                 values.warn(
@@ -97,7 +97,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
   }
 
   private static URI overHttp(URI url) {
-    return url.getPort() != GRPC_PORT
+    return HttpUrls.port(url) != GRPC_PORT
         ? url
         : URI.create(url.toString().replaceFirst(":" + GRPC_PORT, ":" + HTTP_PORT));
   }
