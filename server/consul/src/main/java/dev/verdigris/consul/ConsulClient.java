@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConsulClient implements AutoCloseable {
   /// The prefix of a Unix socket address.
   public static final String UNIX = "unix://";
+
+  private static final System.Logger LOG = System.getLogger(ConsulClient.class.getName());
 
   /// The credentials and scope that are sent with every request.
   ///
@@ -69,6 +73,9 @@ public final class ConsulClient implements AutoCloseable {
   private final Scope scope;
   private final Transport transport;
 
+  /// The paths whose latest response was filtered. The sync requests only a few fixed paths.
+  private final Set<String> filteredPaths = ConcurrentHashMap.newKeySet();
+
   /// @param address `HOST:PORT`, or `unix://` followed by a socket path
   /// @param tls the TLS context; null for plain HTTP. Not used for a Unix socket
   public ConsulClient(String address, @Nullable SSLContext tls, Scope scope) {
@@ -90,9 +97,28 @@ public final class ConsulClient implements AutoCloseable {
         allParameters.entrySet().stream()
             .map(each -> each.getKey() + "=" + encoded(each.getValue()))
             .collect(Collectors.joining("&"));
-    return transport
-        .get("/v1/" + path + (query.isEmpty() ? "" : "?" + query), scope.headers())
-        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<ConsulResponse> response =
+        transport.get("/v1/" + path + (query.isEmpty() ? "" : "?" + query), scope.headers());
+    CompletableFuture<ConsulResponse> logged =
+        response
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .thenApply(received -> logIfFiltered(path, received));
+    var _ = logged.whenComplete((_, _) -> response.cancel(true));
+    return logged;
+  }
+
+  /// Logs when the ACLs start to hide entries, whose rows the sync then deletes.
+  private ConsulResponse logIfFiltered(String path, ConsulResponse response) {
+    if (!response.isFiltered()) {
+      filteredPaths.remove(path);
+    } else if (filteredPaths.add(path)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "Consul ACLs hide entries from this node, so they are not mirrored; give the token"
+              + " service:read and node:read path=/v1/{0}",
+          path);
+    }
+    return response;
   }
 
   static String encoded(String text) {

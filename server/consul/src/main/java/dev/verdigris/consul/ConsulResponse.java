@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// @param status the HTTP status code
 /// @param index the value of `X-Consul-Index`, for use in a blocking query; 0 if the header is
 ///     absent
-record ConsulResponse(int status, long index, byte[] body) {
+/// @param isFiltered whether Consul left out entries that the token may not read
+record ConsulResponse(int status, long index, boolean isFiltered, byte[] body) {
   static final int OK = 200;
 
   static final String INDEX_HEADER = "x-consul-index";
+  static final String FILTERED_HEADER = "x-consul-results-filtered-by-acls";
   private static final int SHOWN_CHARS_MAX = 200;
 
   /// @param header the header value; null if it is absent

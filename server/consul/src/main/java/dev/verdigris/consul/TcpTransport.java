@@ -1,6 +1,8 @@
 package dev.verdigris.consul;
 
+import dev.verdigris.component.HttpUrls;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -32,7 +34,12 @@ final class TcpTransport implements Transport {
 
   @Override
   public CompletableFuture<ConsulResponse> get(String target, Map<String, String> headers) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(agent.resolve(target));
+    HttpRequest.Builder request;
+    try {
+      request = HttpRequest.newBuilder(HttpUrls.connectable(agent).resolve(target));
+    } catch (UnknownHostException unknown) {
+      return CompletableFuture.failedFuture(unknown);
+    }
     headers.forEach(request::header);
     CompletableFuture<HttpResponse<byte[]>> sent =
         client.sendAsync(
@@ -44,6 +51,7 @@ final class TcpTransport implements Transport {
                     response.statusCode(),
                     ConsulResponse.index(
                         response.headers().firstValue(ConsulResponse.INDEX_HEADER).orElse(null)),
+                    response.headers().firstValue(ConsulResponse.FILTERED_HEADER).isPresent(),
                     response.body()));
     result.whenComplete(
         (_, failure) -> {

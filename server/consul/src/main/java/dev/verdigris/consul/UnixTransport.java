@@ -70,22 +70,27 @@ final class UnixTransport implements Transport {
     }
     String index = null;
     long length = -1;
+    boolean isFiltered = false;
     for (String line = line(in); !line.isEmpty(); line = line(in)) {
       int colon = line.indexOf(':');
       String value = line.substring(colon + 1).strip();
       switch (line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT)) {
         case ConsulResponse.INDEX_HEADER -> index = value;
+        case ConsulResponse.FILTERED_HEADER -> isFiltered = true;
         case "content-length" -> length = ConsulResponse.index(value);
         default -> {}
       }
     }
     return new ConsulResponse(
-        Integer.parseInt(status[1]), ConsulResponse.index(index), body(in, length));
+        Integer.parseInt(status[1]), ConsulResponse.index(index), isFiltered, body(in, length));
   }
 
   /// @param length the value of `Content-Length`; -1 if the header is absent
   private static byte[] body(InputStream in, long length) throws IOException {
     byte[] body = in.readNBytes(RESPONSE_BYTES_MAX);
+    if (in.read() >= 0) {
+      throw new IOException("the response is larger than " + (RESPONSE_BYTES_MAX >> 20) + " MiB");
+    }
     if (length >= 0 && body.length != length) {
       throw new IOException("the response body has " + body.length + " bytes, expected " + length);
     }

@@ -3,7 +3,12 @@ package dev.verdigris.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -18,6 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class ConsulClientTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -123,5 +129,36 @@ class ConsulClientTest {
     public void close() throws IOException {
       server.close();
     }
+  }
+
+  @Test
+  void logsOnceWhenAclsStartToHideEntries() throws Exception {
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("X-Consul-Results-Filtered-By-ACLs", "true");
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    server.start();
+    var logger = (Logger) LoggerFactory.getLogger(ConsulClient.class);
+    var log = new ListAppender<ILoggingEvent>();
+    log.start();
+    logger.addAppender(log);
+    try (var client =
+        new ConsulClient(
+            "127.0.0.1:" + server.getAddress().getPort(), null, ConsulClient.Scope.NONE)) {
+      client.await(client.get("agent/services", Map.of(), TIMEOUT));
+      client.await(client.get("agent/services", Map.of(), TIMEOUT));
+    } finally {
+      logger.detachAppender(log);
+      server.stop(0);
+    }
+    assertThat(log.list)
+        .singleElement()
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .asString()
+        .contains("ACLs hide entries", "/v1/agent/services");
   }
 }

@@ -3,6 +3,7 @@ package dev.verdigris.consul.component;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.HttpUrls;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
@@ -55,7 +56,7 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
     }
     try {
       URI url = new URI("http://" + text);
-      if (url.getHost() != null && url.getPort() > 0 && url.getRawAuthority().equals(text)) {
+      if (HttpUrls.isValid(url) && HttpUrls.port(url) > 0 && url.getRawAuthority().equals(text)) {
         return text;
       }
     } catch (URISyntaxException _) {
