@@ -9,6 +9,7 @@ import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.node.storage.DatabaseFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
@@ -78,6 +79,7 @@ public final class ImportCommand implements Callable<Integer> {
     } finally {
       progress.end();
     }
+    DatabaseFiles.giveToNodeUser(database, database);
     print(report, database, (System.nanoTime() - startNanos) / 1e9);
     return ExitCode.OK;
   }

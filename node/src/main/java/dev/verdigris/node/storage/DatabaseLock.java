@@ -186,11 +186,18 @@ public final class DatabaseLock implements AutoCloseable {
   private static FileChannel open(Path database) throws IOException {
     try {
       Files.createDirectories(Objects.requireNonNull(database.getParent()));
-      return FileChannel.open(
-          lockFileOf(database),
-          StandardOpenOption.CREATE,
-          StandardOpenOption.READ,
-          StandardOpenOption.WRITE);
+      FileChannel file =
+          FileChannel.open(
+              lockFileOf(database),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE);
+      try {
+        DatabaseFiles.giveToNodeUser(lockFileOf(database), database);
+      } catch (IOException _) {
+        // Some file systems, such as network mounts, do not let root change a file's owner.
+      }
+      return file;
     } catch (FileSystemException e) {
       throw new IOException(
           "the directory of the database "

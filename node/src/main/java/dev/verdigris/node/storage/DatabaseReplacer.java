@@ -113,6 +113,7 @@ public final class DatabaseReplacer {
     progress.report("copying", 0);
     DatabaseFiles.copy(from, copy);
     DatabaseFiles.copyPermissions(from, copy);
+    DatabaseFiles.giveToNodeUser(copy, database);
     for (String suffix : List.of("-wal", "-shm", "-journal")) {
       Files.deleteIfExists(sibling(suffix)); // left over from a deleted database
     }

@@ -202,4 +202,15 @@ class RestoreTest {
     restore(new Identity.Fresh());
     assertThat(startAndDescribe(database)).isEqualTo("a new one: 5theirs");
   }
+
+  /// Only root can give a file away. Another user's restore must leave the file with that user.
+  @Test
+  void restoredDatabaseBelongsToTheNodesUser() throws IOException {
+    int user = (int) Files.getAttribute(backup, "unix:uid");
+    int nodeUser = user == 0 ? 65_534 : user;
+    Files.setAttribute(nodeDirectory, "unix:uid", nodeUser);
+    Files.delete(database);
+    restore(new Identity.Fresh());
+    assertThat(Files.getAttribute(database, "unix:uid")).isEqualTo(nodeUser);
+  }
 }
