@@ -53,6 +53,7 @@ final class DnsQuery {
     return resolve(
         host,
         server,
+        List.of(),
         family instanceof Inet4Address
             ? ResolvedAddressTypes.IPV4_ONLY
             : ResolvedAddressTypes.IPV6_ONLY,
@@ -66,12 +67,29 @@ final class DnsQuery {
   /// @throws UnknownHostException if there are no records or no server responds
   static List<SrvTarget> srvTargets(String service, @Nullable InetSocketAddress server)
       throws UnknownHostException {
+    // The system's search domains belong to the system's servers.
+    return srvTargets(service, server, server == null ? null : List.of());
+  }
+
+  /// @param searchDomains null for the system's
+  static List<SrvTarget> srvTargets(
+      String service, @Nullable InetSocketAddress server, @Nullable List<String> searchDomains)
+      throws UnknownHostException {
+    var question =
+        new DefaultDnsQuestion(service, DnsRecordType.SRV) {
+          // Netty appends a dot to the name, which makes it skip the search domains.
+          @Override
+          public String name() {
+            return service;
+          }
+        };
     List<DnsRecord> records =
         resolve(
             service,
             server,
+            searchDomains,
             ResolvedAddressTypes.IPV4_ONLY,
-            resolver -> resolver.resolveAll(new DefaultDnsQuestion(service, DnsRecordType.SRV)));
+            resolver -> resolver.resolveAll(question));
     var targets = new ArrayList<SrvTarget>();
     for (DnsRecord answer : records) {
       if (answer instanceof DnsRawRecord srv && srv.type().equals(DnsRecordType.SRV)) {
@@ -89,11 +107,12 @@ final class DnsQuery {
   private static <T> List<T> resolve(
       String name,
       @Nullable InetSocketAddress server,
+      @Nullable List<String> searchDomains,
       ResolvedAddressTypes types,
       Function<DnsNameResolver, Future<List<T>>> query)
       throws UnknownHostException {
     IoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    try (DnsNameResolver resolver =
+    var builder =
         new DnsNameResolverBuilder(group.next())
             .datagramChannelType(NioDatagramChannel.class)
             .socketChannelType(NioSocketChannel.class)
@@ -103,10 +122,12 @@ final class DnsQuery {
                     : new SingletonDnsServerAddressStreamProvider(server))
             .hostsFileEntriesResolver((_, _) -> null)
             .resolvedAddressTypes(types)
-            .searchDomains(List.of())
             .queryTimeoutMillis(QUERY_TIMEOUT.toMillis())
-            .maxQueriesPerResolve(QUERIES_MAX)
-            .build()) {
+            .maxQueriesPerResolve(QUERIES_MAX);
+    if (searchDomains != null) {
+      builder.searchDomains(searchDomains);
+    }
+    try (DnsNameResolver resolver = builder.build()) {
       Future<List<T>> answer = query.apply(resolver).awaitUninterruptibly();
       if (!answer.isSuccess()) {
         throw resolutionFailure(name, server, answer.cause());
