@@ -36,6 +36,12 @@
       <artifactId>url-connection-client</artifactId>
     </dependency>
     <dependency>
+      <!-- Exchanges a Kubernetes service account token for role credentials. -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

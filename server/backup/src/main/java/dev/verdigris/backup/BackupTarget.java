@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /// A location that stores snapshots by name.
 public interface BackupTarget {
-  /// Returns the names of all files in the location, including those that are not snapshots.
-  List<String> names() throws IOException;
+  /// Returns the names of the files that start with `prefix` and pass `filter`.
+  List<String> names(String prefix, Predicate<String> filter) throws IOException;
 
   /// Creates, verifies and stores a snapshot of a node's database. The snapshot appears atomically.
   ///

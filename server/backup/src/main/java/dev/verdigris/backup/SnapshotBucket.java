@@ -1,5 +1,6 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.config.BackupConfig;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.StagingDirectory;
@@ -7,40 +8,30 @@ import dev.verdigris.store.types.Finding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
-import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// Stores snapshots in a bucket of Amazon S3 or an S3-compatible object store.
 ///
 /// A snapshot is first written next to the database and then sent as a multipart upload, which
 /// becomes visible only when it is complete.
 public final class SnapshotBucket implements BackupTarget {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
 
   /// S3 requires parts of at least 5 MiB and allows at most 10,000 parts.
   private static final long PART_BYTES_MIN = 16 << 20;
@@ -51,7 +42,7 @@ public final class SnapshotBucket implements BackupTarget {
   /// limit, the oldest are left for the object store to clean up.
   private static final int PENDING_ABORTS_MAX = 16;
 
-  private final Bucket bucket;
+  private final BackupConfig.Bucket bucket;
   private final @Nullable TrustLoader trustLoader;
   private final List<Upload> pendingAborts = new ArrayList<>();
   private @Nullable S3Client client;
@@ -61,7 +52,7 @@ public final class SnapshotBucket implements BackupTarget {
   /// @param bucket the location and credentials; no request is sent until the first operation
   /// @param trustLoader the CAs trusted for the object store's certificate; null for the JVM's
   ///     default trust store
-  public SnapshotBucket(Bucket bucket, @Nullable TrustLoader trustLoader) {
+  public SnapshotBucket(BackupConfig.Bucket bucket, @Nullable TrustLoader trustLoader) {
     this.bucket = bucket;
     this.trustLoader = trustLoader;
   }
@@ -72,56 +63,13 @@ public final class SnapshotBucket implements BackupTarget {
     TrustManager[] read() throws IOException;
   }
 
-  /// @param endpoint the URL of the object store; null for Amazon S3
-  /// @param prefix the key prefix of all snapshots, such as `node-1/`
-  public record Bucket(
-      @Nullable URI endpoint,
-      String region,
-      String name,
-      String prefix,
-      String accessKeyId,
-      String secretAccessKey) {
-    /// Keeps the secret out of logs.
-    @Override
-    public String toString() {
-      return name + "/" + prefix + " at " + (endpoint == null ? region : endpoint);
-    }
-  }
-
-  /// Returns the client, which uses only the configured settings and ignores the host's AWS
-  /// profiles, environment variables and metadata service.
   private S3Client client() throws IOException {
-    S3Client cached = client;
-    if (cached != null) {
-      return cached;
+    S3Client current = client;
+    if (current == null) {
+      current = S3Clients.create(bucket, trustLoader == null ? null : trustLoader.read());
+      client = current;
     }
-    UrlConnectionHttpClient.Builder http =
-        UrlConnectionHttpClient.builder()
-            .connectionTimeout(CONNECT_TIMEOUT)
-            .socketTimeout(SOCKET_TIMEOUT);
-    if (trustLoader != null) {
-      TrustManager[] trusted = trustLoader.read();
-      http.tlsTrustManagersProvider(() -> trusted);
-    }
-    var builder =
-        S3Client.builder()
-            .region(Region.of(bucket.region()))
-            .credentialsProvider(
-                StaticCredentialsProvider.create(
-                    AwsBasicCredentials.create(bucket.accessKeyId(), bucket.secretAccessKey())))
-            .httpClientBuilder(http)
-            .overrideConfiguration(
-                options -> options.defaultProfileFile(ProfileFile.aggregator().build()))
-            // Other object stores do not support Amazon's newer checksums and encodings.
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
-    if (bucket.endpoint() != null) {
-      builder.endpointOverride(bucket.endpoint()).forcePathStyle(true);
-    }
-    S3Client built = builder.build();
-    client = built;
-    return built;
+    return current;
   }
 
   private <T> T execute(Function<S3Client, T> request) throws IOException {
@@ -130,21 +78,35 @@ public final class SnapshotBucket implements BackupTarget {
     } catch (SdkException | UncheckedIOException failure) {
       client = null;
       throw new IOException(
-          "request to bucket " + bucket + " failed: " + failure.getMessage(), failure);
+          "request to bucket " + location() + " failed: " + failure.getMessage(), failure);
     }
   }
 
+  private String location() {
+    return bucket.name()
+        + "/"
+        + bucket.prefix()
+        + " at "
+        + (bucket.endpoint() == null ? bucket.region() : bucket.endpoint());
+  }
+
+  /// Lists only the keys with the prefix and none in "subdirectories", because the bucket may also
+  /// hold any number of other programs' objects.
   @Override
-  public List<String> names() throws IOException {
+  public List<String> names(String namePrefix, Predicate<String> filter) throws IOException {
     return execute(
         store ->
             store
                 .listObjectsV2Paginator(
-                    request -> request.bucket(bucket.name()).prefix(bucket.prefix()))
+                    request ->
+                        request
+                            .bucket(bucket.name())
+                            .prefix(bucket.prefix() + namePrefix)
+                            .delimiter("/"))
                 .contents()
                 .stream()
-                .map(S3Object::key)
-                .map(key -> key.substring(bucket.prefix().length()))
+                .map(object -> object.key().substring(bucket.prefix().length()))
+                .filter(filter)
                 .toList());
   }
 
@@ -204,6 +166,7 @@ public final class SnapshotBucket implements BackupTarget {
       long begin = from;
       long length = Math.min(partBytes, fileBytes - from);
       int number = parts.size() + 1;
+      String checksum = md5(file, begin, length);
       String tag =
           execute(
               store ->
@@ -215,7 +178,8 @@ public final class SnapshotBucket implements BackupTarget {
                                   .key(upload.key())
                                   .uploadId(upload.id())
                                   .partNumber(number)
-                                  .contentLength(length),
+                                  .contentLength(length)
+                                  .contentMD5(checksum),
                           RequestBody.fromContentProvider(
                               () -> openPart(file, begin, length),
                               length,
@@ -224,6 +188,14 @@ public final class SnapshotBucket implements BackupTarget {
       parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     }
     return parts;
+  }
+
+  /// Returns the `Content-MD5` of a part. It lets the object store detect a damaged upload, and
+  /// buckets with Object Lock require it.
+  private static String md5(Path file, long from, long length) throws IOException {
+    try (InputStream part = openPart(file, from, length)) {
+      return Md5Utils.md5AsBase64(part);
+    }
   }
 
   /// Opens one part of the file. Called again if the part has to be resent.

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Stores snapshots in a directory, which is created if it does not exist.
@@ -18,10 +19,13 @@ public final class SnapshotDirectory implements BackupTarget {
   }
 
   @Override
-  public List<String> names() throws IOException {
+  public List<String> names(String prefix, Predicate<String> filter) throws IOException {
     Files.createDirectories(directory);
     try (Stream<Path> files = Files.list(directory)) {
-      return files.map(file -> String.valueOf(file.getFileName())).toList();
+      return files
+          .map(file -> String.valueOf(file.getFileName()))
+          .filter(name -> name.startsWith(prefix) && filter.test(name))
+          .toList();
     }
   }
 

@@ -71,8 +71,7 @@ public final class SnapshotSeries {
 
   /// Returns the snapshot names, newest first.
   private List<String> names() throws IOException {
-    return target.names().stream()
-        .filter(name -> namePattern.matcher(name).matches())
+    return target.names(prefix, namePattern.asMatchPredicate()).stream()
         .sorted(Comparator.reverseOrder())
         .toList();
   }

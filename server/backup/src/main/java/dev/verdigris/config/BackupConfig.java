@@ -16,10 +16,27 @@ public record BackupConfig(
   public static final Duration INTERVAL = Duration.ofDays(1);
   public static final int KEEP = 7;
 
+  /// How the bucket's name appears in a request's URL.
+  public enum Addressing {
+    /// `https://host/bucket/key`
+    PATH,
+    /// `https://bucket.host/key`
+    VIRTUAL
+  }
+
+  /// The source of the credentials for a bucket.
+  public enum Credentials {
+    /// The configured access key.
+    KEY,
+    /// The IAM role of the pod, container or instance.
+    ROLE
+  }
+
   /// @param endpoint the URL of an S3-compatible object store; null for Amazon S3
   /// @param caFile the CAs trusted for the object store's certificate; null for the JVM's default
   ///     trust store
   /// @param prefix the key prefix of all snapshots
+  /// @param accessKeyId empty with role credentials, as is `secretAccessKey`
   public record Bucket(
       @Nullable URI endpoint,
       @Nullable Path caFile,
@@ -27,7 +44,35 @@ public record BackupConfig(
       String name,
       String prefix,
       String accessKeyId,
-      String secretAccessKey) {
+      String secretAccessKey,
+      Addressing addressing,
+      Credentials credentials) {
+    /// Creates a bucket that uses an access key and the default addressing.
+    public Bucket(
+        @Nullable URI endpoint,
+        @Nullable Path caFile,
+        String region,
+        String name,
+        String prefix,
+        String accessKeyId,
+        String secretAccessKey) {
+      this(
+          endpoint,
+          caFile,
+          region,
+          name,
+          prefix,
+          accessKeyId,
+          secretAccessKey,
+          defaultAddressing(endpoint),
+          Credentials.KEY);
+    }
+
+    /// Returns virtual-hosted addressing for Amazon S3, and path addressing for other stores.
+    public static Addressing defaultAddressing(@Nullable URI endpoint) {
+      return endpoint == null ? Addressing.VIRTUAL : Addressing.PATH;
+    }
+
     /// Keeps the secret out of logs.
     @Override
     public String toString() {

@@ -3,7 +3,7 @@ package dev.verdigris.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.backup.SnapshotBucket.Bucket;
+import dev.verdigris.config.BackupConfig.Bucket;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.store.DatabaseCheck;
 import java.io.IOException;
@@ -21,7 +21,7 @@ class SnapshotBucketIT {
   @TempDir private Path home;
 
   private static Bucket bucket(S3Server server, String name, String secret) {
-    return new Bucket(server.endpoint(), "us-east-1", name, "node-1/", "test-user", secret);
+    return new Bucket(server.endpoint(), null, "us-east-1", name, "node-1/", "test-user", secret);
   }
 
   @Test
@@ -47,7 +47,7 @@ class SnapshotBucketIT {
                 .name();
         series.prune(name);
       }
-      assertThat(target.names())
+      assertThat(target.names("", _ -> true))
           .containsExactlyInAnyOrder("state-20260502T120000Z.db", "state-20260503T120000Z.db");
       assertThat(series.latest()).isEqualTo(begin.plusSeconds(2 * 86_400));
       Path kept = server.bucketDirectory().resolve("node-1/state-20260503T120000Z.db");
@@ -60,7 +60,9 @@ class SnapshotBucketIT {
                   target.add(database, "stopped.db", () -> remainingChecks.getAndDecrement() <= 0))
           .as("stopped before the last part")
           .hasMessageContaining("interrupted");
-      assertThatThrownBy(() -> new SnapshotBucket(bucket(server, "backups", "wrong"), null).names())
+      assertThatThrownBy(
+              () ->
+                  new SnapshotBucket(bucket(server, "backups", "wrong"), null).names("", _ -> true))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("backups/node-1/ at http");
       assertThatThrownBy(
@@ -68,7 +70,7 @@ class SnapshotBucketIT {
                   new SnapshotBucket(bucket(server, "nowhere", "secret"), null)
                       .add(database, "x.db", () -> false))
           .hasMessageContaining("nowhere");
-      assertThat(target.names()).hasSize(2);
+      assertThat(target.names("", _ -> true)).hasSize(2);
       try (var files = Files.list(home.resolve("node"))) {
         assertThat(files.filter(Files::isDirectory)).isEmpty();
       }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.verdigris.config.BackupConfig;
+import dev.verdigris.config.BackupConfig.Addressing;
+import dev.verdigris.config.BackupConfig.Credentials;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupRejectedException;
 import java.io.IOException;
@@ -14,23 +17,33 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// Tests the requests sent to an object store that rejects some of them.
 class SnapshotBucketTest {
   private static final int FORBIDDEN = 403;
+  private static final String ROLE_CREDENTIALS =
+      """
+      {"AccessKeyId": "role-key", "SecretAccessKey": "role-secret", "Token": "session",
+       "Expiration": "2999-01-01T00:00:00Z"}
+      """;
 
   @TempDir private Path home;
   private Path database = Path.of("");
   private HttpServer store;
   private SnapshotBucket bucket;
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final List<Boolean> partsWithChecksum = new CopyOnWriteArrayList<>();
+  private volatile String authorization = "";
   private volatile Set<String> acceptedMethods = Set.of();
 
   @BeforeEach
@@ -40,16 +53,23 @@ class SnapshotBucketTest {
     store = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     store.createContext("/", this::respond);
     store.start();
-    bucket =
-        new SnapshotBucket(
-            new SnapshotBucket.Bucket(
-                URI.create("http://127.0.0.1:" + store.getAddress().getPort()),
-                "us-east-1",
-                "backups",
-                "",
-                "test-user",
-                "secret"),
-            null);
+    bucket = bucket("127.0.0.1", Addressing.PATH, Credentials.KEY);
+  }
+
+  private SnapshotBucket bucket(String host, Addressing addressing, Credentials credentials) {
+    URI endpoint = URI.create("http://" + host + ":" + store.getAddress().getPort());
+    return new SnapshotBucket(
+        new BackupConfig.Bucket(
+            endpoint,
+            null,
+            "us-east-1",
+            "backups",
+            "",
+            "test-user",
+            "secret",
+            addressing,
+            credentials),
+        null);
   }
 
   @AfterEach
@@ -60,7 +80,18 @@ class SnapshotBucketTest {
   /// Responds to a request. Upload IDs are sequential numbers.
   private void respond(HttpExchange exchange) throws IOException {
     try (exchange) {
-      exchange.getRequestBody().readAllBytes();
+      byte[] content = exchange.getRequestBody().readAllBytes();
+      if (exchange.getRequestURI().getPath().equals("/role")) {
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(ROLE_CREDENTIALS.getBytes(UTF_8));
+        return;
+      }
+      authorization = exchange.getRequestHeaders().getFirst("Authorization");
+      if (exchange.getRequestMethod().equals("PUT")) {
+        partsWithChecksum.add(
+            Md5Utils.md5AsBase64(content)
+                .equals(exchange.getRequestHeaders().getFirst("Content-MD5")));
+      }
       String method = exchange.getRequestMethod();
       requests.add(method + " " + exchange.getRequestURI().getQuery());
       byte[] body =
@@ -95,5 +126,90 @@ class SnapshotBucketTest {
         .isInstanceOf(BackupRejectedException.class);
     assertThat(requests)
         .containsExactly("POST uploads", "POST uploads", "DELETE uploadId=1", "DELETE uploadId=2");
+  }
+
+  @Test
+  void partsCarryTheChecksumThatObjectLockRequires() throws IOException {
+    acceptedMethods = Set.of("POST", "PUT");
+    bucket.add(database, "state.db", () -> false);
+    assertThat(partsWithChecksum).containsExactly(true);
+  }
+
+  @Test
+  void listsOnlyTheSnapshotsOfThisDatabase() throws IOException {
+    acceptedMethods = Set.of("GET");
+    assertThat(new SnapshotSeries(database, bucket, 1).latest()).isNull();
+    assertThat(requests).singleElement().asString().contains("prefix=state-", "delimiter=/");
+  }
+
+  /// The SDK treats these system properties like the environment variables of the same names.
+  @Test
+  void settingsOfOtherAwsProgramsAreIgnored() throws IOException {
+    acceptedMethods = Set.of("GET");
+    listWith(
+        bucket,
+        Map.of(
+            "aws.useDualstackEndpoint",
+            "true",
+            "aws.useFipsEndpoint",
+            "true",
+            "aws.accessKeyId",
+            "other",
+            "aws.secretAccessKey",
+            "other"));
+    assertThat(authorization).contains("Credential=test-user/");
+  }
+
+  @Test
+  void roleCredentialsComeFromTheContainerEndpoint() throws IOException {
+    acceptedMethods = Set.of("GET");
+    listWith(
+        bucket("127.0.0.1", Addressing.PATH, Credentials.ROLE),
+        Map.of(
+            "aws.containerCredentialsFullUri",
+            "http://127.0.0.1:" + store.getAddress().getPort() + "/role",
+            "aws.disableEc2Metadata",
+            "true"));
+    assertThat(authorization).contains("Credential=role-key/");
+  }
+
+  @Test
+  void addressingSelectsWhereTheBucketNameAppears() throws IOException {
+    assertThat(objectUrl(null, Addressing.VIRTUAL))
+        .isEqualTo("https://backups.s3.eu-west-1.amazonaws.com/a.db");
+    URI endpoint = URI.create("https://s3.example.com");
+    assertThat(objectUrl(endpoint, Addressing.VIRTUAL))
+        .isEqualTo("https://backups.s3.example.com/a.db");
+    assertThat(objectUrl(endpoint, Addressing.PATH))
+        .isEqualTo("https://s3.example.com/backups/a.db");
+  }
+
+  /// Computes an object's URL without sending a request.
+  private static String objectUrl(@Nullable URI endpoint, Addressing addressing)
+      throws IOException {
+    var settings =
+        new BackupConfig.Bucket(
+            endpoint,
+            null,
+            "eu-west-1",
+            "backups",
+            "",
+            "id",
+            "secret",
+            addressing,
+            Credentials.KEY);
+    try (var client = S3Clients.create(settings, null)) {
+      return client.utilities().getUrl(request -> request.bucket("backups").key("a.db")).toString();
+    }
+  }
+
+  private static void listWith(SnapshotBucket target, Map<String, String> properties)
+      throws IOException {
+    properties.forEach(System::setProperty);
+    try {
+      target.names("", _ -> true);
+    } finally {
+      properties.keySet().forEach(System::clearProperty);
+    }
   }
 }

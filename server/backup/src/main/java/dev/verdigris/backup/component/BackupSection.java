@@ -3,6 +3,7 @@ package dev.verdigris.backup.component;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.HttpUrls;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
@@ -40,11 +41,17 @@ public final class BackupSection implements ComponentType<BackupConfig> {
   private static final Key<String> SECRET =
       Key.of("backup.s3.secret_access_key", Types.TEXT).secret().reloadable();
 
+  private static final Key<BackupConfig.Addressing> ADDRESSING =
+      Key.of("backup.s3.addressing", Types.choice(BackupConfig.Addressing.class)).reloadable();
+  private static final Key<BackupConfig.Credentials> CREDENTIALS =
+      Key.of("backup.s3.credentials", Types.choice(BackupConfig.Credentials.class))
+          .orElse(BackupConfig.Credentials.KEY)
+          .reloadable();
+
   private static URI url(Setting setting) throws InvalidValueException {
     try {
       URI url = new URI(String.valueOf(setting.value()));
-      boolean isHttp = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
-      if (isHttp && url.getHost() != null) {
+      if (HttpUrls.isValid(url)) {
         return url;
       }
     } catch (URISyntaxException _) {
@@ -66,13 +73,30 @@ public final class BackupSection implements ComponentType<BackupConfig> {
   @Override
   public List<Key<?>> keys() {
     return List.of(
-        FOLDER, INTERVAL, KEEP, BUCKET, PREFIX, ENDPOINT, CA_FILE, REGION, ACCESS_KEY, SECRET);
+        FOLDER,
+        INTERVAL,
+        KEEP,
+        BUCKET,
+        PREFIX,
+        ENDPOINT,
+        CA_FILE,
+        REGION,
+        ADDRESSING,
+        CREDENTIALS,
+        ACCESS_KEY,
+        SECRET);
   }
 
   @Override
   public void check(Values values) {
     if (values.has("backup.s3")) {
-      List.of(BUCKET, ACCESS_KEY, SECRET).forEach(values::require);
+      values.require(BUCKET);
+      if (values.get(CREDENTIALS) == BackupConfig.Credentials.KEY) {
+        List.of(ACCESS_KEY, SECRET).forEach(values::require);
+      } else if (values.isSet(ACCESS_KEY) || values.isSet(SECRET)) {
+        values.reject(
+            "backup.s3.credentials is \"role\", but an access key is also set; remove one of them");
+      }
       if (values.isSet(FOLDER)) {
         values.reject("backup.folder and backup.s3 are both set; remove one of them");
       }
@@ -97,7 +121,11 @@ public final class BackupSection implements ComponentType<BackupConfig> {
         values.get(REGION),
         name,
         values.get(PREFIX),
-        values.get(ACCESS_KEY),
-        values.get(SECRET));
+        values.find(ACCESS_KEY).orElse(""),
+        values.find(SECRET).orElse(""),
+        values
+            .find(ADDRESSING)
+            .orElse(BackupConfig.Bucket.defaultAddressing(values.find(ENDPOINT).orElse(null))),
+        values.get(CREDENTIALS));
   }
 }

@@ -9,10 +9,7 @@ import dev.verdigris.component.TrustedAuthorities;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
-import dev.verdigris.node.storage.BackupRejectedException;
-import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -22,6 +19,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -95,14 +93,7 @@ final class ScheduledBackups implements AutoCloseable {
     if (config.bucket() != null) {
       BackupConfig.Bucket bucket = config.bucket();
       return new SnapshotBucket(
-          new SnapshotBucket.Bucket(
-              bucket.endpoint(),
-              bucket.region(),
-              bucket.name(),
-              bucket.prefix(),
-              bucket.accessKeyId(),
-              bucket.secretAccessKey()),
-          bucket.caFile() == null ? null : trustLoader(bucket.caFile()));
+          bucket, bucket.caFile() == null ? null : trustLoader(bucket.caFile()));
     }
     return config.folder() == null ? null : new SnapshotDirectory(config.folder());
   }
@@ -136,7 +127,7 @@ final class ScheduledBackups implements AutoCloseable {
     try {
       latest = series.latest();
       status = new Status(0, null, latest, 0, null, null, null);
-    } catch (IOException | UncheckedIOException _) {
+    } catch (IOException | RuntimeException _) {
       latest = null; // the first backup attempt will report the problem
     }
     Duration since = latest == null ? interval : Duration.between(latest, now);
@@ -169,11 +160,7 @@ final class ScheduledBackups implements AutoCloseable {
       retryDelay = RETRY_MIN;
       Duration delay = interval.minus(Duration.between(begin, end));
       return scheduleNext(delay.isNegative() ? Duration.ZERO : delay);
-    } catch (BackupRejectedException
-        | IOException
-        | UncheckedIOException
-        | SqliteException
-        | IllegalStateException problem) {
+    } catch (IOException | RuntimeException problem) {
       if (closed.getCount() > 0) {
         failed(problem);
       }
@@ -189,7 +176,7 @@ final class ScheduledBackups implements AutoCloseable {
   private void removeOld(String newest) {
     try {
       series.prune(newest);
-    } catch (IOException | UncheckedIOException problem) {
+    } catch (IOException | RuntimeException problem) {
       LOG.log(
           Level.WARNING,
           "cannot delete an old backup, will retry after the next backup reason={0}",
@@ -209,7 +196,7 @@ final class ScheduledBackups implements AutoCloseable {
   private static String reason(Exception problem) {
     return problem instanceof IOException ioFailure
         ? FileProblem.describeWithPath(ioFailure)
-        : String.valueOf(problem.getMessage());
+        : Objects.requireNonNullElse(problem.getMessage(), problem.toString());
   }
 
   private Duration scheduleNext(Duration pause) {

@@ -172,7 +172,7 @@ class ScheduledBackupsTest {
 
   private static List<String> names(BackupConfig.Bucket bucket) throws IOException {
     return Objects.requireNonNull(ScheduledBackups.target(new BackupConfig(null, bucket, DAY, 7)))
-        .names();
+        .names("", _ -> true);
   }
 
   private static SSLContext serverContext(KeyFiles files) throws Exception {
