@@ -7,6 +7,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -122,11 +123,14 @@ final class LocalMember {
   /// Like [#renewIdentity], but also moves to another cluster.
   void renewIdentityIn(ClusterId cluster, Moment now) {
     Identity before = identity;
-    Timestamp fresh = clock.now();
+    boolean isMarked = ReleaseMark.isOn(before.generation());
+    Timestamp fresh = isMarked ? ReleaseMark.atOrBefore(clock.now()) : clock.now();
     latestGeneration =
         fresh.isAfter(latestGeneration) || !isPlausibleGeneration(latestGeneration)
             ? fresh
-            : new Timestamp(latestGeneration.ntp64() + 1);
+            : isMarked
+                ? ReleaseMark.after(latestGeneration)
+                : new Timestamp(latestGeneration.ntp64() + 1);
     identity = before.withGeneration(latestGeneration, cluster);
     incarnation = 0;
     renewedAt = now;

@@ -443,39 +443,6 @@ public final class Alterations {
     return triggers;
   }
 
-  /// Renames a column. Peers see a new column, written by the current local transaction. The values
-  /// of the old column move to shadow storage.
-  ///
-  /// @param rename the `ALTER TABLE` statement that renames the column
-  public void renameColumn(ReplicatedTable table, String from, String to, String rename) {
-    int former = table.columns().indexOf(from);
-    int existing = table.columns().indexOf(to);
-    if (former >= 0) {
-      exec(new AlterationSql(table).copyToShadowStorage(former));
-    }
-    if (existing >= 0) { // its values are about to be overwritten
-      exec("DELETE FROM __vg_attic WHERE tbl = " + table.id() + " AND col = " + existing);
-    }
-    objects.dropTriggers(table);
-    objects.dropViews();
-    exec(rename);
-    if (table.keys().contains(from)) {
-      exec(
-          "ALTER TABLE "
-              + quoted(table.clock())
-              + " RENAME COLUMN "
-              + quoted(from)
-              + " TO "
-              + quoted(to));
-    }
-    syncColumns(table);
-    ReplicatedTable renamed = tables.byId(table.id());
-    if (former >= 0) {
-      exec(new AlterationSql(renamed).writeColumn(renamed.columns().indexOf(to), former));
-    }
-    objects.createTriggers(renamed);
-  }
-
   /// Drops a table and moves all its rows to shadow storage.
   public void drop(ReplicatedTable table) {
     uniqueness.clearConflicts(table.name());
@@ -486,15 +453,6 @@ public final class Alterations {
     }
     markAbsent(table);
     exec("DROP TABLE " + quoted(table.name()));
-  }
-
-  /// Turns a table into a local table that keeps all its rows. The current local transaction
-  /// deletes them for peers.
-  public void makeLocal(ReplicatedTable table) {
-    uniqueness.clearConflicts(table.name());
-    exec(new AlterationSql(table).markAllDeleted());
-    exec("DELETE FROM __vg_attic WHERE tbl = " + table.id());
-    markAbsent(table);
   }
 
   /// Marks a table as absent, leaving only its clocks.

@@ -1,6 +1,7 @@
 package dev.verdigris.crr;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
@@ -30,7 +31,8 @@ public final class HiddenSchemaReader {
       tables.refresh();
       var absent = new ArrayList<HiddenSchemaStats.Absent>();
       for (ReplicatedTable table : tables.all()) {
-        if (!Names.isInternal(table.name()) && (!table.isPresent() || !table.hasAllColumns())) {
+        if (!Names.isInternal(Identities.initialName(table.identity()))
+            && (!table.isPresent() || !table.hasAllColumns())) {
           absent.add(absent(sql, table));
         }
       }
@@ -51,10 +53,10 @@ public final class HiddenSchemaReader {
     List<String> columns =
         IntStream.range(0, table.columns().size())
             .filter(column -> !table.hasColumn(column))
-            .mapToObj(table.columns()::get)
+            .mapToObj(table::columnIdentity)
             .toList();
     return new HiddenSchemaStats.Absent(
-        table.name(),
+        table.isPresent() ? table.name() : table.identity(),
         table.keys().size(),
         table.isPresent(),
         columns,

@@ -11,9 +11,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A point-in-time view of the cluster schema: the elements of each table, including dropped ones.
-record ClusterElements(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>> byTable) {
-  private static final SchemaElement.Id TABLE_ELEMENT =
-      new SchemaElement.Id(SchemaElement.Kind.TABLE, "");
+/// Tables and columns appear under their current names; see [Namespace#nameOf].
+///
+/// @param identities the identity of each table, by name
+record ClusterElements(
+    SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>> byTable,
+    Map<String, String> identities,
+    ClusterNames naming) {
+  /// Returns the identity of a table, or the one that it would be created with.
+  String identity(String table) {
+    String identity = identities.get(table);
+    return identity != null ? identity : naming.tables().identityFor(table);
+  }
+
+  /// Returns the name by which messages refer to a table, which may have been dropped.
+  String displayName(String table) {
+    return isLive(table) ? table : naming.tables().requestedName(identity(table));
+  }
 
   /// Returns the sorted names of all tables, including dropped ones.
   Set<String> tables() {
@@ -27,7 +41,7 @@ record ClusterElements(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stor
 
   /// Returns whether the table is defined and not dropped.
   boolean isLive(String table) {
-    ClusterTable.Stored tableElement = of(table).get(TABLE_ELEMENT);
+    ClusterTable.Stored tableElement = of(table).get(SchemaElement.Id.TABLE);
     return tableElement != null && tableElement.element().definition() != null;
   }
 

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,13 +40,16 @@ public final class ClusterSchema {
   /// Creates an instance for one statement or reconciliation.
   ///
   /// @param isFileDefined tests whether schema files manage a table
-  public ClusterSchema(Engine engine, Predicate<String> isFileDefined) {
+  /// @param outdatedMembers the addresses of the members that identify tables and columns by name
+  public ClusterSchema(
+      Engine engine, Predicate<String> isFileDefined, List<String> outdatedMembers) {
     this.engine = engine;
     this.connection = engine.sql().connection();
-    this.schemaTable = new ClusterTable(engine);
+    this.schemaTable = new ClusterTable(engine, !outdatedMembers.isEmpty());
     this.isFileDefined = isFileDefined;
     this.materializer = new TableMaterializer(engine, schemaTable, isFileDefined);
-    this.executor = new DdlExecutor(engine, schemaTable, isFileDefined, materializer);
+    this.executor =
+        new DdlExecutor(engine, schemaTable, isFileDefined, materializer, outdatedMembers);
   }
 
   /// Returns whether a merge has changed the cluster schema.
@@ -66,50 +71,107 @@ public final class ClusterSchema {
     boolean isNew = schemaTable.createIfMissing();
     ClusterElements elements = schemaTable.elements();
     SortedMap<String, Map<SchemaElement.Id, ClusterTable.Applied>> before = schemaTable.applied();
-    Set<String> recheck = tablesToRecheck(elements);
-    Set<String> changedElsewhere =
-        elements.tables().stream()
-            .filter(
-                table ->
-                    !isFileDefined.test(table)
-                        && (recheck.contains(table)
-                            || needsReconciling(table, elements, before.get(table))))
-            .collect(Collectors.toSet());
-    // Drop tables first, because their names may be reused.
-    List<String> pending =
-        elements.tables().stream()
-            .filter(
-                table ->
-                    changedElsewhere.contains(table)
-                        || !isFileDefined.test(table)
-                            && (elements.referencesAny(table, changedElsewhere)
-                                || filesChanged && referencesNonClusterTable(table, elements)))
-            .sorted(Comparator.comparing(elements::shouldExist))
-            .toList();
-    materializer.loadFailures(before);
+    List<String> pending = pendingTables(elements, before, filesChanged);
+    materializer.loadFailures(before, elements);
     Set<String> failedBefore = Set.copyOf(materializer.failures().keySet());
     var changed = new LinkedHashSet<String>();
     var overruled = new ArrayList<String>();
-    for (String table : pending) {
-      overruled.addAll(reconcileTable(table, elements, before.get(table), changed));
+    Function<String, List<String>> reconcile =
+        table -> reconcileTable(table, elements, before.get(elements.identity(table)), changed);
+    // Drop and rename tables first, because their names may be reused.
+    Map<Boolean, List<String>> byExistence =
+        pending.stream().collect(Collectors.partitioningBy(elements::shouldExist));
+    List<String> existing = byExistence.getOrDefault(true, List.of());
+    for (String table : byExistence.getOrDefault(false, List.of())) {
+      overruled.addAll(reconcile.apply(table));
     }
-    // A foreign key is created only if its parent could be, so revisit the children of tables whose
-    // status changed.
-    Set<String> statusChanged =
-        Stream.concat(failedBefore.stream(), materializer.failures().keySet().stream())
-            .filter(
-                table ->
-                    !failedBefore.contains(table) || !materializer.failures().containsKey(table))
-            .collect(Collectors.toSet());
-    pending.stream()
-        .filter(table -> elements.referencesAny(table, statusChanged))
-        .forEach(table -> reconcileTable(table, elements, before.get(table), changed));
+    changed.addAll(tryNameTables(existing, elements));
+    for (String table : existing) {
+      overruled.addAll(reconcile.apply(table));
+      if (changed.contains(table)) {
+        elements.naming().describeDisplaced(elements.identity(table)).stream()
+            .map(description -> "table " + description)
+            .forEach(overruled::add);
+      }
+    }
+    // A foreign key is created only if its parent could be, and SQLite rewrites it when a column of
+    // its parent is renamed. So revisit the children of those tables.
+    var parents = new HashSet<>(materializer.withRenamedColumns());
+    Stream.concat(failedBefore.stream(), materializer.failures().keySet().stream())
+        .filter(
+            table -> !failedBefore.contains(table) || !materializer.failures().containsKey(table))
+        .forEach(parents::add);
+    for (String table : pending) {
+      if (elements.referencesAny(table, parents)) {
+        reconcileTable(table, elements, before.get(elements.identity(table)), changed);
+      }
+    }
     materializer.failures().keySet().retainAll(pending);
+    reportFileMismatches(elements);
     if (isNew || !changed.isEmpty()) {
       engine.alterations().finish();
     }
-    return new SchemaChange.Outcome(
-        List.copyOf(changed), List.of(), Map.of(), materializer.failures(), overruled);
+    var failures = new TreeMap<String, String>();
+    materializer.failures().forEach((table, why) -> failures.put(elements.displayName(table), why));
+    return new SchemaChange.Outcome(List.copyOf(changed), List.of(), Map.of(), failures, overruled);
+  }
+
+  /// Returns the tables that may differ from the cluster schema, followed by those whose foreign
+  /// keys may be affected.
+  private List<String> pendingTables(
+      ClusterElements elements,
+      Map<String, Map<SchemaElement.Id, ClusterTable.Applied>> before,
+      boolean filesChanged) {
+    Set<String> recheck = tablesToRecheck(elements);
+    List<String> managed = elements.tables().stream().filter(isFileDefined.negate()).toList();
+    Set<String> changedElsewhere =
+        managed.stream()
+            .filter(
+                table ->
+                    recheck.contains(table)
+                        || needsReconciling(table, elements, before.get(elements.identity(table))))
+            .collect(Collectors.toSet());
+    var parents = new HashSet<>(changedElsewhere);
+    for (String table : changedElsewhere) {
+      parents.add(materializer.localNames().localName(table, elements));
+      parents.add(elements.displayName(table));
+    }
+    return managed.stream()
+        .filter(
+            table ->
+                changedElsewhere.contains(table)
+                    || elements.referencesAny(table, parents)
+                    || filesChanged && referencesNonClusterTable(table, elements))
+        .sorted(Comparator.comparing(table -> !changedElsewhere.contains(table)))
+        .toList();
+  }
+
+  /// Renames tables together. If that fails, each is tried again, and reports its own failure.
+  private List<String> tryNameTables(List<String> tables, ClusterElements elements) {
+    List<String> renamed = List.of();
+    engine.savepoint(ORIGIN);
+    try {
+      renamed = materializer.localNames().nameTables(tables, elements);
+    } catch (SchemaException _) {
+      engine.rollbackTo(ORIGIN);
+      engine.onSchemaRollback();
+    }
+    engine.release(ORIGIN);
+    return renamed;
+  }
+
+  /// Reports the tables from schema files that do not share their data with the cluster's table of
+  /// the same name.
+  private void reportFileMismatches(ClusterElements elements) {
+    for (String table : elements.tables().stream().filter(isFileDefined).toList()) {
+      if (elements.isLive(table) && !materializer.localNames().areCurrent(table, elements)) {
+        String reason = LocalNames.describeFileMismatch(table);
+        materializer.failures().put(table, reason);
+        materializer.recordApplied(table, elements, null, reason);
+      } else {
+        schemaTable.clearApplied(elements.identity(table));
+      }
+    }
   }
 
   /// Makes one table match the cluster schema, or leaves it unchanged on failure.
@@ -125,8 +187,9 @@ public final class ClusterSchema {
     engine.savepoint(ORIGIN);
     try {
       materializer.dropClashingIndexes(table, elements);
+      String local = materializer.localNames().localName(table, elements);
       if (materializer.materialize(table, elements)) {
-        changed.add(table);
+        changed.add(elements.shouldExist(table) ? table : local);
       }
       if (elements.isLive(table) && !elements.shouldExist(table)) {
         materializer
@@ -142,8 +205,7 @@ public final class ClusterSchema {
       materializer.failures().put(table, e.problem());
     }
     engine.release(ORIGIN);
-    return materializer.recordApplied(
-        table, elements.of(table), before, materializer.failures().get(table));
+    return materializer.recordApplied(table, elements, before, materializer.failures().get(table));
   }
 
   /// Returns whether a cluster table or index is missing locally although its name is free. This
@@ -171,12 +233,15 @@ public final class ClusterSchema {
       String table,
       ClusterElements elements,
       @Nullable Map<SchemaElement.Id, ClusterTable.Applied> before) {
-    if (before == null || elements.shouldExist(table) && engine.tables().find(table) == null) {
+    if (before == null
+        || elements.shouldExist(table)
+            && (engine.tables().find(table) == null
+                || !materializer.localNames().areCurrent(table, elements))) {
       return true;
     }
     return before.values().stream().anyMatch(element -> element.failure() != null)
         || elements.of(table).values().stream()
-            .map(ClusterTable.Stored::element)
+            .map(ClusterTable.Stored::row)
             .anyMatch(
                 element -> {
                   ClusterTable.Applied known = before.get(element.id());

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Accesses two internal tables, both created on first use. A replicated one stores the cluster
 /// schema, with one row per [SchemaElement]. A local one records which definitions this node last
-/// applied.
+/// applied. Both refer to tables and columns by identity; see [ClusterNames].
+///
+/// The replicated table has two more kinds of row for a table or column, which version 0.1.0
+/// ignores: its latest name if it was renamed, and a mark if it was dropped for good.
 final class ClusterTable {
   static final String NAME = Names.TABLE_PREFIX + "schema";
   private static final int KEY_COLUMNS = 3;
@@ -41,10 +44,19 @@ final class ClusterTable {
 
   private static final String PAST_SEPARATOR = "\u001f";
 
+  /// Appended to an element's kind in the row that holds its name.
+  private static final String RENAMED = " NAME";
+
+  /// Appended to an element's kind in the row that retires it.
+  private static final String RETIRED = " DROPPED";
+
   private final Engine engine;
   private final EngineSql sql;
+  private final boolean reusesIdentities;
 
-  ClusterTable(Engine engine) {
+  /// @param reusesIdentities see [Namespace]
+  ClusterTable(Engine engine, boolean reusesIdentities) {
+    this.reusesIdentities = reusesIdentities;
     this.engine = engine;
     this.sql = engine.sql();
   }
@@ -77,41 +89,92 @@ final class ClusterTable {
 
   /// A stored schema element.
   ///
-  /// @param past the replaced definitions, oldest first
-  record Stored(SchemaElement element, List<String> past) {}
+  /// @param element the element in terms of names
+  /// @param row the element in terms of identities
+  /// @param past the replaced definitions of `row`, oldest first
+  record Stored(SchemaElement element, SchemaElement row, List<String> past) {}
 
   /// Reads all elements, including dropped ones.
   ClusterElements elements() {
-    var elements = new TreeMap<String, Map<SchemaElement.Id, Stored>>();
+    return read(sql, reusesIdentities).elements();
+  }
+
+  static ClusterNames read(EngineSql sql, boolean reusesIdentities) {
+    var tables = new TreeMap<String, ClusterNames.Rows>();
     Statement rows =
         sql.get(
             "SELECT tbl, kind, name, position, definition, past FROM "
                 + NAME
-                + " WHERE kind IN ('TABLE', 'COLUMN', 'INDEX') ORDER BY tbl, kind, name");
+                + " ORDER BY tbl, kind, name");
     while (rows.step()) {
-      var element =
-          new SchemaElement(
-              text(rows, 0),
-              SchemaElement.Kind.valueOf(text(rows, 1)),
-              text(rows, 2),
-              rows.columnLong(3),
-              rows.columnText(4));
-      String past = rows.columnText(5);
-      elements
-          .computeIfAbsent(element.table(), _ -> new LinkedHashMap<>())
-          .put(
-              element.id(),
-              new Stored(
-                  element, past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
+      for (SchemaElement.Kind kind : SchemaElement.Kind.values()) {
+        if (text(rows, 1).startsWith(kind.name())) {
+          readRow(rows, kind, tables.computeIfAbsent(text(rows, 0), _ -> new ClusterNames.Rows()));
+        }
+      }
     }
     rows.reset();
-    return new ClusterElements(elements);
+    return new ClusterNames(tables, reusesIdentities);
   }
 
-  /// Stores an element.
+  private static void readRow(Statement row, SchemaElement.Kind kind, ClusterNames.Rows table) {
+    var id = new SchemaElement.Id(kind, text(row, 2));
+    String definition = row.columnText(4);
+    String past = row.columnText(5);
+    switch (text(row, 1).substring(kind.name().length())) {
+      case "" ->
+          table
+              .elements()
+              .put(
+                  id,
+                  new ClusterNames.Row(
+                      new SchemaElement(
+                          text(row, 0), kind, id.name(), row.columnLong(3), definition),
+                      past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
+      case RENAMED -> table.renames().compute(id, (_, _) -> definition);
+      case RETIRED -> table.retired().add(id);
+      default -> {} // written by a later version
+    }
+  }
+
+  /// Stores a definition that is given in terms of names. A table or column that is not live in
+  /// `elements` gets a new identity.
+  void put(SchemaElement element, ClusterElements elements) {
+    write(elements.naming().toIdentities(element), elements);
+  }
+
+  /// Drops an element. Unless identities are being reused, a table or column is also retired, so
+  /// that no concurrent change to its definition can bring it back.
+  void drop(Stored stored, ClusterElements elements) {
+    SchemaElement row = stored.row();
+    write(row.withDefinition(null), elements);
+    if (!reusesIdentities && row.kind() != SchemaElement.Kind.INDEX) {
+      writeAttribute(row.table(), row.id(), RETIRED, "");
+    }
+  }
+
+  /// Sets the name of a table or column.
   ///
-  /// @param before the currently stored element, or null
-  void put(SchemaElement element, @Nullable Stored before) {
+  /// @param id identifies the table or column in terms of identities
+  void rename(String tableIdentity, SchemaElement.Id id, String name) {
+    writeAttribute(tableIdentity, id, RENAMED, name);
+  }
+
+  private void writeAttribute(String table, SchemaElement.Id id, String attribute, String value) {
+    sql.get(
+            "INSERT INTO "
+                + NAME
+                + "(tbl, kind, name, definition) VALUES (?1, ?2, ?3, ?4) "
+                + "ON CONFLICT DO UPDATE SET definition = excluded.definition")
+        .bindText(1, table)
+        .bindText(2, id.kind().name() + attribute)
+        .bindText(3, id.name())
+        .bindText(4, value)
+        .run();
+  }
+
+  private void write(SchemaElement element, ClusterElements elements) {
+    ClusterNames.Row before = elements.naming().rows(element.table()).elements().get(element.id());
     List<String> past = before == null ? List.of() : before.past();
     if (before != null
         && before.element().definition() != null
@@ -142,6 +205,7 @@ final class ClusterTable {
       @Nullable String overruled,
       @Nullable String failure) {}
 
+  /// Returns the applied elements by table identity.
   SortedMap<String, Map<SchemaElement.Id, Applied>> applied() {
     var elements = new TreeMap<String, Map<SchemaElement.Id, Applied>>();
     Statement rows =
@@ -156,8 +220,8 @@ final class ClusterTable {
     return elements;
   }
 
-  void clearApplied(String table) {
-    sql.get("DELETE FROM __vg_followed WHERE tbl = ?1").bindText(1, table).run();
+  void clearApplied(String tableIdentity) {
+    sql.get("DELETE FROM __vg_followed WHERE tbl = ?1").bindText(1, tableIdentity).run();
   }
 
   void saveApplied(SchemaElement element, @Nullable String overruled, @Nullable String failure) {

@@ -1,26 +1,23 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.conflicts.Conflict;
-import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.AlterTable;
-import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a client's DDL statement: validates it, stores the result in the cluster schema, and
@@ -31,21 +28,33 @@ final class DdlExecutor {
   private final ClusterTable schemaTable;
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
+  private final List<String> outdatedMembers;
 
   DdlExecutor(
       Engine engine,
       ClusterTable schemaTable,
       Predicate<String> isFileDefined,
-      TableMaterializer materializer) {
+      TableMaterializer materializer,
+      List<String> outdatedMembers) {
     this.engine = engine;
     this.connection = engine.sql().connection();
     this.schemaTable = schemaTable;
     this.isFileDefined = isFileDefined;
     this.materializer = materializer;
+    this.outdatedMembers = List.copyOf(outdatedMembers);
   }
 
   /// See [ClusterSchema#change].
   List<String> change(ClusterStatement statement, boolean enforcesForeignKeys) {
+    if (statement.command() instanceof AlterTable alter && replacesColumn(alter)) {
+      for (AlterTable.Change step : alter.changes()) {
+        var single =
+            new AlterTable(
+                alter.ifExists(), alter.schema(), alter.table(), List.of(step), alter.span());
+        change(new ClusterStatement(single, statement.table()), enforcesForeignKeys);
+      }
+      return List.of(statement.table());
+    }
     String table = statement.table();
     ParsedSchema.Table local = materializer.localDefinition(table);
     if (local == null && statement.command() instanceof AlterTable) {
@@ -56,35 +65,39 @@ final class DdlExecutor {
       return List.of(table);
     }
     schemaTable.createIfMissing();
-    materializer.loadFailures(schemaTable.applied());
-    ClusterElements elements = adopt(table, schemaTable.elements());
+    ClusterElements elements = schemaTable.elements();
+    materializer.loadFailures(schemaTable.applied(), elements);
+    if (local != null) {
+      materializer.localNames().requireCurrent(local, elements);
+      elements = adopt(table, elements);
+    }
     ParsedSchema.Table before = withPendingForeignKeys(local, elements);
     ParsedSchema.Table after =
         evaluateAndValidate(before, AddedColumns.withCurrentDefaults(engine, statement), true);
     if (after != null && !after.name().equals(table)) {
-      rename(table, after, (AlterTable) statement.command());
+      renameTable(table, after, (AlterTable) statement.command(), elements);
       return List.of(table, after.name());
     }
     if (before != null
         && after != null
         && statement.command() instanceof AlterTable alter
         && alter.changes().getFirst() instanceof AlterTable.RenameColumn rename) {
-      renameColumn(before, after, alter, rename);
+      renameColumn(before, after, rename, elements);
       return List.of(table);
     }
-    if (after != null) {
-      elements = requireParents(after, elements);
-    }
     if (after == null) {
-      deleteRows(table, enforcesForeignKeys);
-    } else if (before != null) {
+      dropTable(table, enforcesForeignKeys, elements);
+      return List.of(table);
+    }
+    elements = requireParents(after, elements);
+    if (before != null) {
       NotNullCheck.checkAll(connection, before, after);
     }
-    storeElements(table, after == null ? List.of() : TableDecomposer.decompose(after), elements);
+    storeElements(table, TableDecomposer.decompose(after), elements);
     var duplicates = new DuplicateCheck(engine, before == null ? List.of() : List.of(table));
     var violations = new ViolationCheck(engine, before == null ? List.of() : List.of(table));
-    materializer.materialize(table, schemaTable.elements());
-    if (before != null && after != null) {
+    materializer.materialize(table, keepDisplacedNames(table, elements));
+    if (before != null) {
       AddedColumns.fillRandomDefaults(engine, before, after);
     }
     completeChange(table, after);
@@ -93,148 +106,145 @@ final class DdlExecutor {
     return List.of(table);
   }
 
-  /// Renames a table. Peers identify rows by table name, so they see a new table with all the rows
-  /// and a drop of the old one. SQLite updates this node's indexes, triggers, views and local
-  /// tables.
-  private void rename(String table, ParsedSchema.Table after, AlterTable alter) {
+  /// Returns whether a statement drops a column and adds another of the same name, which comparing
+  /// the table before and after it would not reveal.
+  private static boolean replacesColumn(AlterTable alter) {
+    var dropped = new HashSet<String>();
+    for (AlterTable.Change change : alter.changes()) {
+      if (change instanceof AlterTable.DropColumn drop) {
+        dropped.add(drop.column().folded());
+      } else if (change instanceof AlterTable.AddColumn add
+          && dropped.contains(add.column().name().folded())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Makes displaced tables and columns keep their names if a statement has freed a better one.
+  /// Otherwise the statement would rename them as a side effect.
+  ///
+  /// @param table the table that the statement has changed, by its previous name
+  /// @return the updated cluster schema
+  private ClusterElements keepDisplacedNames(String table, ClusterElements before) {
+    String identity = before.identity(table);
+    ClusterElements after = schemaTable.elements();
+    Map<String, String> tables = before.naming().tables().movedIn(after.naming().tables());
+    Map<String, String> columns =
+        before.naming().columns(identity).movedIn(after.naming().columns(identity));
+    tables.forEach((other, name) -> schemaTable.rename(other, SchemaElement.Id.TABLE, name));
+    columns.forEach((column, name) -> schemaTable.rename(identity, columnId(column), name));
+    return tables.isEmpty() && columns.isEmpty() ? after : schemaTable.elements();
+  }
+
+  private void dropTable(String table, boolean enforcesForeignKeys, ClusterElements before) {
+    deleteRows(table, enforcesForeignKeys);
+    storeElements(table, List.of(), before);
+    ClusterElements elements = keepDisplacedNames(table, before);
+    String dropped = elements.naming().tables().nameOf(before.identity(table));
+    materializer.materialize(dropped, elements);
+    updateChildren(table, elements);
+    recordApplied(dropped, elements);
+    engine.alterations().finish();
+  }
+
+  private void renameTable(
+      String table, ParsedSchema.Table after, AlterTable alter, ClusterElements elements) {
     String name = after.name();
-    requireNoUniqueConflicts(table, null);
-    ClusterElements elements = schemaTable.elements();
-    if (engine.tables().find(name) == null
-        && elements.tables().stream()
-            .anyMatch(
-                other ->
-                    !other.equals(table) && Name.of(other).is(name) && elements.isLive(other))) {
+    if (ParsedSchema.names(connection).contains(Name.folded(name))) {
+      // Let SQLite report the error.
+      connection.exec(
+          new AlterTable(false, null, alter.table(), alter.changes(), alter.span()).sql());
+    }
+    if (elements.tables().stream()
+        .anyMatch(other -> Name.of(other).is(name) && elements.isLive(other))) {
       throw new SchemaException(
           Code.DEFINED_TWICE, "other nodes already have a table '" + name + "'; use another name");
     }
-    rewriteForeignKeys(
-        table,
-        elements,
-        reference ->
-            new Constraint.ForeignKey(
-                reference.columns(),
-                Name.inQuotes(name),
-                reference.keys(),
-                reference.rules(),
-                reference.span()));
-    storeElements(table, List.of(), elements);
-    materializer.recordApplied(table, schemaTable.elements().of(table), null, null);
-    engine.alterations().makeLocal(Objects.requireNonNull(engine.tables().find(table)));
-    connection.exec(nativeSql(alter));
-    UserTriggers.renameKeyTarget(connection, table, name);
-    promote(
-        Objects.requireNonNull(ParsedSchema.of(connection, name::equals).tables().get(name)),
-        after);
+    rename(table, SchemaElement.Id.TABLE, name, elements);
+    materializer.materialize(name, keepDisplacedNames(table, elements));
+    completeChange(name, after);
   }
 
-  private static String nativeSql(AlterTable alter) {
-    return new AlterTable(false, null, alter.table(), alter.changes(), alter.span()).sql();
-  }
-
-  /// Renames a column. Peers see a new column with the old one's position and values.
   private void renameColumn(
       ParsedSchema.Table before,
       ParsedSchema.Table after,
-      AlterTable alter,
-      AlterTable.RenameColumn rename) {
+      AlterTable.RenameColumn rename,
+      ClusterElements elements) {
     String table = before.name();
     String from =
         before.columns().keySet().stream()
             .filter(rename.column()::is)
             .findFirst()
             .orElseThrow(); // SQLite has already validated the name
-    String to = rename.name().text();
-    ReplicatedTable local = Objects.requireNonNull(engine.tables().find(table));
-    if (before.keys().contains(from) && local.columns().contains(to)) {
+    Namespace columns = elements.naming().columns(elements.identity(table));
+    String identity = columns.identityFor(from);
+    String other = columns.resolve(columns.toIdentity(rename.name()));
+    if (columns.isLive(other) && !other.equals(identity)) {
       throw new SchemaException(
-          Code.KEY_REPLACED,
-          "other nodes have a column '"
-              + to
-              + "' of table '"
+          Code.DEFINED_TWICE,
+          "other nodes already have a column '"
+              + rename.name().text()
+              + "' in table '"
               + table
-              + "' that is not part of its primary key; use another name");
+              + "'; use another name");
     }
-    requireNoUniqueConflicts(table, from);
-    ClusterElements elements = schemaTable.elements();
-    rewriteForeignKeys(
-        table,
-        elements,
-        reference ->
-            new Constraint.ForeignKey(
-                reference.columns(),
-                reference.table(),
-                reference.keys().stream().map(key -> key.is(from) ? rename.name() : key).toList(),
-                reference.rules(),
-                reference.span()));
-    ClusterTable.Stored previous =
-        Objects.requireNonNull(
-            elements.of(table).get(new SchemaElement.Id(SchemaElement.Kind.COLUMN, from)));
-    List<SchemaElement> current = TableDecomposer.decompose(after);
-    current.stream()
-        .filter(element -> element.id().equals(new SchemaElement.Id(SchemaElement.Kind.COLUMN, to)))
-        .forEach(
-            element ->
-                schemaTable.put(
-                    element.withPosition(previous.element().position()),
-                    elements.of(table).get(element.id())));
-    storeElements(table, current, schemaTable.elements());
-    engine.alterations().renameColumn(local, from, to, nativeSql(alter));
-    engine.alterations().reloadTables();
-    materializer.materialize(table, schemaTable.elements());
+    rename(table, columnId(identity), rename.name().text(), elements);
+    materializer.materialize(table, keepDisplacedNames(table, elements));
     completeChange(table, after);
   }
 
-  /// Rejects a rename while a row has a unique conflict, because its placeholder would be
-  /// replicated as a real value.
+  /// Stores the new name of a table or of one of its columns.
   ///
-  /// @param column the column to check, or null for all
-  private void requireNoUniqueConflicts(String table, @Nullable String column) {
-    engine.conflicts().ofTable(Conflict.Kind.UNIQUE, table).stream()
-        .filter(
-            conflict -> column == null || List.of(conflict.columns().split(", ")).contains(column))
-        .findFirst()
-        .ifPresent(
-            conflict -> {
-              throw new SchemaException(
-                  Code.ROWS_DO_NOT_FIT,
-                  "the row with key "
-                      + Keys.values(conflict.row().key())
-                      + " of table '"
-                      + table
-                      + "' has an unresolved UNIQUE conflict on "
-                      + conflict.columns()
-                      + "; change the value in one of the two rows first",
-                  null,
-                  ResultCode.CONSTRAINT_UNIQUE);
-            });
+  /// @param id identifies the table or column in terms of identities
+  private void rename(String table, SchemaElement.Id id, String name, ClusterElements elements) {
+    if (!outdatedMembers.isEmpty()) {
+      throw new SchemaException(
+          Code.UNSUPPORTED_STATEMENT,
+          "cannot rename a table or column while "
+              + outdatedMembers.size()
+              + " of the members, such as "
+              + outdatedMembers.getFirst()
+              + ", run Verdigris 0.1.0, which would keep the old name; upgrade all nodes first");
+    }
+    bindForeignKeys(table, elements);
+    schemaTable.rename(elements.identity(table), id, name);
   }
 
-  /// Rewrites the foreign keys with which other cluster tables reference a table.
-  private void rewriteForeignKeys(
-      String table, ClusterElements elements, UnaryOperator<Constraint.ForeignKey> change) {
-    for (String other : elements.tables()) {
-      if (other.equals(table) || isFileDefined.test(other)) {
-        continue;
-      }
-      for (ClusterTable.Stored stored : elements.of(other).values()) {
-        if (ForeignKeyRules.parents(stored.element()).stream().anyMatch(Name.of(table)::is)) {
-          schemaTable.put(
-              ForeignKeyRules.rewrite(
-                  stored.element(),
-                  reference -> reference.table().is(table) ? change.apply(reference) : reference),
-              stored);
+  /// Points the foreign keys that reference a table's name at its identity, so that they follow a
+  /// rename. They can have another identity if they predate the table.
+  private void bindForeignKeys(String table, ClusterElements elements) {
+    for (String child : elements.tables()) {
+      for (ClusterTable.Stored stored : elements.of(child).values()) {
+        if (count(table, stored.element()) > count(elements.identity(table), stored.row())) {
+          schemaTable.put(stored.element(), elements);
         }
       }
     }
   }
 
+  /// Counts the foreign keys with which an element references a table.
+  private static long count(String parent, SchemaElement element) {
+    return ForeignKeyRules.parents(element).stream().filter(name -> name.is(parent)).count();
+  }
+
+  private static SchemaElement.Id columnId(String column) {
+    return new SchemaElement.Id(SchemaElement.Kind.COLUMN, column);
+  }
+
   /// Completes a client's change: updates the referencing tables and verifies that no element was
   /// omitted.
   ///
-  /// @param after the new definition, or null if the table was dropped
-  private void completeChange(String table, ParsedSchema.@Nullable Table after) {
+  /// @param after the new definition
+  private void completeChange(String table, ParsedSchema.Table after) {
     ClusterElements elements = schemaTable.elements();
+    updateChildren(table, elements);
+    recordApplied(table, elements);
+    requireIncluded(TableDecomposer.decompose(after), materializer.compose(table, elements));
+    engine.alterations().finish();
+  }
+
+  private void updateChildren(String table, ClusterElements elements) {
     for (String other : elements.tables()) {
       if (!other.equals(table)
           && !isFileDefined.test(other)
@@ -242,11 +252,11 @@ final class DdlExecutor {
         materializer.materialize(other, elements);
       }
     }
-    materializer.recordApplied(table, elements.of(table), schemaTable.applied().get(table), null);
-    if (after != null) {
-      requireIncluded(TableDecomposer.decompose(after), materializer.compose(table, elements));
-    }
-    engine.alterations().finish();
+  }
+
+  private void recordApplied(String table, ClusterElements elements) {
+    materializer.recordApplied(
+        table, elements, schemaTable.applied().get(elements.identity(table)), null);
   }
 
   /// Alters a local table. Once it has a primary key, it becomes a cluster table with its rows. If
@@ -293,7 +303,13 @@ final class DdlExecutor {
         .filter(element -> all.stream().noneMatch(known -> known.id().equals(element.id())))
         .forEach(all::add);
     storeElements(table, all, elements);
-    boolean isNew = existing == null && engine.tables().find(table, after.keys().size()) == null;
+    boolean isNew =
+        existing == null
+            && engine
+                    .tables()
+                    .findByIdentity(
+                        elements.naming().tables().identityFor(table), after.keys().size())
+                == null;
     if (isNew && before.hasSameDefinitionAs(after)) {
       materializer.materialize(table, schemaTable.elements());
     } else {
@@ -435,8 +451,7 @@ final class DdlExecutor {
     return SchemaBuilder.build(SchemaText.all("", statements)).schema().tables().get(after.name());
   }
 
-  /// Deletes all rows of a table that is being dropped, so that a new table of the same name starts
-  /// empty, as in any database. User triggers do not fire.
+  /// Deletes all rows of a table that is being dropped, which frees their space on all nodes. User triggers do not fire.
   private void deleteRows(String table, boolean enforcesForeignKeys) {
     var triggers = new ArrayList<String>();
     try (Statement names =
@@ -459,33 +474,32 @@ final class DdlExecutor {
     engine.sql().enforceForeignKeys(false);
   }
 
-  /// Stores a table's new elements in the cluster schema. Retained columns keep their positions.
+  /// Stores a table's new elements in the cluster schema. Retained columns keep their identities
+  /// and positions.
   private void storeElements(String table, List<SchemaElement> current, ClusterElements elements) {
-    Map<SchemaElement.Id, ClusterTable.Stored> existing = elements.of(table);
-    long last =
-        existing.values().stream()
-            .map(ClusterTable.Stored::element)
-            .filter(element -> element.definition() != null)
-            .mapToLong(SchemaElement::position)
-            .max()
-            .orElse(0);
-    var removed = new ArrayList<>(existing.keySet());
-    for (SchemaElement element : current) {
-      ClusterTable.Stored stored = existing.get(element.id());
-      removed.remove(element.id());
-      long position =
-          stored != null && stored.element().definition() != null
-              ? stored.element().position()
-              : element.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
-      schemaTable.put(
-          new SchemaElement(table, element.kind(), element.name(), position, element.definition()),
-          stored);
+    var existing = new LinkedHashMap<>(elements.of(table));
+    existing.values().removeIf(stored -> stored.element().definition() == null);
+    if (!elements.identity(table).equals(elements.naming().tables().identityFor(table))) {
+      existing.clear(); // they were added concurrently with the drop of an earlier table
     }
-    for (SchemaElement.Id id : removed) {
-      ClusterTable.Stored stored = Objects.requireNonNull(existing.get(id));
-      if (stored.element().definition() != null) {
-        schemaTable.put(stored.element().dropped(), stored);
+    long last =
+        existing.values().stream().mapToLong(stored -> stored.element().position()).max().orElse(0);
+    for (SchemaElement element : current) {
+      ClusterTable.Stored stored = existing.remove(element.id());
+      if (stored == null || !Objects.equals(stored.element().definition(), element.definition())) {
+        long position =
+            stored != null
+                ? stored.element().position()
+                : element.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
+        schemaTable.put(
+            new SchemaElement(
+                table, element.kind(), element.name(), position, element.definition()),
+            elements);
       }
+    }
+    // Without the table's own element, these are early arrivals from a node that also created it.
+    if (elements.of(table).containsKey(SchemaElement.Id.TABLE)) {
+      existing.values().forEach(stored -> schemaTable.drop(stored, elements));
     }
   }
 }

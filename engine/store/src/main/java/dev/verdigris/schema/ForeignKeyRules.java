@@ -12,10 +12,8 @@ import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Validates and rewrites foreign keys. For nodes to detect missing parents, a foreign key must
@@ -87,7 +85,7 @@ final class ForeignKeyRules {
   /// Returns the tables that a schema element references.
   static List<Name> parents(SchemaElement element) {
     String definition = element.definition();
-    if (definition == null || !definition.contains("REFERENCES")) {
+    if (definition == null || !element.mayHaveForeignKey()) {
       return List.of();
     }
     return switch (element.kind()) {
@@ -95,52 +93,6 @@ final class ForeignKeyRules {
       case COLUMN -> parents((CreateTable) Sql.parse("CREATE TABLE t(" + definition + ")"));
       case INDEX -> List.of();
     };
-  }
-
-  /// Returns the element with `change` applied to each of its foreign keys.
-  static SchemaElement rewrite(SchemaElement element, UnaryOperator<Constraint.ForeignKey> change) {
-    boolean isColumn = element.kind() == SchemaElement.Kind.COLUMN;
-    var before =
-        (CreateTable)
-            Sql.parse(
-                isColumn
-                    ? "CREATE TABLE t(" + element.definition() + ")"
-                    : Objects.requireNonNull(element.definition()));
-    UnaryOperator<List<Constraint>> all =
-        constraints ->
-            constraints.stream()
-                .map(
-                    constraint ->
-                        constraint instanceof Constraint.ForeignKey reference
-                            ? change.apply(reference)
-                            : constraint)
-                .toList();
-    var after =
-        new CreateTable(
-            before.temporary(),
-            before.ifNotExists(),
-            before.schema(),
-            before.name(),
-            before.columns().stream()
-                .map(
-                    column ->
-                        new ColumnDefinition(
-                            column.name(),
-                            column.type(),
-                            all.apply(column.constraints()),
-                            column.span()))
-                .toList(),
-            all.apply(before.constraints()),
-            before.withoutRowid(),
-            before.strict(),
-            before.select(),
-            Span.SYNTHETIC);
-    return new SchemaElement(
-        element.table(),
-        element.kind(),
-        element.name(),
-        element.position(),
-        isColumn ? after.columns().getFirst().sql() : after.sql());
   }
 
   private static CreateTable parsed(ParsedSchema.Table table) {

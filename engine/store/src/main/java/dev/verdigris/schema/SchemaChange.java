@@ -93,6 +93,10 @@ public final class SchemaChange {
       Engine engine, List<SchemaText> texts, Permission permission, Collection<String> others) {
     var change = new SchemaChange(engine, SchemaBuilder.build(texts));
     ForeignKeyRules.check(change.desired);
+    for (ParsedSchema.Table table : change.desired.schema().tables().values()) {
+      LocalNames.requireOwnIdentities(
+          engine.tables().identities(), table, change.location(table.name()));
+    }
     change.desired.schema().tables().values().forEach(change::plan);
     List<String> omittedTables =
         engine.tables().present().stream()

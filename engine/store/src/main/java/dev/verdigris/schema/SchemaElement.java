@@ -21,6 +21,8 @@ record SchemaElement(
 
   /// Identifies an element within its table, across all its definitions.
   record Id(Kind kind, String name) {
+    static final Id TABLE = new Id(Kind.TABLE, "");
+
     @Override
     public String toString() {
       return switch (kind) {
@@ -35,11 +37,12 @@ record SchemaElement(
     return new Id(kind, name);
   }
 
-  SchemaElement withPosition(long newPosition) {
-    return new SchemaElement(table, kind, name, newPosition, definition);
+  SchemaElement withDefinition(@Nullable String newDefinition) {
+    return new SchemaElement(table, kind, name, position, newDefinition);
   }
 
-  SchemaElement dropped() {
-    return new SchemaElement(table, kind, name, position, null);
+  /// Returns false if the element certainly has no foreign key, without parsing it.
+  boolean mayHaveForeignKey() {
+    return definition != null && definition.contains("REFERENCES");
   }
 }

@@ -41,14 +41,8 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
     try {
       var replicated = new Tables(sql);
       replicated.refresh();
-      List<String> clusterTables =
-          ClusterTable.isPresent(replicated)
-              ? queryStrings(
-                  sql,
-                  "SELECT tbl FROM "
-                      + ClusterTable.NAME
-                      + " WHERE kind = 'TABLE' AND definition IS NOT NULL")
-              : List.of();
+      ClusterNames naming =
+          ClusterTable.isPresent(replicated) ? ClusterTable.read(sql, false) : null;
       var tables = new ArrayList<Table>();
       ParsedSchema.of(
               sql.connection(), name -> !Names.isInternal(name) && replicated.find(name) != null)
@@ -57,40 +51,44 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
               (name, table) -> {
                 var statements = new ArrayList<String>(List.of(table.sql()));
                 statements.addAll(table.indexes().values());
-                tables.add(new Table(name, statements, clusterTables.contains(name)));
+                tables.add(
+                    new Table(
+                        name,
+                        statements,
+                        naming != null
+                            && naming
+                                .tables()
+                                .isLive(replicated.identities().tables().identityOf(name))));
               });
-      return ClusterTable.isPresent(replicated)
-          ? new SchemaView(
-              tables,
-              readFailures(sql),
-              queryStrings(
-                  sql,
-                  "SELECT tbl || ': ' || "
-                      + "overruled FROM __vg_followed WHERE overruled IS NOT NULL"))
-          : new SchemaView(tables, Map.of(), List.of());
+      return naming == null
+          ? new SchemaView(tables, Map.of(), List.of())
+          : withDifferences(sql, tables, naming);
     } finally {
       sql.control("COMMIT");
     }
   }
 
-  private static Map<String, String> readFailures(EngineSql sql) {
+  private static SchemaView withDifferences(
+      EngineSql sql, List<Table> tables, ClusterNames naming) {
     var failures = new TreeMap<String, String>();
-    Statement rows = sql.get("SELECT tbl, refused FROM __vg_followed WHERE refused IS NOT NULL");
+    var overruled = new ArrayList<String>();
+    Statement rows = sql.get("SELECT tbl, kind, refused, overruled FROM __vg_followed");
     while (rows.step()) {
-      failures.put(
-          Objects.requireNonNull(rows.columnText(0)), Objects.requireNonNull(rows.columnText(1)));
+      String identity = Objects.requireNonNull(rows.columnText(0));
+      boolean isLive = naming.tables().isLive(identity);
+      String table =
+          isLive ? naming.tables().nameOf(identity) : naming.tables().requestedName(identity);
+      if (!rows.columnIsNull(2)) {
+        failures.put(table, Objects.requireNonNull(rows.columnText(2)));
+      }
+      if (!rows.columnIsNull(3)) {
+        overruled.add(table + ": " + rows.columnText(3));
+      }
+      if (isLive && SchemaElement.Kind.TABLE.name().equals(rows.columnText(1))) {
+        overruled.addAll(naming.describeDisplaced(identity));
+      }
     }
     rows.reset();
-    return failures;
-  }
-
-  private static List<String> queryStrings(EngineSql sql, String query) {
-    var values = new ArrayList<String>();
-    Statement rows = sql.get(query);
-    while (rows.step()) {
-      values.add(Objects.requireNonNull(rows.columnText(0)));
-    }
-    rows.reset();
-    return values;
+    return new SchemaView(tables, failures, overruled);
   }
 }

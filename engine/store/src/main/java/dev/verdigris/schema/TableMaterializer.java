@@ -9,6 +9,7 @@ import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,12 +38,24 @@ final class TableMaterializer {
   private final Connection connection;
   private final ClusterTable schemaTable;
   private final Predicate<String> isFileDefined;
+  private final LocalNames localNames;
+  private final Set<String> withRenamedColumns = new HashSet<>();
 
   TableMaterializer(Engine engine, ClusterTable schemaTable, Predicate<String> isFileDefined) {
     this.engine = engine;
     this.connection = engine.sql().connection();
     this.schemaTable = schemaTable;
     this.isFileDefined = isFileDefined;
+    this.localNames = new LocalNames(engine, isFileDefined);
+  }
+
+  LocalNames localNames() {
+    return localNames;
+  }
+
+  /// Returns the tables in which this instance has renamed columns.
+  Set<String> withRenamedColumns() {
+    return Set.copyOf(withRenamedColumns);
   }
 
   /// Returns the live map of tables that could not be changed, which the caller may update.
@@ -50,34 +63,52 @@ final class TableMaterializer {
     return failures;
   }
 
-  void loadFailures(Map<String, Map<SchemaElement.Id, ClusterTable.Applied>> applied) {
+  void loadFailures(
+      Map<String, Map<SchemaElement.Id, ClusterTable.Applied>> applied, ClusterElements cluster) {
     applied.forEach(
-        (table, elements) ->
+        (identity, elements) ->
             elements
                 .values()
                 .forEach(
                     element -> {
                       String reason = element.failure();
                       if (reason != null) {
-                        failures.put(table, reason);
+                        failures.put(cluster.naming().tables().nameOf(identity), reason);
                       }
                     }));
   }
 
-  /// Creates, alters or drops a local table to match the cluster schema.
+  /// Creates, renames, alters or drops a local table to match the cluster schema.
   ///
   /// @return whether anything changed
   /// @throws SchemaException if that is impossible. The caller must roll back its effects
   boolean materialize(String table, ClusterElements elements) {
     TableDecomposer.Composed desired = compose(table, elements);
-    if (desired != null) {
-      return SchemaChange.applyClusterTable(
-          engine,
-          SchemaText.all(ORIGIN, omitUnresolvedForeignKeys(desired.statements(), elements)));
+    if (desired == null) {
+      return drop(table, elements);
     }
-    boolean exists = engine.tables().find(table) != null;
+    List<String> columns =
+        ((CreateTable) Sql.parse(desired.statements().getFirst()))
+            .columns().stream().map(column -> column.name().text()).toList();
+    boolean changed = localNames.nameTable(table, elements);
+    if (localNames.nameColumns(table, columns, elements)) {
+      withRenamedColumns.add(table);
+      changed = true;
+    }
+    changed |=
+        SchemaChange.applyClusterTable(
+            engine,
+            SchemaText.all(ORIGIN, omitUnresolvedForeignKeys(desired.statements(), elements)));
+    localNames.nameColumns(table, columns, elements); // frees the names of dropped columns
+    return changed;
+  }
+
+  private boolean drop(String table, ClusterElements elements) {
+    String name = localNames.localName(table, elements);
+    boolean exists = engine.tables().find(name) != null && !isFileDefined.test(name);
     if (exists) {
-      SchemaChange.drop(engine, table);
+      SchemaChange.drop(engine, name);
+      localNames.release(elements.identity(table));
     }
     return exists;
   }
@@ -203,30 +234,37 @@ final class TableMaterializer {
 
   /// Records the definitions that were applied to a table.
   ///
+  /// @param before the previous record, in terms of identities
   /// @return the definitions that were overruled
   List<String> recordApplied(
       String table,
-      Map<SchemaElement.Id, ClusterTable.Stored> elements,
+      ClusterElements elements,
       @Nullable Map<SchemaElement.Id, ClusterTable.Applied> before,
       @Nullable String failure) {
     var overruled = new ArrayList<String>();
-    schemaTable.clearApplied(table);
-    for (ClusterTable.Stored stored : elements.values()) {
-      SchemaElement element = stored.element();
+    schemaTable.clearApplied(elements.identity(table));
+    for (ClusterTable.Stored stored : elements.of(table).values()) {
+      SchemaElement element = stored.row();
       ClusterTable.Applied previous = before == null ? null : before.get(element.id());
       String lost = previous == null ? null : previous.overruled();
       if (previous != null && !Objects.equals(previous.definition(), element.definition())) {
         boolean isKnown =
             previous.definition() == null || stored.past().contains(previous.definition());
-        lost = isKnown ? null : previous.definition();
+        lost =
+            isKnown
+                ? null
+                : elements
+                    .naming()
+                    .toNames(element.withDefinition(previous.definition()))
+                    .definition();
         if (lost != null) {
           overruled.add(
               "table "
-                  + table
+                  + elements.displayName(table)
                   + ": "
                   + lost
                   + " became "
-                  + (element.definition() == null ? "nothing" : element.definition()));
+                  + (element.definition() == null ? "nothing" : stored.element().definition()));
         }
       }
       schemaTable.saveApplied(

@@ -1,7 +1,6 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -31,26 +30,6 @@ final class UserTriggers {
               }
             });
     return broken;
-  }
-
-  /// Updates the triggers that generate keys for a table after it was renamed.
-  static void renameKeyTarget(Connection connection, String oldName, String name) {
-    String keyCall = GeneratedDefault.FUNCTION + "(" + Names.literal(oldName) + ")";
-    var rewritten = new TreeMap<String, String>();
-    try (Statement rows =
-        connection.prepare(
-            "SELECT name, sql FROM sqlite_schema "
-                + "WHERE type = 'trigger' AND instr(sql, ?1) > 0")) {
-      rows.bindText(1, keyCall);
-      while (rows.step()) {
-        rewritten.put(
-            Objects.requireNonNull(rows.columnText(0)),
-            Objects.requireNonNull(rows.columnText(1))
-                .replace(keyCall, GeneratedDefault.FUNCTION + "(" + Names.literal(name) + ")"));
-      }
-    }
-    rewritten.forEach(
-        (trigger, sql) -> connection.exec("DROP TRIGGER " + Names.quoted(trigger) + "; " + sql));
   }
 
   /// Returns the comma-separated names of each table's user triggers.

@@ -2,6 +2,7 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -18,7 +19,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +90,14 @@ public final class LocalWriteReplayer {
             hasUnsharedRemoteWrites);
     var batch = new ArrayList<Write>();
     var outcome = new Outcome[] {new Outcome(0, 0, null)};
+    var identities = new AtomicReference<>(retired.tables().identities());
+    target.run(
+        session -> {
+          identities.set(Identities.read(session::prepare));
+          return true;
+        });
     replayer.forEach(
+        Objects.requireNonNull(identities.get()),
         write -> {
           batch.add(write);
           if (batch.size() == BATCH_SIZE) {
@@ -132,18 +142,19 @@ public final class LocalWriteReplayer {
     }
   }
 
-  private void forEach(Consumer<Write> action) {
+  /// @param target the names in the new database, where tables and columns may have been renamed
+  private void forEach(Identities target, Consumer<Write> action) {
     for (ReplicatedTable table : tables.all()) {
       if (table.isPresent() && !Names.isInternal(table.name())) {
-        forEach(table, action);
+        forEach(table, target.translate(table), action);
       }
     }
   }
 
-  private void forEach(ReplicatedTable table, Consumer<Write> action) {
+  private void forEach(ReplicatedTable source, ReplicatedTable table, Consumer<Write> action) {
     var clock = new ClockRow();
     int keys = table.keys().size();
-    try (Statement all = sql.connection().prepare(new TableSql(table).selectAll())) {
+    try (Statement all = sql.connection().prepare(new TableSql(source).selectAll())) {
       while (all.step()) {
         clock.read(table, all, keys);
         var key = new LinkedHashMap<String, SqlValue>();

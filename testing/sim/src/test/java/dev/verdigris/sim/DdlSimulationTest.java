@@ -53,6 +53,7 @@ class DdlSimulationTest {
         assertThat(cluster.query(node, SCHEMA)).isEqualTo(first);
       }
       ConstraintConflictCheck.check(cluster, NODES);
+      RenameCheck.check(cluster, NODES);
       for (String table : List.of("made0", "made1", "made2", "made3")) {
         checkRows(cluster, table);
       }

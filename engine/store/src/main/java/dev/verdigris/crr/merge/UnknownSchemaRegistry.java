@@ -1,11 +1,14 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.Change;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Registers the tables and columns that peers have and the local schema lacks, so that their
 /// changes can be merged into clocks and shadow storage. It also marks columns whose local type
@@ -13,7 +16,8 @@ import java.util.List;
 ///
 /// Versions that would exceed the limits are parked.
 public final class UnknownSchemaRegistry {
-  /// The maximum number of absent tables.
+  /// The maximum number of absent tables. The generations of one name count once, so that a job
+  /// that regularly recreates a table does not reach the limit.
   static final int TABLES_MAX = 1_000;
 
   /// The maximum number of columns per table, including absent ones.
@@ -79,7 +83,13 @@ public final class UnknownSchemaRegistry {
     if (keyColumns == 0) {
       throw new UnmergeableException("empty primary key for table " + name);
     }
-    if (tables.all().size() - tables.present().size() >= TABLES_MAX) {
+    Set<String> absent =
+        tables.all().stream()
+            .filter(table -> !table.isPresent())
+            .map(table -> countedAs(table.identity(), table.keys().size()))
+            .collect(Collectors.toSet());
+    if (absent.size() >= TABLES_MAX
+        && !absent.contains(countedAs(tables.identities().tables().identityOf(name), keyColumns))) {
       throw new UnmergeableException(
           "table "
               + name
@@ -89,6 +99,10 @@ public final class UnknownSchemaRegistry {
     }
     objects.addAbsent(name, keyColumns);
     tables.refresh();
+  }
+
+  private static String countedAs(String identity, int keyColumns) {
+    return keyColumns + " " + Identities.initialName(identity);
   }
 
   private void registerColumn(ReplicatedTable table, String column) throws UnmergeableException {

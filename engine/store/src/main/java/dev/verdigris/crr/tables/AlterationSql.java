@@ -2,19 +2,14 @@ package dev.verdigris.crr.tables;
 
 import static dev.verdigris.crr.tables.Names.quoted;
 import static dev.verdigris.crr.tables.TableSql.CELLS;
-import static dev.verdigris.crr.tables.TableSql.CL;
 import static dev.verdigris.crr.tables.TableSql.SITE;
 import static dev.verdigris.crr.tables.TableSql.VER;
 import static dev.verdigris.crr.tables.TableSql.list;
-import static dev.verdigris.crr.tables.TriggerSql.LENGTH_AFTER_DELETE;
-import static dev.verdigris.crr.tables.TriggerSql.MASK_BITS;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Generates the bulk statements that update all rows or clocks of a replicated table when its
 /// definition or the database's owner changes.
@@ -94,61 +89,6 @@ public final class AlterationSql {
         + " OR "
         + CELLS
         + " IS NOT NULL";
-  }
-
-  /// Marks all rows as deleted in their clocks, so that peers delete them, and keeps the local
-  /// rows.
-  public String markAllDeleted() {
-    return "UPDATE "
-        + quoted(table.clock())
-        + " AS c SET "
-        + CL
-        + " = "
-        + LENGTH_AFTER_DELETE
-        + ", "
-        + SITE
-        + " = 0, "
-        + VER
-        + " = vg_touched("
-        + table.id()
-        + ", "
-        + list(table.keys(), key -> "c." + quoted(key))
-        + "), "
-        + CELLS
-        + " = NULL WHERE EXISTS(SELECT 1 FROM "
-        + quoted(table.name())
-        + " t WHERE "
-        + tableSql.and(key -> "t." + quoted(key) + " = c." + quoted(key))
-        + ")";
-  }
-
-  /// Records a write to `column` in every row where it or `other` has a clock.
-  public String writeColumn(int column, int other) {
-    String masks =
-        IntStream.rangeClosed(0, column / MASK_BITS)
-            .mapToObj(
-                word -> Long.toString(word < column / MASK_BITS ? 0 : 1L << column % MASK_BITS))
-            .collect(Collectors.joining(", "));
-    return "UPDATE "
-        + quoted(table.clock())
-        + " AS c SET "
-        + CELLS
-        + " = vg_bump("
-        + table.id()
-        + ", "
-        + SITE
-        + ", "
-        + VER
-        + ", "
-        + CELLS
-        + ") WHERE CASE WHEN "
-        + tableSql.cellIsPresent(column)
-        + " OR "
-        + tableSql.cellIsPresent(other)
-        + " THEN "
-        + triggerSql.captureCall(
-            Names.CHANGED, "0, " + list(table.keys(), key -> "c." + quoted(key)) + ", " + masks)
-        + " END";
   }
 
   /// Copies the cells of a column that have clocks to shadow storage.

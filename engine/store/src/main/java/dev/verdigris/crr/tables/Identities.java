@@ -4,6 +4,9 @@ import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /// The identities of a database's tables and columns.
 ///
@@ -16,6 +19,9 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
 
   static final Identities NONE = new Identities(NameMap.EMPTY, Map.of());
 
+  private static final String HIDDEN_SUFFIX = Names.TABLE_PREFIX + "hidden";
+  private static final Pattern GENERATION_SUFFIX = Pattern.compile(Names.TABLE_PREFIX + "[0-9]+$");
+
   private static final String CREATE =
       "CREATE TABLE IF NOT EXISTS "
           + TABLE
@@ -26,27 +32,79 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
     columnsByTable = Map.copyOf(columnsByTable);
   }
 
+  /// Returns the identity of the table or column that is the n-th to be created under a name, from
+  /// 1. The suffix of later generations is reserved, so no user's name equals such an identity.
+  public static String ofGeneration(String name, int generation) {
+    return generation == 1 ? name : name + Names.TABLE_PREFIX + generation;
+  }
+
+  /// Returns the name under which a table or column was created.
+  public static String initialName(String identity) {
+    return identity.contains(Names.TABLE_PREFIX)
+        ? GENERATION_SUFFIX.matcher(identity).replaceFirst("")
+        : identity;
+  }
+
+  /// Returns the reserved name for a table or column that is not shown and whose name is in use.
+  public static String hidden(String identity) {
+    return identity + HIDDEN_SUFFIX;
+  }
+
+  public static boolean isHidden(String name) {
+    return name.endsWith(HIDDEN_SUFFIX);
+  }
+
+  /// Describes a table of another database under the names that it has in this one.
+  public ReplicatedTable translate(ReplicatedTable other) {
+    NameMap names = columns(other.identity());
+    UnaryOperator<String> translate = name -> names.nameOf(other.columnNames().identityOf(name));
+    return new ReplicatedTable(
+        other.id(),
+        tables.nameOf(other.identity()),
+        other.keys().stream().map(translate).toList(),
+        other.normalizations(),
+        other.keyAffinities(),
+        other.columns().stream().map(translate).toList(),
+        other.storages(),
+        other.initialColumns(),
+        other.isPresent(),
+        other.absent(),
+        other.altered(),
+        other.initialCausalLength(),
+        other.identity(),
+        names);
+  }
+
   /// Returns the map for the columns of the table with this identity, including its key columns.
   public NameMap columns(String tableIdentity) {
     return columnsByTable.getOrDefault(tableIdentity, NameMap.EMPTY);
   }
 
   static Identities load(EngineSql sql) {
-    if (sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + TABLE + "')")
-        == 0) {
-      return NONE;
+    return read(sql.connection()::prepare);
+  }
+
+  /// Reads the identities of a database.
+  ///
+  /// @param prepare prepares a statement, which this method closes
+  public static Identities read(Function<String, Statement> prepare) {
+    try (Statement row =
+        prepare.apply("SELECT 1 FROM sqlite_schema WHERE name = '" + TABLE + "'")) {
+      if (!row.step()) {
+        return NONE;
+      }
     }
     var tables = new HashMap<String, String>();
     var columns = new HashMap<String, Map<String, String>>();
-    Statement rows = sql.get("SELECT is_column, tbl, identity, name FROM " + TABLE);
-    while (rows.step()) {
-      Map<String, String> names =
-          rows.columnLong(0) == 0
-              ? tables
-              : columns.computeIfAbsent(text(rows, 1), _ -> new HashMap<>());
-      names.put(text(rows, 2), text(rows, 3));
+    try (Statement rows = prepare.apply("SELECT is_column, tbl, identity, name FROM " + TABLE)) {
+      while (rows.step()) {
+        Map<String, String> names =
+            rows.columnLong(0) == 0
+                ? tables
+                : columns.computeIfAbsent(text(rows, 1), _ -> new HashMap<>());
+        names.put(text(rows, 2), text(rows, 3));
+      }
     }
-    rows.reset();
     var maps = new HashMap<String, NameMap>();
     columns.forEach((table, names) -> maps.put(table, new NameMap(names)));
     return new Identities(new NameMap(tables), maps);

@@ -65,6 +65,16 @@ public final class ReplicationObjects {
     sql.connection().exec(new TableSql(table).createClock());
   }
 
+  /// Renames the clock table of a present table that was renamed.
+  public void renameClock(String from, String to) {
+    sql.connection()
+        .exec(
+            "ALTER TABLE "
+                + quoted(Names.clockOf(from))
+                + " RENAME TO "
+                + quoted(Names.clockOf(to)));
+  }
+
   public void setTable(int id, int initialColumns, boolean present) {
     sql.get("UPDATE __vg_table SET originals = ?2, present = ?3 WHERE id = ?1")
         .bindLong(1, id)

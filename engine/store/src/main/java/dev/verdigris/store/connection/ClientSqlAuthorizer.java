@@ -9,10 +9,12 @@ import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The SQLite authorizer for client SQL. It denies transaction control, access to other files,
@@ -98,6 +100,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
   private boolean changesSchema;
   private boolean statementIsDdl;
   private @Nullable String schemaLockReason;
+  private Supplier<List<String>> outdatedMembers = List::of;
   private Ddl ddlMode = Ddl.LOCAL;
   private Map<String, SourceLocation> fileTables = Map.of();
   private @Nullable String insertTarget;
@@ -152,6 +155,16 @@ public final class ClientSqlAuthorizer implements Authorizer {
   /// Sets the effect of client DDL.
   public void setDdlMode(Ddl mode) {
     ddlMode = mode;
+  }
+
+  /// Sets the source of [#outdatedMembers].
+  public void setOutdatedMembers(Supplier<List<String>> source) {
+    outdatedMembers = source;
+  }
+
+  /// Returns the addresses of the members that run version 0.1.0, which restrict client DDL.
+  public List<String> outdatedMembers() {
+    return outdatedMembers.get();
   }
 
   /// Sets the tables that schema files define, with the location of each definition.

@@ -62,7 +62,8 @@ final class ClientDdl {
   }
 
   private static ClusterSchema schema(Engine engine, ClientSqlAuthorizer authorizer) {
-    return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null);
+    return new ClusterSchema(
+        engine, table -> authorizer.locationOf(table) != null, authorizer.outdatedMembers());
   }
 
   /// @param change receives whether foreign keys are enforced, and returns the tables that it

@@ -1,0 +1,36 @@
+package dev.verdigris.protocol;
+
+import dev.verdigris.model.Timestamp;
+
+/// Distinguishes members that run a release after 0.1.0 by a fixed pattern in the lowest bits of
+/// their [generation][Identity#generation].
+///
+/// Nodes of 0.1.0 drop the fields that later versions append when they relay a membership update,
+/// but they relay and store the generation unchanged. So every node that knows a member also knows
+/// its mark. The bits span 244 microseconds, and one in a million generations of 0.1.0 has the
+/// pattern by coincidence; use the mark only where that does no harm.
+public final class ReleaseMark {
+  private static final long SPAN = 1L << 20;
+  private static final long PATTERN = 0x5_a3c9;
+
+  private ReleaseMark() {}
+
+  public static boolean isOn(Timestamp generation) {
+    return (generation.ntp64() & SPAN - 1) == PATTERN;
+  }
+
+  /// Returns the latest marked generation that is not after `time`, or the first of all if there is
+  /// none. A generation must not be ahead of the clock, because it separates a node's writes from
+  /// those of its previous run.
+  public static Timestamp atOrBefore(Timestamp time) {
+    long marked = time.ntp64() & -SPAN | PATTERN;
+    return new Timestamp(
+        marked != PATTERN && new Timestamp(marked).isAfter(time) ? marked - SPAN : marked);
+  }
+
+  /// Returns the earliest marked generation that is after `time`.
+  public static Timestamp after(Timestamp time) {
+    Timestamp before = atOrBefore(time);
+    return before.isAfter(time) ? before : new Timestamp(before.ntp64() + SPAN);
+  }
+}

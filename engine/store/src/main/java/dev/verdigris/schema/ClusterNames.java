@@ -1,0 +1,206 @@
+package dev.verdigris.schema;
+
+import dev.verdigris.schema.SchemaElement.Id;
+import dev.verdigris.schema.SchemaElement.Kind;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.parser.Sql;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Translates the cluster schema between identities and names.
+///
+/// Stored elements use identities, both in their keys and in their SQL. A rename therefore changes
+/// no element, and applies to the indexes and constraints that other nodes define concurrently.
+/// The rest of this package works with the translated elements.
+final class ClusterNames {
+  /// The rows of the schema table that belong to one table, in terms of identities.
+  ///
+  /// @param renames the latest names of the table and its columns
+  /// @param retired the table or columns that were dropped for good
+  record Rows(Map<Id, Row> elements, Map<Id, String> renames, Set<Id> retired) {
+    Rows() {
+      this(new LinkedHashMap<>(), new HashMap<>(), new HashSet<>());
+    }
+
+    /// Returns the definition that is in effect. Retirement overrides concurrent definitions.
+    @Nullable String definition(Id id) {
+      Row row = elements.get(id);
+      return row == null || retired.contains(id) || retired.contains(Id.TABLE)
+          ? null
+          : row.element().definition();
+    }
+
+    /// Returns whether version 0.1.0 sees the columns as this version does.
+    private boolean arePlain() {
+      return renames.isEmpty()
+          && retired.isEmpty()
+          && elements.keySet().stream()
+              .allMatch(id -> new Namespace.Entry(id.name(), null, true, false).isPlain());
+    }
+
+    private Set<Id> ids() {
+      var ids = new HashSet<>(elements.keySet());
+      ids.addAll(renames.keySet());
+      ids.addAll(retired);
+      return ids;
+    }
+  }
+
+  /// An element as it is stored.
+  ///
+  /// @param past the replaced definitions, oldest first
+  record Row(SchemaElement element, List<String> past) {}
+
+  private final SortedMap<String, Rows> rows;
+  private final boolean reusesIdentities;
+  private final Namespace tables;
+  private final Map<String, Namespace> columns = new HashMap<>();
+
+  /// @param rows the rows by table identity
+  /// @param reusesIdentities see [Namespace]
+  ClusterNames(SortedMap<String, Rows> rows, boolean reusesIdentities) {
+    this.rows = rows;
+    this.reusesIdentities = reusesIdentities;
+    var entries = new ArrayList<Namespace.Entry>();
+    rows.forEach(
+        (identity, table) -> {
+          if (table.ids().contains(Id.TABLE)) {
+            entries.add(entry(table, Id.TABLE, identity, table.definition(Id.TABLE) != null));
+          }
+        });
+    this.tables = new Namespace(entries, reusesIdentities);
+  }
+
+  private static Namespace.Entry entry(Rows table, Id id, String identity, boolean isLive) {
+    return new Namespace.Entry(
+        identity, table.renames().get(id), isLive, table.retired().contains(id));
+  }
+
+  Namespace tables() {
+    return tables;
+  }
+
+  Namespace columns(String tableIdentity) {
+    return columns.computeIfAbsent(
+        tableIdentity,
+        _ -> {
+          Rows table = rows(tableIdentity);
+          Set<String> keys = keys(table.definition(Id.TABLE));
+          var entries = new ArrayList<Namespace.Entry>();
+          keys.forEach(key -> entries.add(entry(table, new Id(Kind.COLUMN, key), key, true)));
+          for (Id id : table.ids()) {
+            if (id.kind() == Kind.COLUMN && !keys.contains(id.name())) {
+              // An empty definition belongs to a key column. It is dropped if another key has won.
+              String definition = table.definition(id);
+              boolean isLive = definition != null && (!definition.isEmpty() || keys.isEmpty());
+              entries.add(entry(table, id, id.name(), isLive));
+            }
+          }
+          return new Namespace(entries, reusesIdentities);
+        });
+  }
+
+  /// Returns the key columns of a table definition, which defines no others.
+  private static Set<String> keys(@Nullable String definition) {
+    try {
+      return definition != null && Sql.parse(definition) instanceof CreateTable table
+          ? table.columns().stream().map(key -> key.name().text()).collect(Collectors.toSet())
+          : Set.of();
+    } catch (MalformedSqlException _) {
+      return Set.of(); // reported when the table is composed
+    }
+  }
+
+  Rows rows(String tableIdentity) {
+    Rows table = rows.get(tableIdentity);
+    return table == null ? new Rows() : table;
+  }
+
+  /// Translates all elements to names.
+  ClusterElements elements() {
+    var byTable = new TreeMap<String, Map<Id, ClusterTable.Stored>>();
+    var identities = new HashMap<String, String>();
+    rows.forEach(
+        (identity, table) -> {
+          String name = tables.nameOf(identity);
+          boolean isPlain = name.equals(identity) && table.arePlain();
+          var elements = new LinkedHashMap<Id, ClusterTable.Stored>();
+          table
+              .elements()
+              .forEach(
+                  (id, row) -> {
+                    SchemaElement stored = row.element().withDefinition(table.definition(id));
+                    SchemaElement named =
+                        isPlain && !stored.mayHaveForeignKey() ? stored : toNames(stored);
+                    elements.put(named.id(), new ClusterTable.Stored(named, stored, row.past()));
+                  });
+          byTable.put(name, elements);
+          identities.put(name, identity);
+        });
+    return new ClusterElements(byTable, identities, this);
+  }
+
+  SchemaElement toNames(SchemaElement stored) {
+    Namespace own = columns(stored.table());
+    var rewriter =
+        new DefinitionRewriter(
+            tables::toName,
+            own::toColumnName,
+            (parent, key) -> columns(tables.resolve(parent)).toName(key));
+    return new SchemaElement(
+        tables.nameOf(stored.table()),
+        stored.kind(),
+        stored.kind() == Kind.COLUMN ? own.nameOf(stored.name()) : stored.name(),
+        stored.position(),
+        rewriter.rewrite(stored.kind(), stored.definition()));
+  }
+
+  /// Translates a definition to identities. Tables and columns that are not live get new ones.
+  SchemaElement toIdentities(SchemaElement named) {
+    String table = tables.identityFor(named.table());
+    Namespace own = columns(table);
+    var rewriter =
+        new DefinitionRewriter(
+            tables::toIdentity,
+            own::toIdentity,
+            (parent, key) -> columns(tables.resolve(tables.toIdentity(parent))).toIdentity(key));
+    return new SchemaElement(
+        table,
+        named.kind(),
+        named.kind() == Kind.COLUMN ? own.identityFor(named.name()) : named.name(),
+        named.position(),
+        rewriter.rewrite(named.kind(), named.definition()));
+  }
+
+  /// Describes the names that a table and its columns did not get because of concurrent DDL.
+  List<String> describeDisplaced(String tableIdentity) {
+    var descriptions = new ArrayList<String>();
+    String table = tables.nameOf(tableIdentity);
+    if (tables.displaced().containsKey(tableIdentity)) {
+      descriptions.add(
+          table + ": the name " + tables.requestedName(tableIdentity) + " went to another table");
+    }
+    Namespace own = columns(tableIdentity);
+    own.displaced()
+        .forEach(
+            (identity, column) ->
+                descriptions.add(
+                    table
+                        + "."
+                        + column
+                        + ": the name "
+                        + own.requestedName(identity)
+                        + " went to another column"));
+    return descriptions;
+  }
+}
