@@ -11,6 +11,8 @@ import java.util.Map;
 final class ServiceParser {
   private static final int WEIGHT_MAX = 65_535;
 
+  private static final String NO_MESH = "there is no service mesh";
+
   private ServiceParser() {}
 
   static ServiceDefinition read(Fields json, boolean allowScripts)
@@ -47,7 +49,14 @@ final class ServiceParser {
   static Service service(Fields json) throws InvalidDefinitionException {
     String name = json.name("Name");
     String id = json.name("ID");
-    json.rejectIfSet("there is no service mesh", "Kind", "Proxy", "Connect");
+    json.rejectIfSet(NO_MESH, "Kind", "Proxy");
+    Fields connect = json.object("Connect");
+    connect.rejectIfSet(NO_MESH, "Native");
+    if (connect.has("SidecarService")) { // an empty object asks for a default sidecar
+      throw new InvalidDefinitionException(
+          connect.pathOf("SidecarService") + " is not supported: " + NO_MESH);
+    }
+    connect.rejectUnknown();
     for (String key : List.of("Namespace", "Partition")) {
       String scope = json.name(key);
       if (!scope.isEmpty() && !scope.equals("default")) {

@@ -1,0 +1,218 @@
+package dev.verdigris.cli.discovery;
+
+import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.sql.RowPrinter;
+import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.client.AdminClient;
+import dev.verdigris.discovery.admin.ServiceRequest;
+import dev.verdigris.discovery.definition.DefinitionLimits;
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.Json;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.registry.DefinitionFiles;
+import dev.verdigris.node.files.TextFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// The `service` command.
+@Command(name = "service", description = "Register services, and list them with their health.")
+public final class ServiceCommand extends CommandGroup {
+  /// The limit of the admin socket, less the envelope of the request.
+  private static final int REQUEST_BYTES_MAX = (1 << 20) - 64;
+
+  private static final int REASON_COLUMNS_MAX = 80;
+
+  @Spec private CommandSpec command;
+
+  ServiceCommand() {}
+
+  @Command(
+      name = "register",
+      description =
+          "Register a service on this node, from options or from a file in Consul's JSON format."
+              + " Replaces the instance with the same ID.")
+  void register(
+      @Parameters(
+              paramLabel = "FILE",
+              arity = "0..1",
+              description = "Definition file, or - for standard input.")
+          @Nullable String file,
+      @Mixin ServiceOptions options)
+      throws IOException {
+    Map<String, Object> fromOptions = options.toJson();
+    if (file == null ? !fromOptions.containsKey("name") : !fromOptions.isEmpty()) {
+      throw usage("register", "Specify either a definition file, or --name and further options");
+    }
+    Object document;
+    try {
+      document = file == null ? fromOptions : read(file);
+      Definitions.file(document, false);
+    } catch (InvalidDefinitionException invalid) {
+      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
+    }
+    if (Json.write(document).getBytes(StandardCharsets.UTF_8).length > REQUEST_BYTES_MAX) {
+      throw new CommandFailedException(
+          "the definitions are larger than 1 MiB; split the file, or add it to"
+              + " discovery.service_paths");
+    }
+    send(new ServiceRequest.Register(document));
+  }
+
+  private static Object read(String file) throws IOException, InvalidDefinitionException {
+    String name = file.equals("-") ? "standard input" : file;
+    String text =
+        file.equals("-")
+            ? TextFile.decode(System.in.readNBytes(DefinitionLimits.DOCUMENT_BYTES_MAX + 1), name)
+            : DefinitionFiles.text(Path.of(file));
+    DefinitionFiles.parse(name, text, false); // for errors that name the file
+    return Objects.requireNonNull(Json.parse(text));
+  }
+
+  @Command(name = "deregister", description = "Remove a service instance, on this or another node.")
+  void deregister(
+      @Parameters(paramLabel = "ID", arity = "0..1", description = "ID of the instance.")
+          @Nullable String id,
+      @Option(
+              names = "--node",
+              paramLabel = "NAME",
+              description = "Node of the instance (default: this node).")
+          @Nullable String node,
+      @Option(
+              names = "--all",
+              description = "Remove the failed node given by --node, with all its instances.")
+          boolean all) {
+    if (all && id == null && node != null) {
+      send(new ServiceRequest.RemoveNode(node));
+    } else if (!all && id != null) {
+      send(new ServiceRequest.Deregister(Objects.requireNonNullElse(node, ""), id));
+    } else {
+      throw usage("deregister", "Specify either an ID, or --node with --all");
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = "List the service instances of the cluster and their health.")
+  void list(
+      @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "List only this service.")
+          @Nullable String service,
+      @Option(
+              names = "--node",
+              paramLabel = "NAME",
+              description = "List only the instances on this node.")
+          @Nullable String node,
+      @Option(names = "--json", description = "Print JSON, including all checks.") boolean json) {
+    List<@Nullable Object> instances;
+    try (AdminClient admin = target().admin()) {
+      instances =
+          new ServiceRequest.ListInstances(
+                  Objects.requireNonNullElse(service, ""), Objects.requireNonNullElse(node, ""))
+              .send(admin);
+    }
+    if (json) {
+      out().print(PrettyJson.of(instances) + "\n");
+    } else if (instances.isEmpty()) {
+      PrintWriter err = command.commandLine().getErr();
+      err.println("verdigris: no service instances found");
+      err.flush();
+    } else {
+      printTable(instances);
+    }
+    out().flush();
+  }
+
+  private void printTable(List<@Nullable Object> instances) {
+    RowPrinter table = Format.TABLE.printer(out(), true);
+    table.columns(List.of("service", "id", "node", "address", "tags", "status", "reason"));
+    for (Object each : instances) {
+      if (each instanceof Map<?, ?> instance) {
+        String address = String.valueOf(instance.get("address"));
+        int port = instance.get("port") instanceof Number number ? number.intValue() : 0;
+        table.row(
+            Arrays.<@Nullable Object>asList(
+                instance.get("service"),
+                instance.get("id"),
+                instance.get("node"),
+                port == 0 ? address : Names.hostAndPort(address, port),
+                listOf(instance, "tags").stream()
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(",")),
+                instance.get("status"),
+                reason(instance)));
+      }
+    }
+    table.end();
+  }
+
+  /// Describes the first check that has the instance's status, unless that is passing.
+  private static String reason(Map<?, ?> instance) {
+    for (Object each : listOf(instance, "checks")) {
+      if (each instanceof Map<?, ?> check
+          && !"passing".equals(check.get("status"))
+          && Objects.equals(check.get("status"), instance.get("status"))) {
+        String output = String.valueOf(check.get("output")).strip();
+        String notes = String.valueOf(check.get("notes")).strip();
+        String text = output.isEmpty() ? "no result yet" : output;
+        if ("maintenance".equals(check.get("type"))) {
+          text = "maintenance: " + notes;
+        }
+        return TerminalText.truncate(text.replaceAll("\\s+", " "), REASON_COLUMNS_MAX);
+      }
+    }
+    return "";
+  }
+
+  private static List<?> listOf(Map<?, ?> json, String key) {
+    return json.get(key) instanceof List<?> list ? list : List.of();
+  }
+
+  @Command(
+      name = "maintenance",
+      description = "Take an instance on this node, or the whole node, out of service or back in.")
+  void maintenance(
+      @Parameters(index = "0", paramLabel = "on|off", description = "Whether maintenance is on.")
+          String mode,
+      @Parameters(
+              index = "1",
+              paramLabel = "ID",
+              arity = "0..1",
+              description = "ID of the instance (default: the whole node).")
+          @Nullable String id,
+      @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to show to others.")
+          @Nullable String reason) {
+    if (!mode.equals("on") && !mode.equals("off")) {
+      throw usage("maintenance", "The first argument must be on or off, not " + mode);
+    }
+    if ("".equals(id)) { // an unset shell variable must not select the whole node
+      throw usage("maintenance", "The ID is empty; omit it to select the whole node");
+    }
+    send(
+        new ServiceRequest.Maintenance(
+            Objects.requireNonNullElse(id, ""),
+            mode.equals("on"),
+            Objects.requireNonNullElse(reason, "")));
+  }
+
+  private ParameterException usage(String subcommand, String message) {
+    return new ParameterException(command.subcommands().get(subcommand), message);
+  }
+}

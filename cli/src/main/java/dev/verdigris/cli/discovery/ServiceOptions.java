@@ -1,0 +1,95 @@
+package dev.verdigris.cli.discovery;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options of `service register` that define an instance and its check.
+final class ServiceOptions {
+  private static final String DEFAULT_INTERVAL = "10s";
+
+  @Option(names = "--name", paramLabel = "NAME", description = "Name of the service.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "ID of the instance (default: the name).")
+  private @Nullable String id;
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST",
+      description = "Address of the instance (default: the node's).")
+  private @Nullable String address;
+
+  @Option(names = "--port", paramLabel = "PORT", description = "Port of the instance.")
+  private @Nullable Integer port;
+
+  @Option(names = "--tag", paramLabel = "TAG", description = "A tag. May be repeated.")
+  private @Nullable List<String> tags;
+
+  @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "Metadata. May be repeated.")
+  private @Nullable Map<String, String> meta;
+
+  @Option(names = "--http", paramLabel = "URL", description = "Check the instance with HTTP GET.")
+  private @Nullable String http;
+
+  @Option(
+      names = "--tcp",
+      paramLabel = "HOST:PORT",
+      description = "Check that it accepts connections.")
+  private @Nullable String tcp;
+
+  @Option(
+      names = "--grpc",
+      paramLabel = "HOST:PORT",
+      description = "Check it with the gRPC health protocol.")
+  private @Nullable String grpc;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      description = "Expect a heartbeat within this time, such as 30s.")
+  private @Nullable String ttl;
+
+  @Option(
+      names = "--interval",
+      paramLabel = "DURATION",
+      description = "Time between probes (default: " + DEFAULT_INTERVAL + ").")
+  private @Nullable String interval;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "Timeout of a probe (default: 10s).")
+  private @Nullable String timeout;
+
+  /// Returns the definition, which is empty if no option was given.
+  Map<String, Object> toJson() {
+    var check = new LinkedHashMap<String, Object>();
+    put(check, "http", http);
+    put(check, "tcp", tcp);
+    put(check, "grpc", grpc);
+    put(check, "interval", interval == null && !check.isEmpty() ? DEFAULT_INTERVAL : interval);
+    put(check, "ttl", ttl);
+    put(check, "timeout", timeout);
+    var service = new LinkedHashMap<String, Object>();
+    put(service, "name", name);
+    put(service, "id", id);
+    put(service, "address", address);
+    put(service, "port", port);
+    put(service, "tags", tags);
+    put(service, "meta", meta);
+    put(service, "check", check.isEmpty() ? null : check);
+    return service;
+  }
+
+  private static void put(Map<String, Object> json, String key, @Nullable Object value) {
+    if (value != null) {
+      json.put(key, value);
+    }
+  }
+}

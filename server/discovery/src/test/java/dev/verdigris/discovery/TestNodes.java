@@ -1,0 +1,225 @@
+package dev.verdigris.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.verdigris.broadcast.BroadcastConfig;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.Json;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.registry.LocalRegistry;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.NodeSupervisor;
+import dev.verdigris.node.settings.GossipSettings;
+import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.node.settings.SchemaSettings;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ReaperConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+
+/// Real nodes with the catalog but without front ends, connected through a [TestRelay].
+final class TestNodes implements AutoCloseable {
+  private final Path directory;
+  private final TestRelay relay = new TestRelay();
+  private final List<TestNode> nodes = new ArrayList<>();
+
+  TestNodes(Path directory) {
+    this.directory = directory;
+  }
+
+  static void eventually(ThrowingRunnable assertion) {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .untilAsserted(assertion);
+  }
+
+  /// Returns a node that has not been started. It joins the nodes that were added before it.
+  TestNode add(String name) throws IOException {
+    var node = new TestNode(name, directory.resolve("node-" + nodes.size()));
+    for (TestNode earlier : nodes) {
+      node.joins(earlier);
+    }
+    nodes.add(node);
+    return node;
+  }
+
+  @Override
+  public void close() throws IOException {
+    nodes.forEach(TestNode::stop);
+    relay.close();
+  }
+
+  final class TestNode {
+    final Path data;
+    final TestRelay.Port port = relay.new Port();
+    final List<Path> servicePaths = new ArrayList<>();
+    final List<Path> schemaPaths = new ArrayList<>();
+    String name;
+    boolean isEnabled = true;
+    Path caFile;
+    int servicesMax = 100_000;
+    Duration removeAfter = Duration.ofHours(1);
+    Duration catchUpTimeout = Duration.ofMinutes(1);
+    private final List<String> bootstrap = new ArrayList<>();
+    private NodeSupervisor supervisor;
+    private volatile DiscoveryComponent component;
+
+    TestNode(String name, Path data) throws IOException {
+      this.name = name;
+      this.data = data;
+    }
+
+    void joins(TestNode peer) throws IOException {
+      bootstrap.add("127.0.0.1:" + peer.port.address().getPort());
+    }
+
+    DiscoveryConfig config() {
+      return new DiscoveryConfig(
+          isEnabled,
+          new DiscoveryConfig.Host(name, null, "dc1", Map.of()),
+          List.of(),
+          List.copyOf(servicePaths),
+          caFile,
+          new DiscoveryConfig.Limits(servicesMax, 100_000, removeAfter, Duration.ZERO),
+          Map.of());
+    }
+
+    /// Starts the node, and waits until its catalog is ready.
+    TestNode start() throws Exception {
+      launch();
+      eventually(() -> assertThat(!isEnabled || catalog().isReady()).isTrue());
+      return this;
+    }
+
+    TestNode launch() throws Exception {
+      Files.createDirectories(data);
+      DiscoveryConfig config = config();
+      port.isCutOff = false;
+      supervisor =
+          NodeSupervisor.start(
+              new NodeSettings(
+                  StorageSettings.of(data.resolve("state.db")),
+                  SchemaSettings.of(schemaPaths).withBuiltIn(new DiscoverySection().tables(config)),
+                  new GossipSettings(
+                      port.endpoints(),
+                      bootstrap,
+                      null,
+                      null,
+                      BroadcastConfig.Mode.PLUMTREE,
+                      GossipSettings.Link.DEFAULT,
+                      catchUpTimeout),
+                  ReaperConfig.OFF),
+              (node, resources) -> {
+                if (isEnabled) {
+                  var started = new DiscoveryComponent(node, config);
+                  started.start();
+                  resources.add("discovery", started::stop);
+                  component = started;
+                } else {
+                  new DisabledDiscovery(node).start();
+                }
+              });
+      return this;
+    }
+
+    void stop() {
+      if (supervisor != null) {
+        supervisor.close();
+        supervisor = null;
+      }
+    }
+
+    /// Stops the node without telling its peers.
+    void kill() {
+      port.isCutOff = true;
+      stop();
+    }
+
+    void loseDisk() throws IOException {
+      try (Stream<Path> files = Files.walk(data)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+
+    void reload() throws Exception {
+      component.reload(config());
+    }
+
+    NodeContext context() {
+      return supervisor.current();
+    }
+
+    Catalog catalog() {
+      return component.catalog();
+    }
+
+    LocalRegistry registry() {
+      return component.registry();
+    }
+
+    /// Registers a definition that is written with single quotes.
+    void register(String json, Object... arguments) throws Exception {
+      String text = String.format(Locale.ROOT, json, arguments).replace('\'', '"');
+      registry().register(Definitions.service(Json.parse(text)), false);
+    }
+
+    /// Returns `node/id=status` for each instance of a service.
+    List<String> instances(String service) {
+      return catalog().service(service).instances().stream()
+          .map(each -> each.node().name() + "/" + each.service().id() + "=" + each.status().label())
+          .toList();
+    }
+
+    void expect(String service, String... instances) {
+      eventually(() -> assertThat(instances(service)).containsExactly(instances));
+    }
+
+    /// Returns the first check of one of this node's instances.
+    Check check(String serviceId) {
+      return catalog().instance(name, serviceId).checks().getFirst();
+    }
+
+    /// Returns the number of versions that this node has written.
+    long versions() {
+      return context().store().versionVector().get(context().actor()).head().value();
+    }
+
+    void execute(String sql) {
+      context().store().transact(Deadline.NONE, session -> session.execute(sql));
+    }
+
+    /// Returns the first column of a query.
+    List<String> query(String sql) {
+      return context()
+          .store()
+          .query(
+              Deadline.NONE,
+              session -> {
+                var values = new ArrayList<String>();
+                try (Statement rows = session.prepare(sql)) {
+                  while (rows.step()) {
+                    values.add(rows.columnText(0));
+                  }
+                }
+                return values;
+              });
+    }
+  }
+}
