@@ -7,7 +7,8 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The versions that a replica's rows reflect: the complete ones that are not parked.
+/// The versions that a replica's rows reflect: the complete ones that are neither parked nor
+/// contested by a fork, which has a recovery of its own.
 public record MergedVersions(SortedMap<ActorId, RangeSet> byActor) {
   public static final MergedVersions NONE = new MergedVersions(Collections.emptySortedMap());
 

@@ -222,7 +222,10 @@ final class RowJudge {
       return null;
     }
     CellState greatest = greatest(column);
-    var votes = new ArrayList<CellState>();
+    if (isForked(greatest.stamp())) {
+ return greatest;
+}
+var votes = new ArrayList<CellState>();
     boolean isContradicted = false;
     for (RowCopy leader : leaders) {
       CellState cell = leader.row().cells().get(column);
@@ -245,6 +248,18 @@ final class RowJudge {
       }
     }
     return isContradicted ? null : greatest;
+  }
+
+  /// Returns whether the leaders know different transactions under one version, because its actor
+  /// was cloned. Both writes are genuine then, and the merge rule decides between them.
+  private boolean isForked(Stamp stamp) {
+    return leaders.stream()
+            .flatMap(leader -> leader.row().positions().stream())
+            .filter(position -> position.stamp().equals(stamp))
+            .map(LogPosition::timestamp)
+            .distinct()
+            .count()
+        > 1;
   }
 
   private CellState greatest(String column) {

@@ -20,7 +20,7 @@ final class RowResolver {
   /// Leaves room in a message for one more row of the largest size.
   private static final int BATCH_BYTES_MAX = 4 << 20;
 
-  private final Replicas replicas;
+  private final ReplicaAccess replicas;
   private final VerifyOptions options;
   private final VerifyListener listener;
   private final TableRef table;
@@ -28,7 +28,7 @@ final class RowResolver {
   private final ActorId peer;
 
   RowResolver(
-      Replicas replicas,
+      ReplicaAccess replicas,
       VerifyOptions options,
       VerifyListener listener,
       TableRef table,

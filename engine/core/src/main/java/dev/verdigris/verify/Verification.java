@@ -33,7 +33,7 @@ public final class Verification {
   /// The most peers that one request is sent to at once.
   private static final int CONCURRENT_PEERS_MAX = 16;
 
-  private final Replicas replicas;
+  private final ReplicaAccess replicas;
   private final VerifyOptions options;
   private final VerifyListener listener;
   private final SortedMap<ActorId, PeerStatus> statuses = new TreeMap<>();
@@ -42,7 +42,7 @@ public final class Verification {
   private long rows;
 
   public Verification(
-      Replicas replicas, List<ActorId> peers, VerifyOptions options, VerifyListener listener) {
+      ReplicaAccess replicas, List<ActorId> peers, VerifyOptions options, VerifyListener listener) {
     this.replicas = replicas;
     this.options = options;
     this.listener = listener;
@@ -70,7 +70,7 @@ public final class Verification {
   /// Compares one table with every peer that has not dropped out.
   public void compare(TableRef table) throws InterruptedException {
     PackedKey after = null;
-    while (!activePeers().isEmpty()) {
+    while (!activePeers().isEmpty() && !listener.isCancelled()) {
       VerifyResponse response =
           replicas.ask(
               replicas.self(),

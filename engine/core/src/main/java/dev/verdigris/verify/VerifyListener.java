@@ -14,4 +14,9 @@ public interface VerifyListener {
   ///
   /// @param rows the number of local rows in the range
   default void onRangeCompared(TableRef table, long rows) throws InterruptedException {}
+
+  /// Returns whether to skip the remaining key ranges.
+  default boolean isCancelled() {
+    return false;
+  }
 }

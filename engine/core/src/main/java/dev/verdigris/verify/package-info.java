@@ -3,7 +3,7 @@
 /// [VerifyRequest]s.
 ///
 /// The classes are deterministic and perform no I/O of their own: every request and every wait goes
-/// through [Replicas], which the node and the simulator implement. An object is confined to the
+/// through [ReplicaAccess], which the node and the simulator implement. An object is confined to the
 /// thread that runs it. See `docs/adr/0066-verify-and-repair-by-range-digests.md`.
 @NullMarked
 package dev.verdigris.verify;

@@ -63,6 +63,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.crr.verify.RowRepairs;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Assembles the replication engine on one write connection.
 ///
@@ -522,6 +525,26 @@ public final class Engine implements AutoCloseable {
     disableForeignKeysIfNeeded(retryPolicy);
     merger.clearCaches();
     remote.retryParked(effects);
+    return finishBatch(effects);
+  }
+
+  /// Writes repairs, with the same consequences for constraints as a batch of remote changes.
+  ///
+  /// @param work passes each row that it changes to its second argument
+  public ApplyResult repair(BiConsumer<RowRepairs, Consumer<RowKey>> work) throws MergeAttemptException {
+    RemoteWrites.Effects effects = remote.begin(MergeRetryPolicy.withSavepoints());
+    disableForeignKeysIfNeeded(effects.retryPolicy());
+    var preparations =
+        new RowRepairs.Preparations(
+            new UnknownSchemaRegistry(tables, objects),
+            expressionFailures,
+            causalLength -> {
+              if (raiseInitialCausalLength(causalLength)) {
+                sql.connection().clearStatementCache(); // compiled with the old triggers
+              }
+            });
+    work.accept(new RowRepairs(sql, tables, sites, merger, log, preparations),
+        row -> effects.touched().addAll(List.of(row)));
     return finishBatch(effects);
   }
 

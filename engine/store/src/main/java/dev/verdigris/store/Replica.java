@@ -31,6 +31,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.crr.verify.ContentReader;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// One node's database, for single-threaded use: the replicated tables, their CRDT metadata and the
 /// version vector. The simulator and the offline tools use it; a running node uses [Store].
@@ -41,10 +46,12 @@ public final class Replica implements AutoCloseable {
   private final ReplicaCore core;
   private final ChangesReader changes;
   private final Digests digests;
+  private final ContentReader content;
 
   private Replica(ReplicaCore core) {
     this.core = core;
     this.changes = new ChangesReader(core.engine().sql());
+    this.content = new ContentReader(core.engine().sql());
     this.digests = new Digests(core.engine().sql());
   }
 
@@ -160,6 +167,17 @@ public final class Replica implements AutoCloseable {
 
   public ContentDigest digest() {
     return ContentDigest.of(digests.read());
+  }
+
+  /// Performs a request other than [VerifyRequest.Recheck]. A repair that the database rejects is
+  /// reported in the response.
+  ///
+  /// @param onCommit receives the local versions that resolve constraint violations after a repair
+  public VerifyResponse verify(VerifyRequest request, Consumer<Commit> onCommit) {
+    if (!(request instanceof VerifyRequest.Repair repair)) {
+      return content.read(request);
+    }
+    return core.repairer().repair(repair, result -> Optional.ofNullable(result.orphanCommit()).ifPresent(onCommit), _ -> {});
   }
 
   /// Replaces the stored list of cluster members.

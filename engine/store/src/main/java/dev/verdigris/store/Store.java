@@ -49,6 +49,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.crr.verify.ContentReader;
+import dev.verdigris.crr.verify.DivergenceTable;
+import dev.verdigris.store.types.LocalNames;
+import dev.verdigris.verify.Difference;
+import dev.verdigris.verify.TableRef;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 
 /// The database of a running node.
 ///
@@ -61,8 +68,7 @@ import org.jspecify.annotations.Nullable;
 /// unless documented otherwise.
 public final class Store
     implements ClientSql,
-        ChangeSource,
-        Replication,
+        ChangeSource, ContentVerification, Replication,
         SchemaAdministration,
         StoreMaintenance,
         AutoCloseable {
@@ -278,6 +284,26 @@ public final class Store
   @Override
   public void read(List<Need> needs, ChunkSink sink) {
     reads.readChanges(needs, sink);
+  }
+
+  @Override
+  public VerifyResponse verify(VerifyRequest request) {
+    return request instanceof VerifyRequest.Repair repair ? clusterWrites.repair(repair) : reads.readContent(content -> content.read(request));
+  }
+
+  @Override
+  public SortedMap<TableRef, LocalNames> localNames() {
+    return reads.readContent(ContentReader::localNames);
+  }
+
+  @Override
+  public void saveDivergence(List<Difference> open) {
+    writer.runLocal(replica -> replica.saveDivergence(open));
+  }
+
+  @Override
+  public List<Difference> loadDivergence() {
+    return reads.readInternal(reader -> DivergenceTable.load(reader.sql()));
   }
 
   @Override

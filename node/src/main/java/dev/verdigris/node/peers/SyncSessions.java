@@ -32,6 +32,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.wire.VerifyCodec;
 
 /// Runs sync sessions over bidirectional streams. Each session has two virtual threads. The reader
 /// passes frames to the event loop as flow control credit allows. The writer sends messages for the
@@ -62,6 +63,7 @@ public final class SyncSessions implements AutoCloseable {
   private final Inbox inbox;
   private final SnapshotSender snapshotSender;
   private final SnapshotReceiver snapshotReceiver;
+  private final ContentGuard guard;
   private final Map<SyncId, Session> sessions = new ConcurrentHashMap<>();
   private final AtomicLong accepted = new AtomicLong();
 
@@ -70,12 +72,13 @@ public final class SyncSessions implements AutoCloseable {
       Replication store,
       Inbox inbox,
       SnapshotSender snapshotSender,
-      SnapshotReceiver snapshotReceiver) {
+      SnapshotReceiver snapshotReceiver, ContentGuard guard) {
     this.transport = transport;
     this.store = store;
     this.inbox = inbox;
     this.snapshotSender = snapshotSender;
     this.snapshotReceiver = snapshotReceiver;
+ this.guard = guard;
   }
 
   public void open(SyncId id, NodeAddress to, SyncMessage.Start first) {
@@ -108,12 +111,16 @@ public final class SyncSessions implements AutoCloseable {
     if (!(decode(frame) instanceof SyncMessage.Start start)) {
       throw new MalformedFrameException("the first message of a sync session is not Start");
     }
+    if (start.digest() == VerifyCodec.START_DIGEST) {
+      guard.serve(start, stream);
+      return;
+    }
     var session = new Session(new SyncId(SyncId.Role.SERVER, accepted.incrementAndGet()), null);
     sessions.put(session.id, session);
     try {
       if (inbox.put(
           new Inbox.Item.ForNode(
-              new Input.SyncAccepted(session.id, start, snapshotSender.offer())))) {
+              new Input.SyncAccepted(session.id, start, guard.allowsSnapshots() ? snapshotSender.offer() : 0)))) {
         session.run(stream);
       }
     } finally {
@@ -325,7 +332,11 @@ public final class SyncSessions implements AutoCloseable {
             case Job.Send(var message) -> open.write(SyncCodec.encode(message), WRITE_TIMEOUT);
             case Job.Serve(var needs) -> serve(open, needs);
             case Job.SendSnapshot _ -> {
-              snapshotSender.sendSnapshot(open);
+              if (guard.allowsSnapshots()) {
+snapshotSender.sendSnapshot(open);
+} else {
+ open.write(SyncCodec.encode(new SyncMessage.SnapshotDone(0)), WRITE_TIMEOUT);
+}
               submit(new Input.SyncServed(id));
             }
             case Job.RequestSnapshot(var bytes) -> requestSnapshotIfUseful(open, bytes);
@@ -418,6 +429,9 @@ public final class SyncSessions implements AutoCloseable {
 
     @Override
     public void accept(Changeset changeset) {
+ if (guard.withholds(changeset)) {
+ return;
+}
       try {
         byte[] frame = SyncCodec.encode(new SyncMessage.Changes(changeset));
         byte[] sent = compressor == null ? frame : compressor.compress(frame);

@@ -66,6 +66,7 @@ import java.util.function.Function;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.node.verify.ReplicaVerifier;
 
 /// The parts of one actor. They are created from top to bottom and closed in reverse order.
 final class ActorRuntime implements NodeContext {
@@ -88,6 +89,7 @@ final class ActorRuntime implements NodeContext {
   private final Bootstrap bootstrap;
   private final ChangeApplier applier;
   private final Loop loop;
+  private final ReplicaVerifier verifier;
   private final HealthMonitor healthMonitor;
   private volatile @Nullable Integer memberId;
 
@@ -129,11 +131,12 @@ final class ActorRuntime implements NodeContext {
             clock,
             acceptsSnapshots,
             termination::requestActorEnd);
-    var sessions =
+    verifier = new ReplicaVerifier(this, transport, clock);
+var sessions =
         resources.add(
             "sync sessions",
             new SyncSessions(
-                transport, store, inbox, new SnapshotSender(database, store), snapshotReceiver));
+                transport, store, inbox, new SnapshotSender(database, store), snapshotReceiver, verifier));
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, termination::fail);
@@ -219,6 +222,8 @@ final class ActorRuntime implements NodeContext {
           submit(new Input.Leave());
           loop.close();
         });
+ verifier.start();
+ resources.add("verifier", verifier);
     resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD);
   }
 
@@ -319,6 +324,11 @@ final class ActorRuntime implements NodeContext {
   }
 
   @Override
+ public ReplicaVerifier verifier() {
+ return verifier;
+}
+
+@Override
   public SchemaReconciler schema() {
     return storage.schema();
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.node.verify.ReplicaVerifier;
 
 /// One actor of a running node. This is all that a server component may use.
 ///
@@ -41,6 +42,9 @@ public interface NodeContext {
   Store store();
 
   LiveQueries liveQueries();
+
+  /// Returns the comparison of this node's rows with those of its peers.
+  ReplicaVerifier verifier();
 
   /// Returns the object that applies the schema files and remembers the result.
   SchemaReconciler schema();

@@ -9,6 +9,9 @@ import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.net.BiStream;
+import dev.verdigris.protocol.SyncMessage;
 
 /// Creates the sync sessions of a node that neither sends nor requests snapshots.
 public final class TestSyncSessions {
@@ -26,6 +29,22 @@ public final class TestSyncSessions {
             new SchemaReconciler(store, SchemaSettings.of(List.of())),
             new HybridClock(() -> 1),
             false,
-            () -> {}));
+            () -> {}),
+        new ContentGuard() {
+          @Override
+          public void serve(SyncMessage.Start start, BiStream stream) {
+            stream.reset();
+          }
+
+          @Override
+          public boolean allowsSnapshots() {
+            return true;
+          }
+
+          @Override
+          public boolean withholds(Changeset changeset) {
+            return false;
+          }
+        });
   }
 }

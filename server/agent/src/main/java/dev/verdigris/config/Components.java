@@ -9,6 +9,7 @@ import dev.verdigris.metrics.component.TelemetrySection;
 import dev.verdigris.postgres.component.PostgresSection;
 import dev.verdigris.templates.component.TemplatesSection;
 import java.util.List;
+import dev.verdigris.agent.verify.VerifySection;
 
 /// The list of everything that a server consists of.
 final class Components {
@@ -27,6 +28,7 @@ final class Components {
           new TelemetrySection(),
           new PerfSection(),
           new ReaperSection(),
+ new VerifySection(),
           new BackupSection(),
           new TemplatesSection(),
           new ConsulSection(),

@@ -22,11 +22,11 @@ public final class UnmergeableException extends Exception {
     return new UnmergeableException(reason, true);
   }
 
-  boolean isUnknownName() {
+  public boolean isUnknownName() {
     return isUnknownName;
   }
 
-  String reason() {
+  public String reason() {
     return String.valueOf(getMessage());
   }
 }

@@ -16,13 +16,13 @@ public final class UnstorableRowException extends RuntimeException {
     this.needsShadowStorage = needsShadowStorage;
   }
 
-  RowKey row() {
+  public RowKey row() {
     return row;
   }
 
   /// Returns whether placeholders were not tried, because the table must first be
   /// [prepared][dev.verdigris.crr.conflicts.ExpressionFailures#prepare] for them.
-  boolean needsShadowStorage() {
+  public boolean needsShadowStorage() {
     return needsShadowStorage;
   }
 }

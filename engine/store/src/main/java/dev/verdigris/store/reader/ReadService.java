@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.crr.verify.ContentReader;
 
 /// Owns the read connections of a store and chooses one for each read. Thread-safe.
 public final class ReadService implements AutoCloseable {
@@ -36,6 +37,7 @@ public final class ReadService implements AutoCloseable {
   private final ReaderPool clientPool;
   private final ReaderPool internalPool;
   private final InlineReaderPool inlinePool;
+  private final VerifyReader verifyReader;
   private final List<ReaderActivity> monitoredReaders = new CopyOnWriteArrayList<>();
   private volatile int cacheKib;
 
@@ -51,7 +53,8 @@ public final class ReadService implements AutoCloseable {
     this.clientPool = new ReaderPool("reader", factory, config.readers(), cacheKib);
     this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
     this.inlinePool = new InlineReaderPool(factory, schemaGeneration);
-    this.monitoredReaders.addAll(clientPool.activities());
+    this.verifyReader = new VerifyReader(factory);
+this.monitoredReaders.addAll(clientPool.activities());
   }
 
   /// The readers share half of the page cache. The writer has the other half.
@@ -108,6 +111,11 @@ public final class ReadService implements AutoCloseable {
     return internalPool.<T, RuntimeException>call(Deadline.NONE, work);
   }
 
+  /// Runs `work` on the connection that is reserved for the comparison with peers.
+  public <T> T readContent(Function<ContentReader, T> work) {
+    return verifyReader.read(work);
+  }
+
   /// See [dev.verdigris.store.Replication#read].
   public void readChanges(List<Need> needs, ChunkSink sink) {
     for (Need need : needs) {
@@ -159,5 +167,6 @@ public final class ReadService implements AutoCloseable {
     clientPool.close();
     internalPool.close();
     inlinePool.close();
+ verifyReader.close();
   }
 }

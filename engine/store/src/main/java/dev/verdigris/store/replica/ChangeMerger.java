@@ -32,7 +32,12 @@ public final class ChangeMerger {
 
   /// Like [#apply(List)], and stores `epochs` in the same transaction.
   public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
-    RemoteResult result = merge(batch, epochs);
+    return applyConsequences(merge(batch, epochs));
+  }
+
+  /// Applies the cluster schema changes and foreign key actions that follow from committed rows.
+  RemoteResult applyConsequences(RemoteResult committed) {
+    RemoteResult result = committed;
     if (schema.isClusterSchemaChangedBy(result.touched().tables())) {
       result = result.and(schema.applyClusterSchema(false));
     }

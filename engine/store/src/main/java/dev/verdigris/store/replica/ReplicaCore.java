@@ -11,6 +11,8 @@ import dev.verdigris.store.connection.Connections;
 import dev.verdigris.time.HybridClock;
 import java.util.List;
 import java.util.Objects;
+import dev.verdigris.crr.verify.DivergenceTable;
+import dev.verdigris.verify.Difference;
 
 /// The connection that writes a database, and the components that operate on it.
 ///
@@ -89,6 +91,15 @@ public final class ReplicaCore implements AutoCloseable {
 
   public ChangeMerger merger() {
     return merger;
+  }
+
+  public RowRepairer repairer() {
+    return new RowRepairer(transactions, engine, merger);
+  }
+
+  /// Replaces the stored list of rows that are, or may be, wrong.
+  public void saveDivergence(List<Difference> open) {
+    transactions.inTransaction(() -> DivergenceTable.save(engine.sql(), open));
   }
 
   public TombstoneCollector tombstones() {

@@ -18,6 +18,8 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 
 /// Runs the writes that keep a node in step with its cluster: remote changesets, schema changes and
 /// causal length upgrades. Publishes the local versions that they produce. Thread-safe.
@@ -96,6 +98,23 @@ public final class ClusterWrites {
           reportClusterSchemaChange(result);
           return result;
         });
+  }
+
+  /// Writes the repairs that the comparison with peers has decided on.
+  public VerifyResponse repair(VerifyRequest.Repair request) {
+    Consumer<RemoteResult> onCommitted =
+        result -> {
+          if (result.schema() != null) {
+            reportClusterSchemaChange(result.schema());
+          }
+          commits.publish(result.orphanCommit());
+        };
+    Consumer<RuntimeException> onFailed =
+        cause -> {
+          disk.suspectDiskFailure(cause);
+          LOG.log(Level.WARNING, "cannot repair a row table={0} reason={1}", request.table().name(), String.valueOf(cause.getMessage()));
+        };
+    return writer.call(replica -> replica.repairer().repair(request, onCommitted, onFailed));
   }
 
   /// Logs the result of applying the cluster schema, and publishes its commit.

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// The replicas that a [Verification] compares. The methods block: in a node on the network and the
 /// database, and in the simulator while virtual time advances.
-public interface Replicas {
+public interface ReplicaAccess {
   ActorId self();
 
   /// Returns the active members, in the order in which they are to be asked as witnesses.

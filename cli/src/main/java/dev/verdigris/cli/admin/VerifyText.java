@@ -1,0 +1,126 @@
+package dev.verdigris.cli.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Describes the JSON replies of `cluster verify` for a terminal.
+final class VerifyText {
+  private VerifyText() {}
+
+  static String progress(Map<?, ?> update) {
+    return printable(
+        "table %s (%d of %d), %s so far"
+            .formatted(update.get("table"), number(update, "tables_done") + 1, number(update, "tables"), count(number(update, "rows"), "row")));
+  }
+
+  static List<String> lines(Map<?, ?> report) {
+    var lines = new ArrayList<String>();
+    List<Map<?, ?>> peers = objects(report, "peers");
+    List<Map<?, ?>> differences = objects(report, "differences");
+    peers.forEach(peer -> lines.add(peer(peer)));
+    if (report.get("unreadable_tables") instanceof Map<?, ?> unreadable) {
+      unreadable.forEach((table, error) -> lines.add("table " + table + ": cannot be read on this node: " + error));
+    }
+    differences.forEach(difference -> lines.add(difference(difference, report)));
+    long unlisted = number(report, "repaired") + number(report, "unrepaired") - differences.size();
+    if (unlisted > 0) {
+      lines.add("... and " + count(unlisted, "more difference"));
+    }
+    lines.add(summary(report));
+    if (hasOutcome(differences, "repairable")) {
+      lines.add("Run `verdigris cluster verify --repair` to repair the rows whose right state is known.");
+    }
+    if (hasOutcome(differences, "undecided")) {
+      lines.add(
+          "For each undecided row, start the members that are down, or write the right value on a node that shows the wrong one; see docs/operations/verify.md.");
+    }
+    if (hasOutcome(differences, "repair_failed")) {
+      lines.add("The log of the affected node gives the reason for each failed repair.");
+    }
+    return lines.stream().map(VerifyText::printable).toList();
+  }
+
+  private static String peer(Map<?, ?> peer) {
+    return "peer %s (%s): %s"
+        .formatted(
+            peer.get("address"),
+            peer.get("actor_id"),
+            switch (String.valueOf(peer.get("status"))) {
+              case "compared" -> "compared, " + count(number(peer, "bytes"), "byte") + " exchanged";
+              case "unsupported" -> "skipped: " + peer.get("detail");
+              default -> "not compared (" + peer.get("status") + "): " + peer.get("detail");
+            });
+  }
+
+  private static String difference(Map<?, ?> difference, Map<?, ?> report) {
+    Object node = difference.get("node");
+    String where =
+        objects(report, "peers").stream()
+            .filter(peer -> Objects.equals(peer.get("actor_id"), node))
+            .map(peer -> "peer " + peer.get("address"))
+            .findFirst()
+            .orElse("this node");
+    String columns =
+        difference.get("columns") instanceof List<?> names && !names.isEmpty()
+            ? names.stream().map(String::valueOf).collect(Collectors.joining(", ", " in ", ""))
+            : "";
+    return "table %s, key %s, on %s: %s%s; %s"
+        .formatted(difference.get("table"), difference.get("key"), where, words(difference.get("kind")), columns, words(difference.get("outcome")));
+  }
+
+  private static String summary(Map<?, ?> report) {
+    List<Map<?, ?>> peers = objects(report, "peers");
+    if (peers.isEmpty()) {
+      return "Nothing was compared, because this node knows no other member.";
+    }
+    long repaired = number(report, "repaired");
+    long unrepaired = number(report, "unrepaired");
+    return "Compared %s in %s with %d of %s: %s."
+        .formatted(
+            count(number(report, "rows"), "row"),
+            count(number(report, "tables"), "table"),
+            peers.stream().filter(peer -> "compared".equals(peer.get("status"))).count(),
+            count(peers.size(), "peer"),
+            repaired + unrepaired == 0
+                ? "no differences found"
+                : String.format(Locale.ROOT, "%s, %,d repaired", count(repaired + unrepaired, "difference"), repaired));
+  }
+
+  private static boolean hasOutcome(List<Map<?, ?>> differences, String outcome) {
+    return differences.stream().anyMatch(difference -> outcome.equals(difference.get("outcome")));
+  }
+
+  private static String count(long number, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+  }
+
+  private static String words(@Nullable Object code) {
+    return String.valueOf(code).replace('_', ' ');
+  }
+
+  /// Keys and names are users' text, which must not control the terminal.
+  private static String printable(String text) {
+    return text.replaceAll("\\p{Cc}", "?");
+  }
+
+  private static long number(Map<?, ?> json, String key) {
+    return json.get(key) instanceof Number number ? number.longValue() : 0;
+  }
+
+  private static List<Map<?, ?>> objects(Map<?, ?> json, String key) {
+    var objects = new ArrayList<Map<?, ?>>();
+    if (json.get(key) instanceof List<?> list) {
+      for (Object item : list) {
+        if (item instanceof Map<?, ?> object) {
+          objects.add(object);
+        }
+      }
+    }
+    return objects;
+  }
+}

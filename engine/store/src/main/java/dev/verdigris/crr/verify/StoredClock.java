@@ -1,0 +1,55 @@
+package dev.verdigris.crr.verify;
+
+import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.sqlite.Statement;
+
+/// The clock in a result row of [RangeSql#selectRange], which may be corrupt. The object is mutable
+/// and reused for successive rows.
+final class StoredClock {
+  private final ClockRow clock = new ClockRow();
+  private long causalLength;
+  private boolean hasRow;
+  private boolean isDamaged;
+
+  /// Returns the index of the result column with the table's first cell.
+  static int firstValue(ReplicatedTable table) {
+    return table.keys().size() + 1 + ClockRow.COLUMNS;
+  }
+
+  void read(ReplicatedTable table, Statement row) {
+    int keys = table.keys().size();
+    hasRow = row.columnLong(keys) != 0;
+    try {
+      clock.read(table, row, keys + 1);
+      causalLength = clock.causalLength();
+    } catch (InvariantViolationError | IndexOutOfBoundsException _) { // the cells cannot be decoded
+      causalLength = 0;
+    }
+    isDamaged = causalLength == 0 || table.isPresent() && hasRow != isAlive();
+  }
+
+  /// Valid only if the causal length is not 0.
+  ClockRow clock() {
+    return clock;
+  }
+
+  /// Returns 0 if the clock is unreadable.
+  long causalLength() {
+    return causalLength;
+  }
+
+  boolean isAlive() {
+    return causalLength % 2 != 0;
+  }
+
+  boolean hasRow() {
+    return hasRow;
+  }
+
+  /// See [dev.verdigris.verify.RowState#isDamaged].
+  boolean isDamaged() {
+    return isDamaged;
+  }
+}

@@ -1,0 +1,98 @@
+package dev.verdigris.node.verify;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.verify.ReplicaAccess;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// The local replica and the peers, for one run. Confined to the thread of that run.
+final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
+  /// The CPU time that is assumed for sending a request and receiving its response.
+  private static final long REQUEST_NANOS = 200_000;
+
+  private final ActorId self;
+  private final Function<VerifyRequest, VerifyResponse> local;
+  private final Map<ActorId, PeerSession> sessions;
+  private final AtomicLong workNanos = new AtomicLong();
+
+  /// @param sessions an unopened session for each active member, in the order of [#peers]
+  NetworkReplicas(ActorId self, Function<VerifyRequest, VerifyResponse> local, Map<ActorId, PeerSession> sessions) {
+    this.self = self;
+    this.local = local;
+    this.sessions = sessions;
+  }
+
+  @Override
+  public ActorId self() {
+    return self;
+  }
+
+  @Override
+  public List<ActorId> peers() {
+    return List.copyOf(sessions.keySet());
+  }
+
+  @Override
+  public VerifyResponse ask(ActorId node, VerifyRequest request) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    if (!node.equals(self)) {
+      workNanos.addAndGet(REQUEST_NANOS);
+      return Objects.requireNonNull(sessions.get(node)).ask(request);
+    }
+    long start = System.nanoTime();
+    VerifyResponse response = local.apply(request);
+    workNanos.addAndGet(System.nanoTime() - start);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return response;
+  }
+
+  @Override
+  public List<VerifyResponse> askAll(List<ActorId> nodes, VerifyRequest request) throws InterruptedException {
+    if (nodes.size() == 1) {
+      return List.of(ask(nodes.getFirst(), request));
+    }
+    List<Callable<VerifyResponse>> requests = nodes.stream().<Callable<VerifyResponse>>map(node -> () -> ask(node, request)).toList();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      return threads.invokeAll(requests).stream().map(NetworkReplicas::result).toList();
+    }
+  }
+
+  private static VerifyResponse result(Future<VerifyResponse> done) {
+    return done.state() == Future.State.SUCCESS
+        ? done.resultNow()
+        : new VerifyResponse.Failed(VerifyResponse.Cause.ERROR, done.exceptionNow().toString());
+  }
+
+  @Override
+  public void pause(Duration duration) throws InterruptedException {
+    Thread.sleep(duration);
+  }
+
+  /// Returns the time that this node has worked since the last call.
+  long takeWorkNanos() {
+    return workNanos.getAndSet(0);
+  }
+
+  long bytesExchangedWith(ActorId peer) {
+    return Objects.requireNonNull(sessions.get(peer)).bytes();
+  }
+
+  @Override
+  public void close() {
+    sessions.values().forEach(PeerSession::close);
+  }
+}

@@ -1,0 +1,69 @@
+package dev.verdigris.agent.verify;
+
+import dev.verdigris.node.verify.RowReport;
+import dev.verdigris.node.verify.VerifyReport;
+import dev.verdigris.verify.PeerStatus;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/// The replies to [dev.verdigris.admin.VerifyClusterRequest], as `docs/reference/admin.md` describes them.
+final class VerifyJson {
+  private VerifyJson() {}
+
+  static Map<String, Object> progress(String table, int tablesDone, int tables, long rows) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("table", table);
+    json.put("tables_done", (long) tablesDone);
+    json.put("tables", (long) tables);
+    json.put("rows", rows);
+    return Map.of("progress", json);
+  }
+
+  static Map<String, Object> report(VerifyReport report) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("result", result(report));
+    json.put("node", report.node().toString());
+    json.put("tables", (long) report.tables());
+    json.put("rows", report.rows());
+    json.put("repaired", report.repaired());
+    json.put("unrepaired", report.unrepaired());
+    json.put("peers", report.peers().stream().map(VerifyJson::peer).toList());
+    json.put("differences", report.differences().stream().map(VerifyJson::difference).toList());
+    json.put("unreadable_tables", report.unreadable());
+    return json;
+  }
+
+  private static String result(VerifyReport report) {
+    if (report.unrepaired() > 0) {
+      return "different";
+    }
+    if (report.peers().isEmpty()
+        || !report.unreadable().isEmpty()
+        || report.peers().stream().anyMatch(peer -> peer.status().state() != PeerStatus.State.COMPARED)) {
+      return "incomplete";
+    }
+    return report.repaired() > 0 ? "repaired" : "equal";
+  }
+
+  private static Map<String, Object> peer(VerifyReport.PeerResult peer) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("actor_id", peer.actor().toString());
+    json.put("address", peer.address().toString());
+    json.put("status", peer.status().state().name().toLowerCase(Locale.ROOT));
+    json.put("detail", peer.status().detail());
+    json.put("bytes", peer.bytes());
+    return json;
+  }
+
+  private static Map<String, Object> difference(RowReport row) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("node", row.difference().node().toString());
+    json.put("table", row.table());
+    json.put("key", row.difference().keyText());
+    json.put("columns", row.columns());
+    json.put("kind", row.kind());
+    json.put("outcome", row.outcome());
+    return json;
+  }
+}
