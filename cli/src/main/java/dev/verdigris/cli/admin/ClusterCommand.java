@@ -9,7 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// The `cluster` command, which inspects and changes a node's cluster membership.
-@Command(name = "cluster", description = "Inspect or change a node's cluster membership, or compare its rows with its peers.", subcommands = ClusterVerifyCommand.class)
+@Command(
+    name = "cluster",
+    description =
+        "Inspect or change a node's cluster membership, or compare its rows with its peers.",
+    subcommands = ClusterVerifyCommand.class)
 public final class ClusterCommand extends CommandGroup {
   ClusterCommand() {}
 

@@ -1,10 +1,5 @@
 package dev.verdigris.cli.admin;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import dev.verdigris.admin.VerifyClusterRequest;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
@@ -16,6 +11,11 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// Makes a running node compare its tables with those of all members. Ctrl-C cancels the comparison.
 @Command(
@@ -31,7 +31,10 @@ final class ClusterVerifyCommand implements Callable<Integer> {
   @Option(names = "--table", paramLabel = "TABLE", description = "Compare only this table.")
   private @Nullable String table;
 
-  @Option(names = "--repair", description = "Repair, on any node, each row for which the clocks or a majority show the right state.")
+  @Option(
+      names = "--repair",
+      description =
+          "Repair, on any node, each row for which the clocks or a majority show the right state.")
   private boolean repair;
 
   @Option(names = "--json", description = "Print the result as JSON.")

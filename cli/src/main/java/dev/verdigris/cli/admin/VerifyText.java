@@ -15,7 +15,11 @@ final class VerifyText {
   static String progress(Map<?, ?> update) {
     return printable(
         "table %s (%d of %d), %s so far"
-            .formatted(update.get("table"), number(update, "tables_done") + 1, number(update, "tables"), count(number(update, "rows"), "row")));
+            .formatted(
+                update.get("table"),
+                number(update, "tables_done") + 1,
+                number(update, "tables"),
+                count(number(update, "rows"), "row")));
   }
 
   static List<String> lines(Map<?, ?> report) {
@@ -24,7 +28,9 @@ final class VerifyText {
     List<Map<?, ?>> differences = objects(report, "differences");
     peers.forEach(peer -> lines.add(peer(peer)));
     if (report.get("unreadable_tables") instanceof Map<?, ?> unreadable) {
-      unreadable.forEach((table, error) -> lines.add("table " + table + ": cannot be read on this node: " + error));
+      unreadable.forEach(
+          (table, error) ->
+              lines.add("table " + table + ": cannot be read on this node: " + error));
     }
     differences.forEach(difference -> lines.add(difference(difference, report)));
     long unlisted = number(report, "repaired") + number(report, "unrepaired") - differences.size();
@@ -33,11 +39,13 @@ final class VerifyText {
     }
     lines.add(summary(report));
     if (hasOutcome(differences, "repairable")) {
-      lines.add("Run `verdigris cluster verify --repair` to repair the rows whose right state is known.");
+      lines.add(
+          "Run `verdigris cluster verify --repair` to repair the rows whose right state is known.");
     }
     if (hasOutcome(differences, "undecided")) {
       lines.add(
-          "For each undecided row, start the members that are down, or write the right value on a node that shows the wrong one; see docs/operations/verify.md.");
+          "For each undecided row, start the members that are down, or write the right value on a"
+              + " node that shows the wrong one; see docs/operations/verify.md.");
     }
     if (hasOutcome(differences, "repair_failed")) {
       lines.add("The log of the affected node gives the reason for each failed repair.");
@@ -70,7 +78,13 @@ final class VerifyText {
             ? names.stream().map(String::valueOf).collect(Collectors.joining(", ", " in ", ""))
             : "";
     return "table %s, key %s, on %s: %s%s; %s"
-        .formatted(difference.get("table"), difference.get("key"), where, words(difference.get("kind")), columns, words(difference.get("outcome")));
+        .formatted(
+            difference.get("table"),
+            difference.get("key"),
+            where,
+            words(difference.get("kind")),
+            columns,
+            words(difference.get("outcome")));
   }
 
   private static String summary(Map<?, ?> report) {
@@ -88,7 +102,11 @@ final class VerifyText {
             count(peers.size(), "peer"),
             repaired + unrepaired == 0
                 ? "no differences found"
-                : String.format(Locale.ROOT, "%s, %,d repaired", count(repaired + unrepaired, "difference"), repaired));
+                : String.format(
+                    Locale.ROOT,
+                    "%s, %,d repaired",
+                    count(repaired + unrepaired, "difference"),
+                    repaired));
   }
 
   private static boolean hasOutcome(List<Map<?, ?>> differences, String outcome) {

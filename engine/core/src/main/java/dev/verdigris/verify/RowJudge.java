@@ -223,9 +223,9 @@ final class RowJudge {
     }
     CellState greatest = greatest(column);
     if (isForked(greatest.stamp())) {
- return greatest;
-}
-var votes = new ArrayList<CellState>();
+      return greatest;
+    }
+    var votes = new ArrayList<CellState>();
     boolean isContradicted = false;
     for (RowCopy leader : leaders) {
       CellState cell = leader.row().cells().get(column);

@@ -2,6 +2,7 @@ package dev.verdigris.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
@@ -42,7 +43,11 @@ class VerifyCodecTest {
   private static final Stamp STAMP = new Stamp(new ActorId(1, 2), new DbVersion(3));
   private static final RowState ROW =
       new RowState(
-          KEY, 3, STAMP, new TreeMap<>(Map.of("a", new CellState(2, STAMP, SqlValue.of("x")))), false,
+          KEY,
+          3,
+          STAMP,
+          new TreeMap<>(Map.of("a", new CellState(2, STAMP, SqlValue.of("x")))),
+          false,
           List.of(new LogPosition(STAMP, new Timestamp(5L << 32), new Seq(1), new Seq(4))));
 
   private static Map<String, VerifyRequest> requests() {
@@ -50,7 +55,9 @@ class VerifyCodecTest {
         Map.of(
             "list-tables", new VerifyRequest.ListTables(),
             "digest", new VerifyRequest.Digest(TABLE, new KeyRange(KEY, null), 32_768, 1),
-            "list-rows", new VerifyRequest.ListRows(TABLE, new KeyRange(null, KEY), 49_152, RangeSet.of(4, 5)),
+            "list-rows",
+                new VerifyRequest.ListRows(
+                    TABLE, new KeyRange(null, KEY), 49_152, RangeSet.of(4, 5)),
             "fetch", new VerifyRequest.Fetch(TABLE, List.of(KEY), true),
             "repair", new VerifyRequest.Repair(TABLE, List.of(new RowRepair(-2, ROW))),
             "recheck", new VerifyRequest.Recheck(TABLE, List.of(KEY))));
@@ -66,7 +73,8 @@ class VerifyCodecTest {
             "sums", new VerifyResponse.Sums(300, KEY, List.of(-1L)),
             "row-hashes", new VerifyResponse.RowHashes(new TreeMap<>(Map.of(KEY, 6L))),
             "rows", new VerifyResponse.Rows(versions, 1, List.of(ROW, RowState.absent(KEY))),
-            "repaired", new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
+            "repaired",
+                new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
   }
 
   @Test
@@ -74,11 +82,26 @@ class VerifyCodecTest {
     var lines = new ArrayList<String>();
     HexFormat hex = HexFormat.of();
     lines.add("# The messages and rows of VerifyCodecTest, in hexadecimal.");
-    requests().forEach((name, request) -> lines.add(name + " " + hex.formatHex(VerifyCodec.encode(request))));
-    responses().forEach((name, response) -> lines.add(name + " " + hex.formatHex(VerifyCodec.encode(response))));
-    lines.add("# The hash of the row with key 7, causal length 1 and a cell \"a\" of column version 2, by value.");
-    for (SqlValue value : List.of(SqlValue.NULL, SqlValue.of(-1), SqlValue.of(0.5), SqlValue.of("x"), SqlValue.ofBlob(new byte[] {'x'}))) {
-      long hash = RowHash.ofRow(RowHash.ofKey(0, SqlValue.of(7)), 1, RowHash.ofCell(RowHash.ofName("a"), 2, value));
+    requests()
+        .forEach(
+            (name, request) -> lines.add(name + " " + hex.formatHex(VerifyCodec.encode(request))));
+    responses()
+        .forEach(
+            (name, response) ->
+                lines.add(name + " " + hex.formatHex(VerifyCodec.encode(response))));
+    lines.add(
+        "# The hash of the row with key 7, causal length 1 and a cell \"a\" of column version 2, by"
+            + " value.");
+    for (SqlValue value :
+        List.of(
+            SqlValue.NULL,
+            SqlValue.of(-1),
+            SqlValue.of(0.5),
+            SqlValue.of("x"),
+            SqlValue.ofBlob(new byte[] {'x'}))) {
+      long hash =
+          RowHash.ofRow(
+              RowHash.ofKey(0, SqlValue.of(7)), 1, RowHash.ofCell(RowHash.ofName("a"), 2, value));
       lines.add(value + " " + hex.toHexDigits(hash));
     }
     if ("write".equals(System.getProperty("golden"))) {
@@ -90,23 +113,30 @@ class VerifyCodecTest {
   @Test
   void framesDecodeToTheirMessages() throws MalformedMessageException {
     for (VerifyRequest request : requests().values()) {
-      assertThat(VerifyCodec.decodeRequest(VerifyCodec.encode(request))).isEqualTo(new Decoded.Known<>(request, 0));
+      assertThat(VerifyCodec.decodeRequest(VerifyCodec.encode(request)))
+          .isEqualTo(new Decoded.Known<>(request, 0));
     }
     for (VerifyResponse response : responses().values()) {
-      assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(response))).isEqualTo(new Decoded.Known<>(response, 0));
+      assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(response)))
+          .isEqualTo(new Decoded.Known<>(response, 0));
     }
   }
 
   @Test
   void syncResponseAndNewerOperationAreUnknown() throws MalformedMessageException {
-    assertThat(VerifyCodec.decodeResponse(SyncCodec.encode(new SyncMessage.Equal(new Timestamp(1))))).isEqualTo(new Decoded.Unknown<>(WireFormat.SYNC_EQUAL));
+    assertThat(
+            VerifyCodec.decodeResponse(SyncCodec.encode(new SyncMessage.Equal(new Timestamp(1)))))
+        .isEqualTo(new Decoded.Unknown<>(WireFormat.SYNC_EQUAL));
     assertThat(VerifyCodec.decodeRequest(new byte[] {30, 99})).isEqualTo(new Decoded.Unknown<>(30));
   }
 
   @Test
   void keyOfAnotherLengthThanItsTableIsMalformed() {
-    byte[] frame = VerifyCodec.encode(new VerifyRequest.Fetch(new TableRef("t", 2), List.of(KEY), false));
-    assertThatThrownBy(() -> VerifyCodec.decodeRequest(frame)).isInstanceOf(MalformedMessageException.class).hasMessageContaining("number of values in a key");
+    byte[] frame =
+        VerifyCodec.encode(new VerifyRequest.Fetch(new TableRef("t", 2), List.of(KEY), false));
+    assertThatThrownBy(() -> VerifyCodec.decodeRequest(frame))
+        .isInstanceOf(MalformedMessageException.class)
+        .hasMessageContaining("number of values in a key");
   }
 
   @Test

@@ -30,6 +30,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.crr.verify.RowRepairs;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.FreshChanges;
@@ -61,11 +62,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.crr.verify.RowRepairs;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Assembles the replication engine on one write connection.
 ///
@@ -531,7 +531,8 @@ public final class Engine implements AutoCloseable {
   /// Writes repairs, with the same consequences for constraints as a batch of remote changes.
   ///
   /// @param work passes each row that it changes to its second argument
-  public ApplyResult repair(BiConsumer<RowRepairs, Consumer<RowKey>> work) throws MergeAttemptException {
+  public ApplyResult repair(BiConsumer<RowRepairs, Consumer<RowKey>> work)
+      throws MergeAttemptException {
     RemoteWrites.Effects effects = remote.begin(MergeRetryPolicy.withSavepoints());
     disableForeignKeysIfNeeded(effects.retryPolicy());
     var preparations =
@@ -543,7 +544,8 @@ public final class Engine implements AutoCloseable {
                 sql.connection().clearStatementCache(); // compiled with the old triggers
               }
             });
-    work.accept(new RowRepairs(sql, tables, sites, merger, log, preparations),
+    work.accept(
+        new RowRepairs(sql, tables, sites, merger, log, preparations),
         row -> effects.touched().addAll(List.of(row)));
     return finishBatch(effects);
   }

@@ -5,6 +5,7 @@ import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -26,16 +27,15 @@ import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.crr.verify.ContentReader;
-import dev.verdigris.verify.VerifyRequest;
-import dev.verdigris.verify.VerifyResponse;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One node's database, for single-threaded use: the replicated tables, their CRDT metadata and the
 /// version vector. The simulator and the offline tools use it; a running node uses [Store].
@@ -177,7 +177,11 @@ public final class Replica implements AutoCloseable {
     if (!(request instanceof VerifyRequest.Repair repair)) {
       return content.read(request);
     }
-    return core.repairer().repair(repair, result -> Optional.ofNullable(result.orphanCommit()).ifPresent(onCommit), _ -> {});
+    return core.repairer()
+        .repair(
+            repair,
+            result -> Optional.ofNullable(result.orphanCommit()).ifPresent(onCommit),
+            _ -> {});
   }
 
   /// Replaces the stored list of cluster members.

@@ -2,6 +2,8 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.crr.conflicts.ConflictTable;
+import dev.verdigris.crr.verify.ContentReader;
+import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -31,6 +33,7 @@ import dev.verdigris.store.replica.TransactionManager;
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.store.types.ListedConflict;
+import dev.verdigris.store.types.LocalNames;
 import dev.verdigris.store.writer.ClusterWrites;
 import dev.verdigris.store.writer.CommitNotifier;
 import dev.verdigris.store.writer.DiskMonitor;
@@ -39,6 +42,10 @@ import dev.verdigris.store.writer.LocalTransaction;
 import dev.verdigris.store.writer.ReplayableTransaction;
 import dev.verdigris.store.writer.Writer;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.Difference;
+import dev.verdigris.verify.TableRef;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,13 +56,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.crr.verify.ContentReader;
-import dev.verdigris.crr.verify.DivergenceTable;
-import dev.verdigris.store.types.LocalNames;
-import dev.verdigris.verify.Difference;
-import dev.verdigris.verify.TableRef;
-import dev.verdigris.verify.VerifyRequest;
-import dev.verdigris.verify.VerifyResponse;
 
 /// The database of a running node.
 ///
@@ -68,7 +68,9 @@ import dev.verdigris.verify.VerifyResponse;
 /// unless documented otherwise.
 public final class Store
     implements ClientSql,
-        ChangeSource, ContentVerification, Replication,
+        ChangeSource,
+        ContentVerification,
+        Replication,
         SchemaAdministration,
         StoreMaintenance,
         AutoCloseable {
@@ -288,7 +290,9 @@ public final class Store
 
   @Override
   public VerifyResponse verify(VerifyRequest request) {
-    return request instanceof VerifyRequest.Repair repair ? clusterWrites.repair(repair) : reads.readContent(content -> content.read(request));
+    return request instanceof VerifyRequest.Repair repair
+        ? clusterWrites.repair(repair)
+        : reads.readContent(content -> content.read(request));
   }
 
   @Override

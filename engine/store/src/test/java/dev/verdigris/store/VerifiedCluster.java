@@ -2,7 +2,6 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.sqlite.Setting;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
@@ -10,6 +9,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Setting;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.time.HybridClock;
@@ -49,7 +49,9 @@ final class VerifiedCluster implements AutoCloseable {
   }
 
   Replica add(String... schema) {
-    Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(7, replicas.size())), new HybridClock(() -> 0));
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(7, replicas.size())), new HybridClock(() -> 0));
     replica.applySchema(List.of(schema));
     replicas.add(replica);
     return replica;
@@ -80,8 +82,10 @@ final class VerifiedCluster implements AutoCloseable {
 
   /// Makes a node record the writer's latest version without its changes.
   void claimLatest(int node, int writer) {
-    DbVersion latest = Objects.requireNonNull(get(writer).versionVector().get(get(writer).actor())).head();
-    get(node).apply(List.of(new Changeset.Cleared(get(writer).actor(), VersionRange.single(latest))));
+    DbVersion latest =
+        Objects.requireNonNull(get(writer).versionVector().get(get(writer).actor())).head();
+    get(node)
+        .apply(List.of(new Changeset.Cleared(get(writer).actor(), VersionRange.single(latest))));
   }
 
   /// Changes a database behind the back of the replication engine.
@@ -111,11 +115,21 @@ final class VerifiedCluster implements AutoCloseable {
             new Access(node),
             List.of(get(peer).actor()),
             new VerifyOptions(repair, RANGE_ROWS, replicas.size(), Duration.ZERO),
-            each -> found.add(each.node().low() + " " + each.keyText() + " " + each.kind() + " " + each.outcome()));
+            each ->
+                found.add(
+                    each.node().low()
+                        + " "
+                        + each.keyText()
+                        + " "
+                        + each.kind()
+                        + " "
+                        + each.outcome()));
     for (TableRef table : verification.listTables()) {
       verification.compare(table);
     }
-    assertThat(verification.statuses().values()).extracting(PeerStatus::state).containsExactly(PeerStatus.State.COMPARED);
+    assertThat(verification.statuses().values())
+        .extracting(PeerStatus::state)
+        .containsExactly(PeerStatus.State.COMPARED);
     return found;
   }
 
@@ -160,7 +174,9 @@ final class VerifiedCluster implements AutoCloseable {
         VerifyRequest received = known(VerifyCodec.decodeRequest(VerifyCodec.encode(request)));
         return received instanceof VerifyRequest.Recheck
             ? new VerifyResponse.Accepted()
-            : known(VerifyCodec.decodeResponse(VerifyCodec.encode(get((int) node.low()).verify(received, _ -> {}))));
+            : known(
+                VerifyCodec.decodeResponse(
+                    VerifyCodec.encode(get((int) node.low()).verify(received, _ -> {}))));
       } catch (MalformedMessageException malformed) {
         throw new AssertionError(malformed);
       }

@@ -5,22 +5,24 @@ import static dev.verdigris.verify.VerifyOptions.Repair.LOCAL;
 import static dev.verdigris.verify.VerifyOptions.Repair.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.VerifyRequest;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the comparison and repair of replicas on real databases.
 class VerifyAndRepairTest {
-  private static final String TABLE = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT, b INTEGER)";
+  private static final String TABLE =
+      "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT, b INTEGER)";
   private static final String VALUE = "SELECT a FROM t WHERE id = 7";
 
   private static VerifiedCluster filled(int nodes) {
     var cluster = new VerifiedCluster(nodes, TABLE);
-    cluster.writeEverywhere(0, "INSERT INTO t SELECT value, 'm', value FROM generate_series(1, 20)");
+    cluster.writeEverywhere(
+        0, "INSERT INTO t SELECT value, 'm', value FROM generate_series(1, 20)");
     return cluster;
   }
 
@@ -45,7 +47,8 @@ class VerifyAndRepairTest {
           2 | UPDATE t__vg_clock SET __vg_cells = x'7f' WHERE id = 7 | 1 (7) EXTRA_ROW
           3 | INSERT INTO t VALUES (99, 'x', 0) | 1 (99) EXTRA_ROW
           """)
-  void damageIsReportedAndThenRepairedFromEitherSide(int nodes, String damage, String found) throws Exception {
+  void damageIsReportedAndThenRepairedFromEitherSide(int nodes, String damage, String found)
+      throws Exception {
     try (VerifiedCluster cluster = filled(nodes)) {
       cluster.damage(1, damage);
       assertThat(cluster.verify(0, 1, NONE)).containsExactly(found + " REPAIRABLE");
@@ -65,7 +68,8 @@ class VerifyAndRepairTest {
     try (VerifiedCluster cluster = filled(3)) {
       cluster.down.add(2);
       cluster.damage(1, "UPDATE t SET a = 'z' WHERE id = 7");
-      assertThat(cluster.verify(0, 1, ALL)).containsExactly("0 (7) ALTERED_VALUE UNDECIDED", "1 (7) ALTERED_VALUE UNDECIDED");
+      assertThat(cluster.verify(0, 1, ALL))
+          .containsExactly("0 (7) ALTERED_VALUE UNDECIDED", "1 (7) ALTERED_VALUE UNDECIDED");
       assertThat(cluster.read(0, VALUE)).containsExactly("m");
 
       cluster.writeEverywhere(1, "UPDATE t SET a = 'm' WHERE id = 7");
@@ -76,7 +80,8 @@ class VerifyAndRepairTest {
 
   @ParameterizedTest
   @CsvSource({"DELETE FROM t WHERE id = 99", "'INSERT OR REPLACE INTO t VALUES (99, 1, 2)'"})
-  void rowWithoutClockOnOneOfTwoNodesIsUndecidedUntilItIsWritten(String correction) throws Exception {
+  void rowWithoutClockOnOneOfTwoNodesIsUndecidedUntilItIsWritten(String correction)
+      throws Exception {
     try (VerifiedCluster cluster = filled(2)) {
       cluster.damage(1, "INSERT INTO t VALUES (99, 'x', 0)");
       assertThat(cluster.verify(0, 1, ALL)).containsExactly("1 (99) EXTRA_ROW UNDECIDED");
@@ -97,7 +102,8 @@ class VerifyAndRepairTest {
           INSERT OR REPLACE INTO t (id) VALUES (7) | 1 (7) MISSED_WRITE REPAIRED
           INSERT INTO t VALUES (0, 1, 2) | 1 (0) MISSING_ROW REPAIRED
           """)
-  void claimedVersionIsMergedByClocksAndServedToOthers(String missed, String found) throws Exception {
+  void claimedVersionIsMergedByClocksAndServedToOthers(String missed, String found)
+      throws Exception {
     try (VerifiedCluster cluster = filled(2)) {
       cluster.write(0, missed);
       cluster.claimLatest(1, 0);
@@ -156,7 +162,9 @@ class VerifyAndRepairTest {
   void wholeTableThatVanishedIsRestored() throws Exception {
     try (VerifiedCluster cluster = filled(2)) {
       cluster.damage(1, "DELETE FROM t; DELETE FROM t__vg_clock");
-      assertThat(cluster.verify(1, 0, LOCAL)).hasSize(20).allMatch(found -> found.endsWith("MISSING_ROW REPAIRED"));
+      assertThat(cluster.verify(1, 0, LOCAL))
+          .hasSize(20)
+          .allMatch(found -> found.endsWith("MISSING_ROW REPAIRED"));
       cluster.assertConverged();
     }
   }
@@ -223,11 +231,13 @@ class VerifyAndRepairTest {
       collectTombstones(cluster.get(0));
       collectTombstones(cluster.get(2));
       cluster.down.add(2);
-      assertThat(cluster.verify(0, 1, ALL)).containsExactly("0 (7) MISSING_ROW UNDECIDED", "1 (7) EXTRA_ROW UNDECIDED");
+      assertThat(cluster.verify(0, 1, ALL))
+          .containsExactly("0 (7) MISSING_ROW UNDECIDED", "1 (7) EXTRA_ROW UNDECIDED");
 
       cluster.down.clear();
       cluster.damage(1, "DELETE FROM t WHERE id = 9; DELETE FROM t__vg_clock WHERE id = 9");
-      assertThat(cluster.verify(0, 1, ALL)).containsExactly("1 (7) EXTRA_ROW REPAIRED", "1 (9) MISSING_ROW REPAIRED");
+      assertThat(cluster.verify(0, 1, ALL))
+          .containsExactly("1 (7) EXTRA_ROW REPAIRED", "1 (9) MISSING_ROW REPAIRED");
       cluster.assertConverged();
     }
   }
@@ -251,31 +261,47 @@ class VerifyAndRepairTest {
 
   @Test
   void compositeAndCaseInsensitiveKeysAreComparedAndRepaired() throws Exception {
-    try (var cluster = new VerifiedCluster(3, "CREATE TABLE k (name TEXT NOT NULL COLLATE NOCASE, n INTEGER NOT NULL, v, PRIMARY KEY (name, n DESC))")) {
-      cluster.writeEverywhere(0, "INSERT INTO k SELECT char(65 + value % 5 + 32 * (value % 2)), value, 0 FROM generate_series(1, 20)");
+    try (var cluster =
+        new VerifiedCluster(
+            3,
+            "CREATE TABLE k (name TEXT NOT NULL COLLATE NOCASE, n INTEGER NOT NULL, v, PRIMARY KEY"
+                + " (name, n DESC))")) {
+      cluster.writeEverywhere(
+          0,
+          "INSERT INTO k SELECT char(65 + value % 5 + 32 * (value % 2)), value, 0 FROM"
+              + " generate_series(1, 20)");
       assertThat(cluster.verify(0, 1, ALL)).isEmpty();
 
       cluster.damage(1, "DELETE FROM k WHERE n = 12; INSERT INTO k VALUES ('D', 77, 0)");
-      assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 ('c', 12) MISSING_ROW REPAIRED", "1 ('d', 77) EXTRA_ROW REPAIRED");
+      assertThat(cluster.verify(1, 0, LOCAL))
+          .containsExactly("1 ('c', 12) MISSING_ROW REPAIRED", "1 ('d', 77) EXTRA_ROW REPAIRED");
       cluster.assertConverged();
     }
   }
 
   @Test
   void restoredRowTakesItsUniqueValueBack() throws Exception {
-    try (var cluster = new VerifiedCluster(2, "CREATE TABLE u (id INTEGER NOT NULL PRIMARY KEY, email TEXT UNIQUE)")) {
+    try (var cluster =
+        new VerifiedCluster(
+            2, "CREATE TABLE u (id INTEGER NOT NULL PRIMARY KEY, email TEXT UNIQUE)")) {
       cluster.write(0, "INSERT INTO u VALUES (1, 'x')");
       cluster.claimLatest(1, 0);
       cluster.writeEverywhere(1, "INSERT INTO u VALUES (2, 'x')");
       assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (1) MISSING_ROW REPAIRED");
-      assertThat(cluster.read(1, "SELECT email FROM u ORDER BY id")).isEqualTo(cluster.read(0, "SELECT email FROM u ORDER BY id")).containsExactlyInAnyOrder("x", "null");
+      assertThat(cluster.read(1, "SELECT email FROM u ORDER BY id"))
+          .isEqualTo(cluster.read(0, "SELECT email FROM u ORDER BY id"))
+          .containsExactlyInAnyOrder("x", "null");
       cluster.assertConverged();
     }
   }
 
   @Test
   void missedWriteThatViolatesACheckIsMergedAndListedAsAConflict() throws Exception {
-    try (var cluster = new VerifiedCluster(2, "CREATE TABLE c (id INTEGER NOT NULL PRIMARY KEY, lo INTEGER, hi INTEGER, CHECK (lo <= hi))")) {
+    try (var cluster =
+        new VerifiedCluster(
+            2,
+            "CREATE TABLE c (id INTEGER NOT NULL PRIMARY KEY, lo INTEGER, hi INTEGER, CHECK (lo <="
+                + " hi))")) {
       cluster.writeEverywhere(0, "INSERT INTO c VALUES (1, 0, 9)");
       cluster.write(0, "UPDATE c SET lo = 8");
       cluster.claimLatest(1, 0);
@@ -292,8 +318,12 @@ class VerifyAndRepairTest {
       cluster.writeEverywhere(0, "INSERT INTO t VALUES (7, 'balance=1000', 77)");
       String image = new String(cluster.get(1).image(), StandardCharsets.ISO_8859_1);
       // In the table, but not in the index, the byte of the next column follows the text.
-      byte[] altered = image.replace("balance=1000M", "balance=9000M").getBytes(StandardCharsets.ISO_8859_1);
-      cluster.replicas.set(1, Replica.open(ReplicaConfig.image(altered), new HybridClock(() -> 0))).close();
+      byte[] altered =
+          image.replace("balance=1000M", "balance=9000M").getBytes(StandardCharsets.ISO_8859_1);
+      cluster
+          .replicas
+          .set(1, Replica.open(ReplicaConfig.image(altered), new HybridClock(() -> 0)))
+          .close();
 
       assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (7) ALTERED_VALUE REPAIRED");
       assertThat(cluster.read(1, "PRAGMA integrity_check")).containsExactly("ok");

@@ -9,7 +9,8 @@ import java.io.IOException;
 /// What sync sessions need from the comparison of replicas. Thread-safe.
 public interface ContentGuard {
   /// Runs the responding side of a verification session, and returns when it has ended.
-  void serve(SyncMessage.Start start, BiStream stream) throws MalformedFrameException, IOException, InterruptedException;
+  void serve(SyncMessage.Start start, BiStream stream)
+      throws MalformedFrameException, IOException, InterruptedException;
 
   /// Returns false while the database is known to be corrupt or to differ from its peers.
   boolean allowsSnapshots();

@@ -19,6 +19,7 @@ import dev.verdigris.store.Replication;
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.SyncCodec;
+import dev.verdigris.wire.VerifyCodec;
 import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.wire.VerifyCodec;
 
 /// Runs sync sessions over bidirectional streams. Each session has two virtual threads. The reader
 /// passes frames to the event loop as flow control credit allows. The writer sends messages for the
@@ -72,13 +72,14 @@ public final class SyncSessions implements AutoCloseable {
       Replication store,
       Inbox inbox,
       SnapshotSender snapshotSender,
-      SnapshotReceiver snapshotReceiver, ContentGuard guard) {
+      SnapshotReceiver snapshotReceiver,
+      ContentGuard guard) {
     this.transport = transport;
     this.store = store;
     this.inbox = inbox;
     this.snapshotSender = snapshotSender;
     this.snapshotReceiver = snapshotReceiver;
- this.guard = guard;
+    this.guard = guard;
   }
 
   public void open(SyncId id, NodeAddress to, SyncMessage.Start first) {
@@ -120,7 +121,8 @@ public final class SyncSessions implements AutoCloseable {
     try {
       if (inbox.put(
           new Inbox.Item.ForNode(
-              new Input.SyncAccepted(session.id, start, guard.allowsSnapshots() ? snapshotSender.offer() : 0)))) {
+              new Input.SyncAccepted(
+                  session.id, start, guard.allowsSnapshots() ? snapshotSender.offer() : 0)))) {
         session.run(stream);
       }
     } finally {
@@ -333,10 +335,10 @@ public final class SyncSessions implements AutoCloseable {
             case Job.Serve(var needs) -> serve(open, needs);
             case Job.SendSnapshot _ -> {
               if (guard.allowsSnapshots()) {
-snapshotSender.sendSnapshot(open);
-} else {
- open.write(SyncCodec.encode(new SyncMessage.SnapshotDone(0)), WRITE_TIMEOUT);
-}
+                snapshotSender.sendSnapshot(open);
+              } else {
+                open.write(SyncCodec.encode(new SyncMessage.SnapshotDone(0)), WRITE_TIMEOUT);
+              }
               submit(new Input.SyncServed(id));
             }
             case Job.RequestSnapshot(var bytes) -> requestSnapshotIfUseful(open, bytes);
@@ -429,9 +431,9 @@ snapshotSender.sendSnapshot(open);
 
     @Override
     public void accept(Changeset changeset) {
- if (guard.withholds(changeset)) {
- return;
-}
+      if (guard.withholds(changeset)) {
+        return;
+      }
       try {
         byte[] frame = SyncCodec.encode(new SyncMessage.Changes(changeset));
         byte[] sent = compressor == null ? frame : compressor.compress(frame);

@@ -32,6 +32,7 @@ import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.node.transport.QueueSizes;
 import dev.verdigris.node.transport.TransportPreloader;
 import dev.verdigris.node.transport.Transports;
+import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -66,7 +67,6 @@ import java.util.function.Function;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.node.verify.ReplicaVerifier;
 
 /// The parts of one actor. They are created from top to bottom and closed in reverse order.
 final class ActorRuntime implements NodeContext {
@@ -132,11 +132,16 @@ final class ActorRuntime implements NodeContext {
             acceptsSnapshots,
             termination::requestActorEnd);
     verifier = new ReplicaVerifier(this, transport, clock);
-var sessions =
+    var sessions =
         resources.add(
             "sync sessions",
             new SyncSessions(
-                transport, store, inbox, new SnapshotSender(database, store), snapshotReceiver, verifier));
+                transport,
+                store,
+                inbox,
+                new SnapshotSender(database, store),
+                snapshotReceiver,
+                verifier));
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, termination::fail);
@@ -222,8 +227,8 @@ var sessions =
           submit(new Input.Leave());
           loop.close();
         });
- verifier.start();
- resources.add("verifier", verifier);
+    verifier.start();
+    resources.add("verifier", verifier);
     resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD);
   }
 
@@ -324,11 +329,11 @@ var sessions =
   }
 
   @Override
- public ReplicaVerifier verifier() {
- return verifier;
-}
+  public ReplicaVerifier verifier() {
+    return verifier;
+  }
 
-@Override
+  @Override
   public SchemaReconciler schema() {
     return storage.schema();
   }

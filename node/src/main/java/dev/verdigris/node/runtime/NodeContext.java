@@ -9,6 +9,7 @@ import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.node.verify.ReplicaVerifier;
 
 /// One actor of a running node. This is all that a server component may use.
 ///

@@ -10,11 +10,13 @@ import java.time.Duration;
 /// @param cpuPercent the share of one core that comparisons use, from 1 to 100. Half of it is left
 ///     for responding to peers
 public record VerifySettings(boolean enabled, boolean repair, Duration interval, int cpuPercent) {
-  public static final VerifySettings DEFAULT = new VerifySettings(true, true, Duration.ofSeconds(30), 1);
+  public static final VerifySettings DEFAULT =
+      new VerifySettings(true, true, Duration.ofSeconds(30), 1);
 
   public VerifySettings {
     if (cpuPercent < 1 || cpuPercent > 100) {
-      throw new IllegalArgumentException("the CPU share must be between 1 and 100 percent, but is " + cpuPercent);
+      throw new IllegalArgumentException(
+          "the CPU share must be between 1 and 100 percent, but is " + cpuPercent);
     }
   }
 }

@@ -76,7 +76,9 @@ final class Divergence {
     if (!open.isEmpty()) {
       problems.raise(
           ProblemCode.DIVERGENCE,
-          (open.size() == 1 ? "1 row differs" : open.size() + (open.size() == ROWS_MAX ? " or more" : "") + " rows differ")
+          (open.size() == 1
+                  ? "1 row differs"
+                  : open.size() + (open.size() == ROWS_MAX ? " or more" : "") + " rows differ")
               + " from a peer without repair ("
               + open.values().iterator().next().fields()
               + "); run `verdigris cluster verify`");
@@ -122,7 +124,8 @@ final class Divergence {
       }
       store.saveDivergence(list());
     } catch (StoreException | SqliteException failure) {
-      LOG.log(Level.DEBUG, "cannot save the list of differing rows reason={0}", failure.getMessage());
+      LOG.log(
+          Level.DEBUG, "cannot save the list of differing rows reason={0}", failure.getMessage());
       synchronized (this) {
         isSaved = false;
       }

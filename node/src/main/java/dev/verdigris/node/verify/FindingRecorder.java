@@ -38,9 +38,16 @@ class FindingRecorder implements VerifyListener {
     RowReport report = RowReport.of(difference, names());
     boolean isLocal = difference.node().equals(local.actor());
     if (difference.outcome() == Difference.Outcome.REPAIRED) {
-      log(Level.WARNING, "repaired a row that differed from its peers node=" + difference.node(), report);
+      log(
+          Level.WARNING,
+          "repaired a row that differed from its peers node=" + difference.node(),
+          report);
     } else if (isLocal && local.divergence().add(report)) {
-      log(Level.ERROR, "a row differs from a peer and was not repaired; run `verdigris cluster verify` outcome=" + report.outcome(), report);
+      log(
+          Level.ERROR,
+          "a row differs from a peer and was not repaired; run `verdigris cluster verify` outcome="
+              + report.outcome(),
+          report);
     }
   }
 

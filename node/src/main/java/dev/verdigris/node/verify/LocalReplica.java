@@ -46,7 +46,8 @@ final class LocalReplica {
     }
     try {
       VerifyResponse response = store.verify(request);
-      if (request instanceof VerifyRequest.Repair repair && response instanceof VerifyResponse.Repaired(var results)) {
+      if (request instanceof VerifyRequest.Repair repair
+          && response instanceof VerifyResponse.Repaired(var results)) {
         for (int i = 0; i < results.size(); i++) {
           if (results.get(i) == VerifyResponse.RepairResult.WRITTEN) {
             rowsRepaired.incrementAndGet();
@@ -56,7 +57,8 @@ final class LocalReplica {
       }
       return response;
     } catch (StoreException | SqliteException | InvariantViolationError failure) {
-      return new VerifyResponse.Failed(VerifyResponse.Cause.ERROR, String.valueOf(failure.getMessage()));
+      return new VerifyResponse.Failed(
+          VerifyResponse.Cause.ERROR, String.valueOf(failure.getMessage()));
     }
   }
 

@@ -26,7 +26,10 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
   private final AtomicLong workNanos = new AtomicLong();
 
   /// @param sessions an unopened session for each active member, in the order of [#peers]
-  NetworkReplicas(ActorId self, Function<VerifyRequest, VerifyResponse> local, Map<ActorId, PeerSession> sessions) {
+  NetworkReplicas(
+      ActorId self,
+      Function<VerifyRequest, VerifyResponse> local,
+      Map<ActorId, PeerSession> sessions) {
     this.self = self;
     this.local = local;
     this.sessions = sessions;
@@ -61,11 +64,13 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
   }
 
   @Override
-  public List<VerifyResponse> askAll(List<ActorId> nodes, VerifyRequest request) throws InterruptedException {
+  public List<VerifyResponse> askAll(List<ActorId> nodes, VerifyRequest request)
+      throws InterruptedException {
     if (nodes.size() == 1) {
       return List.of(ask(nodes.getFirst(), request));
     }
-    List<Callable<VerifyResponse>> requests = nodes.stream().<Callable<VerifyResponse>>map(node -> () -> ask(node, request)).toList();
+    List<Callable<VerifyResponse>> requests =
+        nodes.stream().<Callable<VerifyResponse>>map(node -> () -> ask(node, request)).toList();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       return threads.invokeAll(requests).stream().map(NetworkReplicas::result).toList();
     }

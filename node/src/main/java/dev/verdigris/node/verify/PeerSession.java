@@ -26,7 +26,8 @@ final class PeerSession implements AutoCloseable {
 
   private static final VerifyResponse UNSUPPORTED =
       new VerifyResponse.Failed(
-          VerifyResponse.Cause.UNSUPPORTED, "the peer runs a release without verification, such as 0.1.0");
+          VerifyResponse.Cause.UNSUPPORTED,
+          "the peer runs a release without verification, such as 0.1.0");
 
   private final QuicTransport transport;
   private final InetSocketAddress address;
@@ -34,7 +35,8 @@ final class PeerSession implements AutoCloseable {
   private final AtomicLong bytes = new AtomicLong();
   private volatile @Nullable BiStream stream;
 
-  PeerSession(QuicTransport transport, InetSocketAddress address, Supplier<SyncMessage.Start> start) {
+  PeerSession(
+      QuicTransport transport, InetSocketAddress address, Supplier<SyncMessage.Start> start) {
     this.transport = transport;
     this.address = address;
     this.start = start;
@@ -45,7 +47,8 @@ final class PeerSession implements AutoCloseable {
     try {
       frame = VerifyCodec.encode(request);
     } catch (IllegalArgumentException tooLarge) {
-      return new VerifyResponse.Failed(VerifyResponse.Cause.ERROR, String.valueOf(tooLarge.getMessage()));
+      return new VerifyResponse.Failed(
+          VerifyResponse.Cause.ERROR, String.valueOf(tooLarge.getMessage()));
     }
     boolean wasOpen = stream != null;
     VerifyResponse response = send(frame);
@@ -79,7 +82,9 @@ final class PeerSession implements AutoCloseable {
         broken.reset();
       }
       return new VerifyResponse.Failed(
-          failure instanceof IOException ? VerifyResponse.Cause.UNREACHABLE : VerifyResponse.Cause.ERROR,
+          failure instanceof IOException
+              ? VerifyResponse.Cause.UNREACHABLE
+              : VerifyResponse.Cause.ERROR,
           String.valueOf(failure.getMessage()));
     }
   }

@@ -3,6 +3,7 @@ package dev.verdigris.node.verify;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.verify.CellState;
 import dev.verdigris.verify.Difference;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import dev.verdigris.protocol.Identity;
 
 /// Judges again the rows that are listed as [Divergence] or that a peer has pointed out, so that a
 /// problem ends soon after its cause. Confined to one thread.
@@ -31,7 +31,8 @@ final class Rechecker {
   private final VerifyOptions options;
   private final FindingRecorder findings;
 
-  Rechecker(LocalReplica local, ClusterView cluster, NetworkReplicas replicas, VerifyOptions options) {
+  Rechecker(
+      LocalReplica local, ClusterView cluster, NetworkReplicas replicas, VerifyOptions options) {
     this.local = local;
     this.cluster = cluster;
     this.replicas = replicas;
@@ -41,17 +42,22 @@ final class Rechecker {
 
   /// @param hints the rows that peers have pointed out
   /// @param remembered the members that were known before the node restarted
-  void run(Map<TableRef, Set<PackedKey>> hints, List<Identity> remembered) throws InterruptedException {
+  void run(Map<TableRef, Set<PackedKey>> hints, List<Identity> remembered)
+      throws InterruptedException {
     var keysByPeer = new TreeMap<ActorId, Map<TableRef, Set<PackedKey>>>();
     List<ActorId> active = replicas.peers();
     for (Difference listed : local.divergence().list()) {
-      boolean isObsolete = !active.contains(listed.peer()) && (isGone(listed.peer(), remembered) || isOverwritten(listed));
+      boolean isObsolete =
+          !active.contains(listed.peer())
+              && (isGone(listed.peer(), remembered) || isOverwritten(listed));
       if (isObsolete) {
         local.divergence().remove(listed.table(), listed.key());
       }
       if (!active.isEmpty()) {
         keysByPeer
-            .computeIfAbsent(active.contains(listed.peer()) ? listed.peer() : active.getFirst(), _ -> new TreeMap<>())
+            .computeIfAbsent(
+                active.contains(listed.peer()) ? listed.peer() : active.getFirst(),
+                _ -> new TreeMap<>())
             .computeIfAbsent(listed.table(), _ -> new TreeSet<>())
             .add(listed.key());
       }
@@ -59,13 +65,15 @@ final class Rechecker {
     for (Map.Entry<ActorId, Map<TableRef, Set<PackedKey>>> entry : keysByPeer.entrySet()) {
       recheck(entry.getKey(), entry.getValue());
     }
-    hints.forEach((table, keys) -> keys.removeIf(key -> local.divergence().find(table, key) != null));
+    hints.forEach(
+        (table, keys) -> keys.removeIf(key -> local.divergence().find(table, key) != null));
     if (!active.isEmpty()) {
       recheck(active.getFirst(), hints);
     }
   }
 
-  private void recheck(ActorId peer, Map<TableRef, Set<PackedKey>> rows) throws InterruptedException {
+  private void recheck(ActorId peer, Map<TableRef, Set<PackedKey>> rows)
+      throws InterruptedException {
     var verification = new Verification(replicas, List.of(peer), options, findings);
     for (Map.Entry<TableRef, Set<PackedKey>> entry : rows.entrySet()) {
       verification.recheck(entry.getKey(), List.copyOf(entry.getValue()));
@@ -88,7 +96,11 @@ final class Rechecker {
     List<Stamp> inDoubt =
         listed.columns().isEmpty()
             ? List.copyOf(row.stamps())
-            : listed.columns().stream().map(row.cells()::get).filter(Objects::nonNull).map(CellState::stamp).toList();
+            : listed.columns().stream()
+                .map(row.cells()::get)
+                .filter(Objects::nonNull)
+                .map(CellState::stamp)
+                .toList();
     return !row.isDamaged()
         && !listed.stamps().containsAll(row.stamps())
         && Collections.disjoint(inDoubt, listed.stamps());

@@ -9,6 +9,7 @@ import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.peers.ContentGuard;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.settings.VerifySettings;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -30,7 +31,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.protocol.Identity;
 
 /// Compares this node's tables with those of its peers, and repairs the rows that differ.
 ///
@@ -123,7 +123,8 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   }
 
   private ClusterView cluster() throws InterruptedException {
-    return node.inspect(machine -> new ClusterView(machine.self(), machine.members(), transport, clock));
+    return node.inspect(
+        machine -> new ClusterView(machine.self(), machine.members(), transport, clock));
   }
 
   private void runInBackground() {
@@ -150,11 +151,14 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   }
 
   private Duration pollInterval() {
- return Collections.min(List.of(POLL_INTERVAL, settings.interval()));
-}
+    return Collections.min(List.of(POLL_INTERVAL, settings.interval()));
+  }
 
-private boolean isPassDue() {
-    return settings.enabled() && node.catchUp().isReady() && (lastAttemptNanos == null || System.nanoTime() - lastAttemptNanos >= settings.interval().toNanos());
+  private boolean isPassDue() {
+    return settings.enabled()
+        && node.catchUp().isReady()
+        && (lastAttemptNanos == null
+            || System.nanoTime() - lastAttemptNanos >= settings.interval().toNanos());
   }
 
   private void runPass() throws InterruptedException {
@@ -186,14 +190,24 @@ private boolean isPassDue() {
     PeerStatus status = Objects.requireNonNull(verification.statuses().get(peer.actor()));
     verification
         .unreadableTables()
-        .forEach((table, error) -> LOG.log(Level.WARNING, "cannot read a table to compare it with a peer table={0} reason={1}", table.name(), error));
+        .forEach(
+            (table, error) ->
+                LOG.log(
+                    Level.WARNING,
+                    "cannot read a table to compare it with a peer table={0} reason={1}",
+                    table.name(),
+                    error));
     if (status.state() == PeerStatus.State.UNSUPPORTED) {
       unsupportedPeers.add(peer);
       return;
     }
     lastAttemptNanos = System.nanoTime();
     if (status.state() != PeerStatus.State.COMPARED) {
-      LOG.log(Level.DEBUG, "comparison with a peer ended early peer={0} reason={1}", peer.actor(), status.detail());
+      LOG.log(
+          Level.DEBUG,
+          "comparison with a peer ended early peer={0} reason={1}",
+          peer.actor(),
+          status.detail());
     } else if (verification.unreadableTables().isEmpty()) {
       lastPassNanos = lastAttemptNanos;
       passes.incrementAndGet();
@@ -206,12 +220,17 @@ private boolean isPassDue() {
     }
     Map<TableRef, Set<PackedKey>> hints = local.takeHints();
     if (!hints.isEmpty() || local.divergence().size() > 0) {
-      List<Identity> remembered = node.store().loadMembers().stream().map(member -> member.update().member()).toList();
+      List<Identity> remembered =
+          node.store().loadMembers().stream().map(member -> member.update().member()).toList();
       ClusterView cluster = cluster();
       try (NetworkReplicas replicas = cluster.connect(local)) {
         new Rechecker(local, cluster, replicas, options()).run(hints, remembered);
         nextRecheckNanos =
-            System.nanoTime() + Math.clamp(replicas.takeWorkNanos() * RECHECK_PAUSE_FACTOR, pollInterval().toNanos(), RECHECK_PAUSE_MAX.toNanos());
+            System.nanoTime()
+                + Math.clamp(
+                    replicas.takeWorkNanos() * RECHECK_PAUSE_FACTOR,
+                    pollInterval().toNanos(),
+                    RECHECK_PAUSE_MAX.toNanos());
       }
     }
     local.divergence().save();
@@ -219,7 +238,10 @@ private boolean isPassDue() {
 
   private VerifyOptions options() {
     VerifySettings current = settings;
-    return VerifyOptions.of(current.enabled() && current.repair() ? VerifyOptions.Repair.LOCAL : VerifyOptions.Repair.NONE);
+    return VerifyOptions.of(
+        current.enabled() && current.repair()
+            ? VerifyOptions.Repair.LOCAL
+            : VerifyOptions.Repair.NONE);
   }
 
   /// Pauses between the key ranges of a background pass.

@@ -2,6 +2,7 @@ package dev.verdigris.node.verify;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.store.types.LocalNames;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.verify.Difference;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.protocol.Identity;
 
 /// Compares this node with all members at full speed, for an operator. Confined to one thread.
 final class RequestedRun extends FindingRecorder {
@@ -57,7 +57,10 @@ final class RequestedRun extends FindingRecorder {
           tables.size(),
           rows,
           peerResults(verification.statuses(), replicas),
-          found.values().stream().limit(VerifyReport.DIFFERENCES_MAX).map(each -> RowReport.of(each, names())).toList(),
+          found.values().stream()
+              .limit(VerifyReport.DIFFERENCES_MAX)
+              .map(each -> RowReport.of(each, names()))
+              .toList(),
           repaired,
           unrepaired,
           unreadable);
@@ -70,7 +73,11 @@ final class RequestedRun extends FindingRecorder {
         .map(Map.Entry::getKey)
         .findFirst()
         .orElseThrow(
-            () -> new IllegalArgumentException("this node has no replicated table named " + table + "; `verdigris db schema` lists the tables"));
+            () ->
+                new IllegalArgumentException(
+                    "this node has no replicated table named "
+                        + table
+                        + "; `verdigris db schema` lists the tables"));
   }
 
   private String nameOf(TableRef table) {
@@ -78,16 +85,23 @@ final class RequestedRun extends FindingRecorder {
     return known == null ? table.name() : known.table();
   }
 
-  private List<VerifyReport.PeerResult> peerResults(Map<ActorId, PeerStatus> statuses, NetworkReplicas replicas) {
+  private List<VerifyReport.PeerResult> peerResults(
+      Map<ActorId, PeerStatus> statuses, NetworkReplicas replicas) {
     var results = new ArrayList<VerifyReport.PeerResult>();
     for (MemberView member : cluster.members()) {
       Identity peer = member.identity();
       PeerStatus status = statuses.get(peer.actor());
       if (status != null) {
-        results.add(new VerifyReport.PeerResult(peer.actor(), peer.address(), status, replicas.bytesExchangedWith(peer.actor())));
+        results.add(
+            new VerifyReport.PeerResult(
+                peer.actor(), peer.address(), status, replicas.bytesExchangedWith(peer.actor())));
       } else if (!cluster.isReplaced(peer)) {
         results.add(
-            new VerifyReport.PeerResult(peer.actor(), peer.address(), new PeerStatus(PeerStatus.State.UNREACHABLE, "the member is down"), 0));
+            new VerifyReport.PeerResult(
+                peer.actor(),
+                peer.address(),
+                new PeerStatus(PeerStatus.State.UNREACHABLE, "the member is down"),
+                0));
       }
     }
     return results;
@@ -97,7 +111,8 @@ final class RequestedRun extends FindingRecorder {
   public void onDifference(Difference difference) {
     super.onDifference(difference);
     var row = new Row(difference.node(), difference.table(), difference.key());
-    Difference before = found.size() < TRACKED_MAX ? found.put(row, difference) : found.replace(row, difference);
+    Difference before =
+        found.size() < TRACKED_MAX ? found.put(row, difference) : found.replace(row, difference);
     if (before != null) {
       count(before, -1);
     }

@@ -17,11 +17,14 @@ public record RowReport(Difference difference, String table, List<String> column
   }
 
   static RowReport of(Difference difference, Map<TableRef, LocalNames> names) {
-    LocalNames local = names.getOrDefault(difference.table(), new LocalNames(difference.table().name(), Map.of()));
+    LocalNames local =
+        names.getOrDefault(difference.table(), new LocalNames(difference.table().name(), Map.of()));
     return new RowReport(
         difference,
         local.table(),
-        difference.columns().stream().map(column -> local.columns().getOrDefault(column, column)).toList());
+        difference.columns().stream()
+            .map(column -> local.columns().getOrDefault(column, column))
+            .toList());
   }
 
   public String kind() {

@@ -26,7 +26,8 @@ final class VerifyServer {
   }
 
   /// Responds to requests until the peer finishes the stream or stays idle for too long.
-  void serve(BiStream stream, boolean isSameCluster) throws MalformedFrameException, IOException, InterruptedException {
+  void serve(BiStream stream, boolean isSameCluster)
+      throws MalformedFrameException, IOException, InterruptedException {
     if (!isSameCluster) {
       write(stream, rejection("the peer belongs to another cluster"));
     } else if (!permits.tryAcquire()) {
@@ -53,7 +54,8 @@ final class VerifyServer {
       return switch (VerifyCodec.decodeRequest(frame)) {
         case Decoded.Known<VerifyRequest>(var request, _) -> replica.apply(request);
         case Decoded.Unknown<VerifyRequest> _ ->
-            new VerifyResponse.Failed(VerifyResponse.Cause.UNSUPPORTED, "the peer does not know this request");
+            new VerifyResponse.Failed(
+                VerifyResponse.Cause.UNSUPPORTED, "the peer does not know this request");
       };
     } catch (MalformedMessageException malformed) {
       throw new MalformedFrameException(String.valueOf(malformed.getMessage()));
@@ -68,12 +70,16 @@ final class VerifyServer {
     }
   }
 
-  private static void write(BiStream stream, VerifyResponse response) throws IOException, InterruptedException {
+  private static void write(BiStream stream, VerifyResponse response)
+      throws IOException, InterruptedException {
     byte[] frame;
     try {
       frame = VerifyCodec.encode(response);
     } catch (IllegalArgumentException tooLarge) {
-      frame = VerifyCodec.encode(new VerifyResponse.Failed(VerifyResponse.Cause.ERROR, String.valueOf(tooLarge.getMessage())));
+      frame =
+          VerifyCodec.encode(
+              new VerifyResponse.Failed(
+                  VerifyResponse.Cause.ERROR, String.valueOf(tooLarge.getMessage())));
     }
     stream.write(frame, PeerSession.FRAME_TIMEOUT);
   }

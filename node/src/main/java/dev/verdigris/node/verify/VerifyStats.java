@@ -11,4 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param rowsDivergent the local rows that currently are, or may be, wrong; at most 1,000
 /// @param sinceLastPass the time since the last of the passes ended, or null if there was none
 public record VerifyStats(
-    long passes, long rowsCompared, long rowsRepaired, int rowsDivergent, @Nullable Duration sinceLastPass) {}
+    long passes,
+    long rowsCompared,
+    long rowsRepaired,
+    int rowsDivergent,
+    @Nullable Duration sinceLastPass) {}

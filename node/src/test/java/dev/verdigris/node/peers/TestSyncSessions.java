@@ -1,17 +1,17 @@
 package dev.verdigris.node.peers;
 
+import dev.verdigris.model.Changeset;
+import dev.verdigris.net.BiStream;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
-import dev.verdigris.model.Changeset;
-import dev.verdigris.net.BiStream;
-import dev.verdigris.protocol.SyncMessage;
 
 /// Creates the sync sessions of a node that neither sends nor requests snapshots.
 public final class TestSyncSessions {

@@ -25,7 +25,8 @@ public record VerifyClusterRequest(@Nullable String table, boolean repair) imple
     }
     Object table = arguments.get("table");
     Object repair = arguments.get("repair");
-    return (table == null || table instanceof String) && (repair == null || repair instanceof Boolean)
+    return (table == null || table instanceof String)
+            && (repair == null || repair instanceof Boolean)
         ? new VerifyClusterRequest((String) table, Boolean.TRUE.equals(repair))
         : null;
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.agent.verify.VerifySection;
 import dev.verdigris.backup.component.BackupSection;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.consul.component.ConsulSection;
@@ -9,7 +10,6 @@ import dev.verdigris.metrics.component.TelemetrySection;
 import dev.verdigris.postgres.component.PostgresSection;
 import dev.verdigris.templates.component.TemplatesSection;
 import java.util.List;
-import dev.verdigris.agent.verify.VerifySection;
 
 /// The list of everything that a server consists of.
 final class Components {
@@ -28,7 +28,7 @@ final class Components {
           new TelemetrySection(),
           new PerfSection(),
           new ReaperSection(),
- new VerifySection(),
+          new VerifySection(),
           new BackupSection(),
           new TemplatesSection(),
           new ConsulSection(),

@@ -3,6 +3,7 @@ package dev.verdigris.crr.tables;
 import static dev.verdigris.crr.tables.Names.quoted;
 import static dev.verdigris.crr.tables.TableSql.list;
 import static dev.verdigris.crr.tables.TableSql.parameters;
+
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,7 +34,10 @@ public final class RangeSql {
 
   /// Counts the rows of a present table.
   public String countRows(boolean hasAfter, boolean hasUntil) {
-    return "SELECT count(*) FROM " + quoted(table.name()) + " t WHERE " + inRange("t", hasAfter, hasUntil);
+    return "SELECT count(*) FROM "
+        + quoted(table.name())
+        + " t WHERE "
+        + inRange("t", hasAfter, hasUntil);
   }
 
   /// Selects the keys of the rows of a present table that have no clock.
@@ -43,7 +47,12 @@ public final class RangeSql {
 
   /// Returns a row if a present table has a row with the bound key, and that row has no clock.
   public String selectRowWithoutClock() {
-    return tableSql.selectRowsWithoutClock() + " AND (" + keys("t") + ") = (" + tableSql.keyParameters() + ")";
+    return tableSql.selectRowsWithoutClock()
+        + " AND ("
+        + keys("t")
+        + ") = ("
+        + tableSql.keyParameters()
+        + ")";
   }
 
   /// Deletes the clock of the bound key.
@@ -53,15 +62,26 @@ public final class RangeSql {
 
   /// Replaces the cell clocks of the bound key with the next parameter.
   public String updateCells() {
-    return "UPDATE " + quoted(table.clock()) + " SET " + TableSql.CELLS + " = " + tableSql.afterKey() + " WHERE " + tableSql.keyIsBound();
+    return "UPDATE "
+        + quoted(table.clock())
+        + " SET "
+        + TableSql.CELLS
+        + " = "
+        + tableSql.afterKey()
+        + " WHERE "
+        + tableSql.keyIsBound();
   }
 
   private String select() {
     return "SELECT "
         + keys("c")
         + (table.isPresent() ? ", t." + quoted(table.keys().getFirst()) + " IS NOT NULL" : ", 0")
-        + ", " + list(List.of(TableSql.CL, TableSql.SITE, TableSql.VER, TableSql.CELLS), name -> "c." + name)
-        + IntStream.range(0, table.columns().size()).mapToObj(column -> ", " + tableSql.value(column)).collect(Collectors.joining())
+        + ", "
+        + list(
+            List.of(TableSql.CL, TableSql.SITE, TableSql.VER, TableSql.CELLS), name -> "c." + name)
+        + IntStream.range(0, table.columns().size())
+            .mapToObj(column -> ", " + tableSql.value(column))
+            .collect(Collectors.joining())
         + tableSql.fromClockAndRow();
   }
 
@@ -69,7 +89,9 @@ public final class RangeSql {
     int count = table.keys().size();
     int before = hasAfter ? count : 0;
     return (hasAfter ? "(" + keys(alias) + ") > (" + parameters(1, count) + ")" : "1")
-        + (hasUntil ? " AND (" + keys(alias) + ") <= (" + parameters(before + 1, before + count) + ")" : "");
+        + (hasUntil
+            ? " AND (" + keys(alias) + ") <= (" + parameters(before + 1, before + count) + ")"
+            : "");
   }
 
   private String keys(String alias) {

@@ -52,12 +52,14 @@ public final class ContentReader {
         () ->
             switch (request) {
               case VerifyRequest.ListTables() ->
-                  new VerifyResponse.TableList(tables.all().stream().map(ContentReader::refOf).toList());
+                  new VerifyResponse.TableList(
+                      tables.all().stream().map(ContentReader::refOf).toList());
               case VerifyRequest.Digest digest -> digest(digest);
               case VerifyRequest.ListRows list -> listRows(list);
               case VerifyRequest.Fetch fetch -> fetch(fetch);
               case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->
-                  throw new IllegalArgumentException("not a read request: " + request.getClass().getSimpleName());
+                  throw new IllegalArgumentException(
+                      "not a read request: " + request.getClass().getSimpleName());
             });
   }
 
@@ -122,15 +124,19 @@ public final class ContentReader {
     return new VerifyResponse.RowHashes(hashes);
   }
 
-  private @Nullable PackedKey scan(TableRef ref, KeyRange range, int rowsMax, RangeScanner.Visitor visitor) {
+  private @Nullable PackedKey scan(
+      TableRef ref, KeyRange range, int rowsMax, RangeScanner.Visitor visitor) {
     ReplicatedTable table = tables.findByIdentity(ref.name(), ref.keyColumns());
     return table == null ? null : new RangeScanner(sql, table).scan(range, rowsMax, visitor);
   }
 
   private VerifyResponse fetch(VerifyRequest.Fetch request) {
-    ReplicatedTable table = tables.findByIdentity(request.table().name(), request.table().keyColumns());
+    ReplicatedTable table =
+        tables.findByIdentity(request.table().name(), request.table().keyColumns());
     List<RowState> rows =
-        table == null ? request.keys().stream().map(RowState::absent).toList() : readRows(table, request.keys());
+        table == null
+            ? request.keys().stream().map(RowState::absent).toList()
+            : readRows(table, request.keys());
     if (table != null && request.withPositions()) {
       rows = new LogPositions(sql, sites, table).addTo(rows);
     }
@@ -143,7 +149,9 @@ public final class ContentReader {
     long bytes = 0;
     for (PackedKey key : keys) {
       RowState row = states.read(key);
-      bytes += key.bytes().length + row.cells().values().stream().mapToLong(cell -> sizeOf(cell.value())).sum();
+      bytes +=
+          key.bytes().length
+              + row.cells().values().stream().mapToLong(cell -> sizeOf(cell.value())).sum();
       if (bytes > FETCH_BYTES_MAX && !rows.isEmpty()) {
         break;
       }
@@ -159,13 +167,18 @@ public final class ContentReader {
       return MergedVersions.NONE;
     }
     var merged = new TreeMap<ActorId, RangeSet>();
-    new VersionVectorTables(sql, sites).load().forEach((actor, versions) -> merged.put(actor, versions.completeVersions()));
+    new VersionVectorTables(sql, sites)
+        .load()
+        .forEach((actor, versions) -> merged.put(actor, versions.completeVersions()));
     for (ChunkBuffer.Parked parked : new ChunkBuffer(sql).parked()) {
       long version = parked.version().value();
-      merged.computeIfPresent(sites.actor(parked.site()), (_, versions) -> versions.minus(version, version));
+      merged.computeIfPresent(
+          sites.actor(parked.site()), (_, versions) -> versions.minus(version, version));
     }
     ContestedVersions.of(new EpochTable(sql, sites).load())
-        .forEach((actor, contested) -> merged.computeIfPresent(actor, (_, versions) -> versions.minus(contested)));
+        .forEach(
+            (actor, contested) ->
+                merged.computeIfPresent(actor, (_, versions) -> versions.minus(contested)));
     return new MergedVersions(merged);
   }
 

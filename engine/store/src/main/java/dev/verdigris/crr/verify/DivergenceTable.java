@@ -53,7 +53,9 @@ public final class DivergenceTable {
         open.kind().name(),
         open.outcome().name(),
         open.columns().stream().map(DivergenceTable::hex).collect(Collectors.joining(",")),
-        open.stamps().stream().map(stamp -> hex(stamp.site()) + ":" + stamp.version().value()).collect(Collectors.joining(",")));
+        open.stamps().stream()
+            .map(stamp -> hex(stamp.site()) + ":" + stamp.version().value())
+            .collect(Collectors.joining(",")));
   }
 
   private static Difference parse(String line) {

@@ -35,7 +35,8 @@ final class LogPositions {
     this.table = table.id();
   }
 
-  private record Chunk(long firstSeq, Timestamp timestamp, Seq last, List<VersionLog.Entry> entries) {
+  private record Chunk(
+      long firstSeq, Timestamp timestamp, Seq last, List<VersionLog.Entry> entries) {
     static final String SELECT =
         "SELECT first_seq, ts, last_seq, entries FROM __vg_log WHERE site = ?1 AND version = ?2";
 
@@ -53,12 +54,20 @@ final class LogPositions {
   List<RowState> addTo(List<RowState> rows) {
     var keysByVersion = new TreeMap<Stamp, Set<PackedKey>>();
     for (RowState row : rows) {
-      row.stamps().forEach(stamp -> keysByVersion.computeIfAbsent(stamp, _ -> new HashSet<>()).add(row.key()));
+      row.stamps()
+          .forEach(
+              stamp -> keysByVersion.computeIfAbsent(stamp, _ -> new HashSet<>()).add(row.key()));
     }
     var found = new HashMap<PackedKey, List<LogPosition>>();
     keysByVersion.forEach(
-        (stamp, keys) -> find(stamp, keys, (key, at) -> found.computeIfAbsent(key, _ -> new ArrayList<>()).add(at)));
-    return rows.stream().map(row -> row.withPositions(found.getOrDefault(row.key(), List.of()))).toList();
+        (stamp, keys) ->
+            find(
+                stamp,
+                keys,
+                (key, at) -> found.computeIfAbsent(key, _ -> new ArrayList<>()).add(at)));
+    return rows.stream()
+        .map(row -> row.withPositions(found.getOrDefault(row.key(), List.of())))
+        .toList();
   }
 
   /// Removes the keys that it finds from `wanted`.
@@ -85,13 +94,21 @@ final class LogPositions {
     Chunk chunk = chunkFor(position);
     Seq seq = position.seq().isAfter(chunk.last()) ? chunk.last() : position.seq();
     var entries = new ArrayList<>(chunk.entries());
-    if (entries.stream().anyMatch(entry -> entry.table() == table && Arrays.equals(entry.key(), key.bytes()))) {
+    if (entries.stream()
+        .anyMatch(entry -> entry.table() == table && Arrays.equals(entry.key(), key.bytes()))) {
       return;
     }
     entries.add(new VersionLog.Entry(seq, table, key.bytes()));
     entries.sort(Comparator.comparingLong(entry -> entry.seq().value()));
-    bind("DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq = ?3", stamp).bindLong(3, chunk.firstSeq()).run();
-    log.write(sites.ordinal(stamp.site()), stamp.version().value(), chunk.timestamp(), chunk.last(), entries);
+    bind("DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq = ?3", stamp)
+        .bindLong(3, chunk.firstSeq())
+        .run();
+    log.write(
+        sites.ordinal(stamp.site()),
+        stamp.version().value(),
+        chunk.timestamp(),
+        chunk.last(),
+        entries);
   }
 
   /// Returns the last chunk that starts at or before the position, or else the first one, or else a
@@ -99,15 +116,22 @@ final class LogPositions {
   private Chunk chunkFor(LogPosition position) {
     long seq = position.seq().value();
     Statement chunk =
-        bind(Chunk.SELECT + " ORDER BY first_seq > ?3, abs(first_seq - ?3) LIMIT 1", position.stamp()).bindLong(3, seq);
+        bind(
+                Chunk.SELECT + " ORDER BY first_seq > ?3, abs(first_seq - ?3) LIMIT 1",
+                position.stamp())
+            .bindLong(3, seq);
     try {
-      return chunk.step() ? Chunk.read(chunk) : new Chunk(seq, position.timestamp(), position.lastSeq(), List.of());
+      return chunk.step()
+          ? Chunk.read(chunk)
+          : new Chunk(seq, position.timestamp(), position.lastSeq(), List.of());
     } finally {
       chunk.reset();
     }
   }
 
   private Statement bind(String query, Stamp stamp) {
-    return sql.get(query).bindLong(1, sites.ordinal(stamp.site())).bindLong(2, stamp.version().value());
+    return sql.get(query)
+        .bindLong(1, sites.ordinal(stamp.site()))
+        .bindLong(2, stamp.version().value());
   }
 }

@@ -39,7 +39,9 @@ final class RangeScanner {
     this.table = table;
     rangeSql = new RangeSql(table);
     columnNames =
-        IntStream.range(0, table.columns().size()).mapToLong(column -> RowHash.ofName(table.columnIdentity(column))).toArray();
+        IntStream.range(0, table.columns().size())
+            .mapToLong(column -> RowHash.ofName(table.columnIdentity(column)))
+            .toArray();
     key = new SqlValue[table.keys().size()];
   }
 
@@ -48,7 +50,8 @@ final class RangeScanner {
   /// @return the last key of that part, or null if the whole range was visited
   @Nullable PackedKey scan(KeyRange range, int clocksMax, Visitor visitor) {
     Supplier<PackedKey> packed = () -> PackedKey.pack(Arrays.asList(key));
-    Statement rows = bind(rangeSql.selectRange(range.after() != null, range.until() != null), range);
+    Statement rows =
+        bind(rangeSql.selectRange(range.after() != null, range.until() != null), range);
     PackedKey stoppedAt = null;
     long rowsWithClock = 0;
     bytes = 0;
@@ -62,9 +65,11 @@ final class RangeScanner {
         stored.read(table, rows);
         rowsWithClock += stored.hasRow() ? 1 : 0;
         if (stored.isDamaged()) {
-          visitor.visit(keyHash, RowHash.ofRow(keyHash, stored.causalLength(), RowHash.DAMAGED), packed);
+          visitor.visit(
+              keyHash, RowHash.ofRow(keyHash, stored.causalLength(), RowHash.DAMAGED), packed);
         } else if (stored.isAlive()) {
-          visitor.visit(keyHash, RowHash.ofRow(keyHash, stored.causalLength(), hashCells(rows)), packed);
+          visitor.visit(
+              keyHash, RowHash.ofRow(keyHash, stored.causalLength(), hashCells(rows)), packed);
         }
       }
     } finally {
@@ -92,7 +97,9 @@ final class RangeScanner {
     long sum = 0;
     for (int column = 0; column < columnNames.length; column++) {
       if (cells.isPresent(column)) {
-        sum += RowHash.ofCell(columnNames[column], cells.columnVersion(column), read(row, first + column));
+        sum +=
+            RowHash.ofCell(
+                columnNames[column], cells.columnVersion(column), read(row, first + column));
       }
     }
     return sum;
@@ -117,7 +124,8 @@ final class RangeScanner {
 
   /// Visits at most `max` rows. A later pass finds more once these have been repaired.
   private void visitRowsWithoutClock(KeyRange range, int max, Visitor visitor) {
-    Statement rows = bind(rangeSql.selectRowsWithoutClock(range.after() != null, range.until() != null), range);
+    Statement rows =
+        bind(rangeSql.selectRowsWithoutClock(range.after() != null, range.until() != null), range);
     try {
       for (int visited = 0; visited < max && rows.step(); visited++) {
         readKey(rows);
@@ -128,7 +136,10 @@ final class RangeScanner {
           }
           keyHash = RowHash.ofKey(keyHash, key[i]);
         }
-        visitor.visit(keyHash, RowHash.ofRow(keyHash, 0, RowHash.DAMAGED), () -> PackedKey.pack(Arrays.asList(key)));
+        visitor.visit(
+            keyHash,
+            RowHash.ofRow(keyHash, 0, RowHash.DAMAGED),
+            () -> PackedKey.pack(Arrays.asList(key)));
       }
     } finally {
       rows.reset();

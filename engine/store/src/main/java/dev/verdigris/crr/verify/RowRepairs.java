@@ -1,19 +1,23 @@
 package dev.verdigris.crr.verify;
 
 import dev.verdigris.crdt.Stamp;
+import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
 import dev.verdigris.crr.merge.UnmergeableException;
+import dev.verdigris.crr.merge.UnstorableRowException;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.RangeSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.VersionLog;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
@@ -29,12 +33,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.crr.tables.RowKey;
-import dev.verdigris.model.Change;
-import dev.verdigris.crr.conflicts.ExpressionFailures;
-import dev.verdigris.crr.merge.UnstorableRowException;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes repairs within the current transaction, which must be in merge mode.
 ///
@@ -51,10 +51,18 @@ public final class RowRepairs {
   /// The schema changes that a repair may need.
   ///
   /// @param raiseInitialCausalLength raises it to at least the given value
-  public record Preparations(UnknownSchemaRegistry unknownSchema, ExpressionFailures expressionFailures, LongConsumer raiseInitialCausalLength) {}
+  public record Preparations(
+      UnknownSchemaRegistry unknownSchema,
+      ExpressionFailures expressionFailures,
+      LongConsumer raiseInitialCausalLength) {}
 
   public RowRepairs(
-      EngineSql sql, Tables tables, Sites sites, Merger merger, VersionLog log, Preparations preparations) {
+      EngineSql sql,
+      Tables tables,
+      Sites sites,
+      Merger merger,
+      VersionLog log,
+      Preparations preparations) {
     this.sql = sql;
     this.tables = tables;
     this.sites = sites;
@@ -72,25 +80,30 @@ public final class RowRepairs {
     RowState target = repair.target();
     PackedKey key = target.key();
     ReplicatedTable table = tables.findByIdentity(ref.name(), ref.keyColumns());
-    RowState current = table == null ? RowState.absent(key) : new RowStates(sql, sites, table).read(key);
+    RowState current =
+        table == null ? RowState.absent(key) : new RowStates(sql, sites, table).read(key);
     if (current.fingerprint() != repair.expected()) {
       return false;
     }
     boolean keepsRow = !current.isDamaged() && current.causalLength() == target.causalLength();
     SortedMap<String, CellState> cells = new TreeMap<>(target.cells());
-    cells.entrySet().removeIf(cell -> keepsRow && cell.getValue().hasSameContent(current.cells().get(cell.getKey())));
+    cells
+        .entrySet()
+        .removeIf(
+            cell -> keepsRow && cell.getValue().hasSameContent(current.cells().get(cell.getKey())));
     if (table != null && keepsRow) {
       clearCellClocks(table, key, cells.keySet());
     } else if (table != null && (current.isDamaged() || target.causalLength() == 0)) {
       var rows = new TableRows(sql, sites, table);
- sql.withoutForeignKeys(() -> rows.remove(key));
+      sql.withoutForeignKeys(() -> rows.remove(key));
       KeyBinder.bind(sql.get(new RangeSql(table).deleteClock()), key).run();
     }
     if (target.causalLength() == 0 && current.isAlive()) {
       // This is like collecting the row's tombstone, which a later insert of the key must beat.
       preparations.raiseInitialCausalLength().accept(current.causalLength() + 2);
     }
-    SortedMap<Stamp, List<Change>> versions = changes(ref, target, keepsRow ? null : target.sentinel(), cells);
+    SortedMap<Stamp, List<Change>> versions =
+        changes(ref, target, keepsRow ? null : target.sentinel(), cells);
     versions.forEach(this::merge);
     table = tables.findByIdentity(ref.name(), ref.keyColumns());
     if (table != null) {
@@ -117,7 +130,10 @@ public final class RowRepairs {
     } finally {
       row.reset();
     }
-    columns.stream().mapToInt(table::columnWithIdentity).filter(column -> column >= 0).forEach(column -> clock.cells().set(column, 0, 0, 0));
+    columns.stream()
+        .mapToInt(table::columnWithIdentity)
+        .filter(column -> column >= 0)
+        .forEach(column -> clock.cells().set(column, 0, 0, 0));
     KeyBinder.bind(sql.get(new RangeSql(table).updateCells()), key)
         .bindBlob(key.valueCount() + 1, clock.cells().pack(clock.site(), clock.version()))
         .run();
@@ -130,13 +146,23 @@ public final class RowRepairs {
     if (sentinel != null) {
       versions
           .computeIfAbsent(sentinel, _ -> new ArrayList<>())
-          .add(new Change(table.name(), row.key(), Change.ROW, SqlValue.NULL, length, length, Seq.ZERO));
+          .add(
+              new Change(
+                  table.name(), row.key(), Change.ROW, SqlValue.NULL, length, length, Seq.ZERO));
     }
     cells.forEach(
         (column, cell) ->
             versions
                 .computeIfAbsent(cell.stamp(), _ -> new ArrayList<>())
-                .add(new Change(table.name(), row.key(), column, cell.value(), cell.columnVersion(), length, Seq.ZERO)));
+                .add(
+                    new Change(
+                        table.name(),
+                        row.key(),
+                        column,
+                        cell.value(),
+                        cell.columnVersion(),
+                        length,
+                        Seq.ZERO)));
     return versions;
   }
 
@@ -177,7 +203,8 @@ public final class RowRepairs {
 
   private void requireState(ReplicatedTable table, RowState target) {
     if (new RowStates(sql, sites, table).read(target.key()).fingerprint() != target.fingerprint()) {
-      throw new IllegalStateException("the row does not show the repaired values; a trigger may have changed them");
+      throw new IllegalStateException(
+          "the row does not show the repaired values; a trigger may have changed them");
     }
   }
 }

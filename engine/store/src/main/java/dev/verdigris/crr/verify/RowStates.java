@@ -62,7 +62,8 @@ final class RowStates {
         }
       }
       Stamp sentinel = clock.hasSentinel() ? stamp(clock.site(), clock.version()) : null;
-      return new RowState(key, stored.causalLength(), sentinel, cells, stored.isDamaged(), List.of());
+      return new RowState(
+          key, stored.causalLength(), sentinel, cells, stored.isDamaged(), List.of());
     } catch (IllegalStateException | IllegalArgumentException _) { // no such actor or version
       return withoutClock(key);
     }

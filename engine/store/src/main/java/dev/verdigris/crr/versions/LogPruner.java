@@ -45,7 +45,8 @@ public final class LogPruner {
   }
 
   /// A log chunk that is to be replaced by its surviving entries.
-  record Chunk(Position at, int bytes, Timestamp timestamp, Seq last, List<VersionLog.Entry> surviving) {}
+  record Chunk(
+      Position at, int bytes, Timestamp timestamp, Seq last, List<VersionLog.Entry> surviving) {}
 
   /// The result of one scan step.
   ///
@@ -117,7 +118,11 @@ public final class LogPruner {
           prunedBytes += packed.length;
           chunks.add(
               new Chunk(
-                  at, packed.length, new Timestamp(rows.columnLong(4)), new Seq(rows.columnLong(3)), surviving));
+                  at,
+                  packed.length,
+                  new Timestamp(rows.columnLong(4)),
+                  new Seq(rows.columnLong(3)),
+                  surviving));
         }
       }
     } finally {
@@ -141,13 +146,20 @@ public final class LogPruner {
   /// Applies a scan result, within the current transaction.
   public void remove(ScanResult result) {
     Statement delete =
-        sql.get("DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq = ?3 AND length(entries) = ?4");
+        sql.get(
+            "DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq = ?3 AND"
+                + " length(entries) = ?4");
     for (Chunk chunk : result.chunks()) {
       Position at = chunk.at();
-      delete.bindLong(1, at.site()).bindLong(2, at.version()).bindLong(3, at.firstSeq()).bindLong(4, chunk.bytes()).run();
+      delete
+          .bindLong(1, at.site())
+          .bindLong(2, at.version())
+          .bindLong(3, at.firstSeq())
+          .bindLong(4, chunk.bytes())
+          .run();
       if (sql.connection().changes() > 0) { // otherwise a repair has added an entry since the scan
- log.write(at.site(), at.version(), chunk.timestamp(), chunk.last(), chunk.surviving());
-}
+        log.write(at.site(), at.version(), chunk.timestamp(), chunk.last(), chunk.surviving());
+      }
     }
   }
 

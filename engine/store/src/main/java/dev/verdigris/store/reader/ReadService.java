@@ -1,5 +1,6 @@
 package dev.verdigris.store.reader;
 
+import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Need;
@@ -24,7 +25,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.crr.verify.ContentReader;
 
 /// Owns the read connections of a store and chooses one for each read. Thread-safe.
 public final class ReadService implements AutoCloseable {
@@ -54,7 +54,7 @@ public final class ReadService implements AutoCloseable {
     this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
     this.inlinePool = new InlineReaderPool(factory, schemaGeneration);
     this.verifyReader = new VerifyReader(factory);
-this.monitoredReaders.addAll(clientPool.activities());
+    this.monitoredReaders.addAll(clientPool.activities());
   }
 
   /// The readers share half of the page cache. The writer has the other half.
@@ -167,6 +167,6 @@ this.monitoredReaders.addAll(clientPool.activities());
     clientPool.close();
     internalPool.close();
     inlinePool.close();
- verifyReader.close();
+    verifyReader.close();
   }
 }

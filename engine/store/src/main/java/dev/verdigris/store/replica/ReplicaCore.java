@@ -1,6 +1,7 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
@@ -9,10 +10,9 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.Difference;
 import java.util.List;
 import java.util.Objects;
-import dev.verdigris.crr.verify.DivergenceTable;
-import dev.verdigris.verify.Difference;
 
 /// The connection that writes a database, and the components that operate on it.
 ///

@@ -1,6 +1,5 @@
 package dev.verdigris.store.replica;
 
-import dev.verdigris.verify.VerifyResponse.RepairResult;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.tables.Names;
@@ -12,6 +11,7 @@ import dev.verdigris.verify.RowRepair;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
+import dev.verdigris.verify.VerifyResponse.RepairResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +34,10 @@ public final class RowRepairer {
   ///
   /// @param onCommitted receives the side effects of each transaction
   /// @param onFailed receives the reason for each repair that was rolled back
-  public VerifyResponse.Repaired repair(VerifyRequest.Repair request, Consumer<RemoteResult> onCommitted, Consumer<RuntimeException> onFailed) {
+  public VerifyResponse.Repaired repair(
+      VerifyRequest.Repair request,
+      Consumer<RemoteResult> onCommitted,
+      Consumer<RuntimeException> onFailed) {
     var results = new ArrayList<RepairResult>();
     try {
       results.addAll(writeWithIntactIndexes(request.table(), request.repairs(), onCommitted));
@@ -53,7 +56,8 @@ public final class RowRepairer {
 
   /// A value that was altered in the table no longer matches its index entries, and SQLite then
   /// refuses to update or delete the row.
-  private List<RepairResult> writeWithIntactIndexes(TableRef ref, List<RowRepair> repairs, Consumer<RemoteResult> onCommitted) {
+  private List<RepairResult> writeWithIntactIndexes(
+      TableRef ref, List<RowRepair> repairs, Consumer<RemoteResult> onCommitted) {
     try {
       return write(ref, repairs, onCommitted);
     } catch (SqliteException failure) {
@@ -61,12 +65,14 @@ public final class RowRepairer {
       if (failure.code() != ResultCode.CORRUPT || table == null || !table.isPresent()) {
         throw failure;
       }
-      transactions.inTransaction(() -> engine.sql().connection().exec("REINDEX main." + Names.quoted(table.name())));
+      transactions.inTransaction(
+          () -> engine.sql().connection().exec("REINDEX main." + Names.quoted(table.name())));
       return write(ref, repairs, onCommitted);
     }
   }
 
-  private List<RepairResult> write(TableRef table, List<RowRepair> repairs, Consumer<RemoteResult> onCommitted) {
+  private List<RepairResult> write(
+      TableRef table, List<RowRepair> repairs, Consumer<RemoteResult> onCommitted) {
     var results = new ArrayList<RepairResult>();
     RemoteResult committed =
         transactions.runWithRetries(
@@ -79,7 +85,10 @@ public final class RowRepairer {
                           engine.repair(
                               (rows, changed) -> {
                                 for (RowRepair repair : repairs) {
-                                  results.add(rows.repair(table, repair, changed) ? RepairResult.WRITTEN : RepairResult.OUTDATED);
+                                  results.add(
+                                      rows.repair(table, repair, changed)
+                                          ? RepairResult.WRITTEN
+                                          : RepairResult.OUTDATED);
                                 }
                               }));
               transactions.recordMergedRows(merged);

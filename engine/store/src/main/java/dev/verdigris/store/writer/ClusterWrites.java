@@ -14,12 +14,12 @@ import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.store.replica.TombstoneCollector;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.verify.VerifyRequest;
-import dev.verdigris.verify.VerifyResponse;
 
 /// Runs the writes that keep a node in step with its cluster: remote changesets, schema changes and
 /// causal length upgrades. Publishes the local versions that they produce. Thread-safe.
@@ -112,7 +112,11 @@ public final class ClusterWrites {
     Consumer<RuntimeException> onFailed =
         cause -> {
           disk.suspectDiskFailure(cause);
-          LOG.log(Level.WARNING, "cannot repair a row table={0} reason={1}", request.table().name(), String.valueOf(cause.getMessage()));
+          LOG.log(
+              Level.WARNING,
+              "cannot repair a row table={0} reason={1}",
+              request.table().name(),
+              String.valueOf(cause.getMessage()));
         };
     return writer.call(replica -> replica.repairer().repair(request, onCommitted, onFailed));
   }

@@ -1,10 +1,10 @@
 package dev.verdigris.agent.verify;
 
-import dev.verdigris.component.Component;
-import dev.verdigris.component.Metric;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.admin.VerifyClusterRequest;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.Metric;
 import dev.verdigris.node.settings.VerifySettings;
 import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.node.verify.VerifyReport;
@@ -37,11 +37,26 @@ final class VerifyComponent implements Component<VerifySettings> {
   @Override
   public List<Metric> metrics() {
     return List.of(
-        Metric.counter("verdigris_verify_passes_total", "Background passes that compared all tables with a peer.", () -> verifier.stats().passes()),
-        Metric.gauge("verdigris_verify_age_seconds", "Time since the last complete background pass; NaN if there was none.", this::ageSeconds),
-        Metric.counter("verdigris_verify_rows_compared_total", "Local rows that were compared with peers.", () -> verifier.stats().rowsCompared()),
-        Metric.counter("verdigris_verify_rows_repaired_total", "Local rows that differed from peers and were repaired.", () -> verifier.stats().rowsRepaired()),
-        Metric.gauge("verdigris_verify_rows_divergent", "Local rows that differ from a peer and are not repaired; at most 1,000.", () -> verifier.stats().rowsDivergent()));
+        Metric.counter(
+            "verdigris_verify_passes_total",
+            "Background passes that compared all tables with a peer.",
+            () -> verifier.stats().passes()),
+        Metric.gauge(
+            "verdigris_verify_age_seconds",
+            "Time since the last complete background pass; NaN if there was none.",
+            this::ageSeconds),
+        Metric.counter(
+            "verdigris_verify_rows_compared_total",
+            "Local rows that were compared with peers.",
+            () -> verifier.stats().rowsCompared()),
+        Metric.counter(
+            "verdigris_verify_rows_repaired_total",
+            "Local rows that differed from peers and were repaired.",
+            () -> verifier.stats().rowsRepaired()),
+        Metric.gauge(
+            "verdigris_verify_rows_divergent",
+            "Local rows that differ from a peer and are not repaired; at most 1,000.",
+            () -> verifier.stats().rowsDivergent()));
   }
 
   private double ageSeconds() {
@@ -51,11 +66,13 @@ final class VerifyComponent implements Component<VerifySettings> {
 
   @Override
   public List<AdminRoute<?>> adminRoutes() {
-    return List.of(new AdminRoute<VerifyClusterRequest>(VerifyClusterRequest::fromJson, this::verify));
+    return List.of(
+        new AdminRoute<VerifyClusterRequest>(VerifyClusterRequest::fromJson, this::verify));
   }
 
   /// Sending the progress fails once the client has disconnected, which cancels the comparison.
-  private void verify(VerifyClusterRequest request, AdminHandler.Replies replies) throws IOException, InterruptedException {
+  private void verify(VerifyClusterRequest request, AdminHandler.Replies replies)
+      throws IOException, InterruptedException {
     long[] sentAt = {System.nanoTime()};
     try {
       VerifyReport report =

@@ -40,7 +40,8 @@ final class VerifyJson {
     }
     if (report.peers().isEmpty()
         || !report.unreadable().isEmpty()
-        || report.peers().stream().anyMatch(peer -> peer.status().state() != PeerStatus.State.COMPARED)) {
+        || report.peers().stream()
+            .anyMatch(peer -> peer.status().state() != PeerStatus.State.COMPARED)) {
       return "incomplete";
     }
     return report.repaired() > 0 ? "repaired" : "equal";

@@ -1,11 +1,11 @@
 package dev.verdigris.agent.verify;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
-import dev.verdigris.component.ComponentContext;
-import dev.verdigris.component.ComponentType;
 import dev.verdigris.node.settings.VerifySettings;
 import java.time.Duration;
 import java.util.List;
@@ -19,9 +19,13 @@ public final class VerifySection implements ComponentType<VerifySettings> {
   private static final Key<Boolean> REPAIR =
       Key.of("verify.repair", Types.FLAG).orElse(VerifySettings.DEFAULT.repair()).reloadable();
   private static final Key<Duration> INTERVAL =
-      Key.of("verify.interval_secs", Types.seconds(1, YEAR_SECONDS)).orElse(VerifySettings.DEFAULT.interval()).reloadable();
+      Key.of("verify.interval_secs", Types.seconds(1, YEAR_SECONDS))
+          .orElse(VerifySettings.DEFAULT.interval())
+          .reloadable();
   private static final Key<Long> CPU_PERCENT =
-      Key.of("verify.cpu_percent", Types.number(1, 100)).orElse((long) VerifySettings.DEFAULT.cpuPercent()).reloadable();
+      Key.of("verify.cpu_percent", Types.number(1, 100))
+          .orElse((long) VerifySettings.DEFAULT.cpuPercent())
+          .reloadable();
 
   @Override
   public Class<VerifySettings> type() {
@@ -35,7 +39,11 @@ public final class VerifySection implements ComponentType<VerifySettings> {
 
   @Override
   public VerifySettings read(Values values) {
-    return new VerifySettings(values.get(ENABLED), values.get(REPAIR), values.get(INTERVAL), values.get(CPU_PERCENT).intValue());
+    return new VerifySettings(
+        values.get(ENABLED),
+        values.get(REPAIR),
+        values.get(INTERVAL),
+        values.get(CPU_PERCENT).intValue());
   }
 
   @Override

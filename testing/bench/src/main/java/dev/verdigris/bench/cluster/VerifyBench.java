@@ -1,17 +1,17 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.Scenario;
-import dev.verdigris.sqlite.Setting;
-import dev.verdigris.bench.scenario.Measurement;
 import dev.verdigris.admin.VerifyClusterRequest;
 import dev.verdigris.bench.engine.Machine;
 import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.scenario.Measurement;
+import dev.verdigris.bench.scenario.Scenario;
 import dev.verdigris.bench.scenario.ScenarioReport;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
+import dev.verdigris.sqlite.Setting;
 import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
@@ -34,7 +34,8 @@ import java.util.function.Consumer;
 /// @param window how long each CPU and throughput measurement lasts
 public record VerifyBench(int rows, Duration window) implements Scenario {
   private static final String SCHEMA =
-      "CREATE TABLE machines (id INTEGER PRIMARY KEY NOT NULL, name TEXT, region TEXT, memory INTEGER);";
+      "CREATE TABLE machines (id INTEGER PRIMARY KEY NOT NULL, name TEXT, region TEXT, memory"
+          + " INTEGER);";
   private static final int ROWS_PER_TRANSACTION = 100_000;
   private static final int WRITES_IN_FLIGHT = 16;
 
@@ -58,7 +59,8 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
     Machine machine = Machine.current();
     ScenarioReport.Result result = ScenarioReport.Result.of(this, progress);
     var header = new ReportHeader(name(), machine, start, Duration.between(start, Instant.now()));
-    return new ScenarioReport(1, header, List.of(result), json -> json.writeNumberProperty("rows", rows));
+    return new ScenarioReport(
+        1, header, List.of(result), json -> json.writeNumberProperty("rows", rows));
   }
 
   @Override
@@ -94,7 +96,8 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
   private void createDatabases(List<Path> files) throws IOException {
     Files.createDirectories(Objects.requireNonNull(files.getFirst().getParent()));
     var clock = new HybridClock(() -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
-    try (Replica replica = Replica.open(ReplicaConfig.file(files.getFirst(), new ActorId(1, 1)), clock)) {
+    try (Replica replica =
+        Replica.open(ReplicaConfig.file(files.getFirst(), new ActorId(1, 1)), clock)) {
       replica.applySchema(List.of(SCHEMA));
       for (int from = 0; from < rows; from += ROWS_PER_TRANSACTION) {
         String insert =
@@ -119,22 +122,32 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
     long loopback = loopbackBytes() - loopbackBefore;
     if (!(report.get("differences") instanceof List<?> found)
         || found.isEmpty()
-        || !found.stream().allMatch(each -> ("(" + rows / 2 + ")").equals(((Map<?, ?>) each).get("key")))) {
-      throw new IllegalStateException("cluster verify did not find exactly the altered row: " + report);
+        || !found.stream()
+            .allMatch(each -> ("(" + rows / 2 + ")").equals(((Map<?, ?>) each).get("key")))) {
+      throw new IllegalStateException(
+          "cluster verify did not find exactly the altered row: " + report);
     }
     Map<?, ?> peer = (Map<?, ?>) ((List<?>) Objects.requireNonNull(report.get("peers"))).getFirst();
     var measurements = new ArrayList<Measurement>();
     measurements.add(Measurement.of("time to find the value", seconds, "s"));
     measurements.add(
-        new Measurement("messages exchanged", ((Number) Objects.requireNonNull(peer.get("bytes"))).longValue() / 1e3, "kB", TRAFFIC_KB_MAX));
+        new Measurement(
+            "messages exchanged",
+            ((Number) Objects.requireNonNull(peer.get("bytes"))).longValue() / 1e3,
+            "kB",
+            TRAFFIC_KB_MAX));
     if (loopback > 0) {
-      measurements.add(new Measurement("all loopback traffic meanwhile", loopback / 1e3, "kB", TRAFFIC_KB_MAX));
+      measurements.add(
+          new Measurement("all loopback traffic meanwhile", loopback / 1e3, "kB", TRAFFIC_KB_MAX));
     }
     return measurements;
   }
 
   private void correctAlteredValue(Fleet fleet, TransactionClient api) throws InterruptedException {
-    api.transact(fleet.apis().getLast(), "[\"UPDATE machines SET region = 'fra' WHERE id = " + rows / 2 + "\"]").join();
+    api.transact(
+            fleet.apis().getLast(),
+            "[\"UPDATE machines SET region = 'fra' WHERE id = " + rows / 2 + "\"]")
+        .join();
     fleet.awaitConvergence(fleet.nodes(), CONVERGENCE_TIMEOUT);
   }
 
@@ -146,7 +159,8 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
     double without = cpuPercentPerNode(fleet);
     return List.of(
         Measurement.of("CPU of an idle node without background checks", without, "% of a core"),
-        new Measurement("CPU that background checks add", with - without, "% of a core", CPU_PERCENT_MAX));
+        new Measurement(
+            "CPU that background checks add", with - without, "% of a core", CPU_PERCENT_MAX));
   }
 
   private double cpuPercentPerNode(Fleet fleet) throws InterruptedException {
@@ -157,7 +171,8 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
   }
 
   /// The windows follow the pattern off, on, on, off, so that a steady drift cancels out.
-  private List<Measurement> measureWrites(Fleet fleet, TransactionClient api) throws IOException, InterruptedException {
+  private List<Measurement> measureWrites(Fleet fleet, TransactionClient api)
+      throws IOException, InterruptedException {
     var random = new SplittableRandom(1);
     write(fleet, api, window.multipliedBy(2), random); // warms up the JIT compiler
     double with = 0;
@@ -172,18 +187,26 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
     return List.of(
         Measurement.of("one-row updates without background checks", without, "/s"),
         Measurement.of("one-row updates with them", with, "/s"),
-        new Measurement("throughput lost", 100 * (1 - with / without), "%", WRITE_COST_PERCENT_MAX));
+        new Measurement(
+            "throughput lost", 100 * (1 - with / without), "%", WRITE_COST_PERCENT_MAX));
   }
 
   /// Updates random rows on the first node as fast as it responds, and returns the rate.
-  private double write(Fleet fleet, TransactionClient api, Duration duration, SplittableRandom random) {
+  private double write(
+      Fleet fleet, TransactionClient api, Duration duration, SplittableRandom random) {
     long start = System.nanoTime();
     long written = 0;
     for (; System.nanoTime() - start < duration.toNanos(); written += WRITES_IN_FLIGHT) {
       TransactionClient.await(
           random
               .ints(WRITES_IN_FLIGHT, 0, rows)
-              .mapToObj(id -> api.transact(fleet.apis().getFirst(), "[[\"UPDATE machines SET memory = memory + 1 WHERE id = ?\", [" + id + "]]]"))
+              .mapToObj(
+                  id ->
+                      api.transact(
+                          fleet.apis().getFirst(),
+                          "[[\"UPDATE machines SET memory = memory + 1 WHERE id = ?\", ["
+                              + id
+                              + "]]]"))
               .toList());
     }
     return written / ((System.nanoTime() - start) / 1e9);
@@ -191,23 +214,28 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
 
   /// Edits the configuration files, which the nodes watch. The short interval keeps the comparison
   /// busy on a database of any size.
-  private static void setBackground(Fleet fleet, boolean isEnabled) throws IOException, InterruptedException {
+  private static void setBackground(Fleet fleet, boolean isEnabled)
+      throws IOException, InterruptedException {
     for (NodeProcess node : fleet.nodes()) {
       Path file = node.files().config();
       String others = Files.readString(file).split("\n\\[verify]", -1)[0];
-      Files.writeString(file, others + "\n[verify]\nenabled = " + isEnabled + "\ninterval_secs = 1\n");
+      Files.writeString(
+          file, others + "\n[verify]\nenabled = " + isEnabled + "\ninterval_secs = 1\n");
     }
     Thread.sleep(RELOAD_TIME);
   }
 
   private static Map<?, ?> verify(Fleet fleet) {
     try (AdminClient admin = AdminClient.connect(fleet.nodes().getFirst().files().adminSocket())) {
-      return (Map<?, ?>) Objects.requireNonNull(new VerifyClusterRequest(null, false).send(admin).getLast());
+      return (Map<?, ?>)
+          Objects.requireNonNull(new VerifyClusterRequest(null, false).send(admin).getLast());
     }
   }
 
   /// Returns 0 on a system without the counter.
   private static long loopbackBytes() throws IOException {
-    return Files.isReadable(LOOPBACK_BYTES) ? Long.parseLong(Files.readString(LOOPBACK_BYTES).strip()) : 0;
+    return Files.isReadable(LOOPBACK_BYTES)
+        ? Long.parseLong(Files.readString(LOOPBACK_BYTES).strip())
+        : 0;
   }
 }
