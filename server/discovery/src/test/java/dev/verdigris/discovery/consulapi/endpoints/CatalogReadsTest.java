@@ -1,0 +1,162 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.access.Identities;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.consulapi.http.AccessPolicy;
+import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
+import dev.verdigris.discovery.consulapi.http.Listener;
+import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.http.TestConnection;
+import dev.verdigris.discovery.consulapi.http.TestConnection.Received;
+import dev.verdigris.discovery.consulapi.http.TestListener;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The behavior that `testing/discovery` cannot compare with Consul, or cannot set up.
+@Timeout(120)
+class CatalogReadsTest {
+  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("b", "10.0.0.2"));
+  private TestListener listener;
+  private TestConnection client;
+
+  @BeforeEach
+  void start() throws IOException {
+    catalog.edit(
+        edit ->
+            edit.putNode(new Node("a", "1", "10.0.0.1", "dc1", Map.of("wan", "w"), Map.of("rack-id", "r:1")))
+                .putNode(catalog.localNode())
+                .putNode(Node.of("c", "10.0.0.3"))
+                .putNode(new Node("far", "2", "10.1.0.1", "dc2", Map.of(), Map.of()))
+                .putService("a", Service.of("web-a", "web", "fd00::1", 80, "x", "y"))
+                .putService("b", Service.of("web-b", "web", "", 80))
+                .putService("c", Service.of("web-c", "web", "", 80))
+                .putService("far", Service.of("web-far", "web", "", 80))
+                .putService("a", Service.of("db-a", "db", "", 5432)));
+    var reader = new CatalogReader(catalog);
+    var routes = new ArrayList<Route>(new HealthEndpoints(catalog, reader).routes());
+    routes.addAll(new CatalogEndpoints(catalog, reader).routes());
+    routes.addAll(new AgentEndpoints(catalog, reader, new Endpoints.Agent("1.0", 8787)).routes());
+    routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
+    var access = new AccessPolicy(new Identities(List.of()), true, AnonymousAccess.AUTO);
+    listener = new TestListener(routes, access, Listener.Limits.forWatchers(100));
+    client = listener.connect();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    listener.close();
+  }
+
+  private static List<String> ids(Received response) {
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
+    return Pattern.compile("\"web-(\\w+)\"").matcher(response.body()).results().map(each -> each.group(1)).distinct().toList();
+  }
+
+  @Test
+  void returnsErrorsUntilTheNodeHasCaughtUp() throws IOException {
+    List<String> paths =
+        List.of(
+            "health/service/web", "health/state/any?index=1", "catalog/services", "catalog/datacenters",
+            "catalog/node/a", "agent/services", "agent/members", "agent/health/service/id/web-b", "prometheus/targets");
+    for (String path : paths) {
+      assertThat(client.get(path).body()).as(path).contains("has not caught up");
+    }
+    assertThat(client.get("status/leader").body()).isEqualTo("\"\"");
+    catalog.markReady();
+    for (String path : paths) {
+      assertThat(client.get(path).status()).as(path).isEqualTo(200);
+    }
+    assertThat(client.get("status/leader").body()).isEqualTo("\"10.0.0.2:8787\"");
+  }
+
+  @Test
+  void selectsByDatacenterAndNodeMetadata() throws IOException {
+    catalog.markReady();
+    assertThat(ids(client.get("health/service/web"))).containsExactly("a", "b", "c");
+    assertThat(ids(client.get("catalog/service/web?dc=dc2"))).containsExactly("far");
+    assertThat(ids(client.get("health/service/web?node-meta=rack-id:r:1"))).containsExactly("a");
+    assertThat(client.get("catalog/services?dc=dc2").body()).isEqualTo("{\"web\":[]}");
+    assertThat(client.get("catalog/services?filter=x+in+ServiceTags").body()).isEqualTo("{\"web\":[\"x\",\"y\"]}");
+    assertThat(client.get("catalog/node/far").body()).isEqualTo("null");
+    assertThat(client.get("agent/services?dc=dc2").status()).isEqualTo(400);
+    assertThat(client.get("catalog/services?dc=dc2&pretty").body()).contains("{\n  \"web\"");
+  }
+
+  @Test
+  void nearFollowsRoundTripTimesWithoutAChangeOfIndex() throws IOException {
+    catalog.markReady();
+    catalog.setRoundTrips(Map.of("c", 5L));
+    assertThat(ids(client.get("health/service/web?near=_agent"))).containsExactly("b", "c", "a");
+    catalog.setRoundTrips(Map.of("a", 1L, "c", 5L));
+    assertThat(ids(client.get("health/service/web?near=_agent"))).containsExactly("b", "a", "c");
+    assertThat(client.get("health/service/web?near=a").body()).contains("only its own round-trip");
+  }
+
+  @Test
+  void blockingQueryIsWokenOnlyByItsOwnService() throws Exception {
+    catalog.markReady();
+    long index = client.get("health/service/web?passing").index();
+    client.send("GET", "health/service/web?passing&index=" + index);
+    listener.awaitWatchers(1);
+    catalog.edit(edit -> edit.putCheck("a", Check.of("c", "db-a", Status.CRITICAL)));
+    catalog.edit(edit -> edit.putService("c", Service.of("new", "new", "", 1)));
+    assertThat(listener.wakeUps()).isZero();
+
+    catalog.edit(edit -> edit.setLiveness("c", NodeLiveness.FAILED));
+    Received response = client.receive();
+    assertThat(ids(response)).containsExactly("a", "b");
+    assertThat(response.index()).isGreaterThan(index);
+  }
+
+  @Test
+  void indexThatThisNodeHasNotIssuedReturnsAtOnce() throws IOException {
+    catalog.markReady();
+    long index = client.get("catalog/nodes").index();
+    for (String foreign : List.of("7", Long.toString(catalog.lastIndex() + 1), "18446744073709551615")) {
+      assertThat(client.get("catalog/nodes?index=" + foreign).index()).isEqualTo(index);
+    }
+  }
+
+  @Test
+  void agentServiceBlocksUntilItsDefinitionChanges() throws Exception {
+    catalog.markReady();
+    String hash = client.get("agent/service/web-b").headers().get("X-Consul-ContentHash");
+    client.send("GET", "agent/service/web-b?hash=" + hash);
+    listener.awaitWatchers(1);
+    catalog.edit(edit -> edit.putCheck("b", Check.of("c", "web-b", Status.CRITICAL)));
+    listener.awaitWatchers(1);
+    catalog.edit(edit -> edit.putService("b", Service.of("web-b", "web", "", 81)));
+    assertThat(client.receive().body()).contains("\"Port\":81").doesNotContain(hash);
+  }
+
+  @Test
+  void prometheusTargetHasSanitizedLabels() throws IOException {
+    catalog.markReady();
+    assertThat(client.get("prometheus/targets?service=none").body()).isEqualTo("[]");
+    assertThat(client.get("prometheus/targets?service=WEB&tag=x").body())
+        .isEqualToIgnoringWhitespace(
+            """
+            [{"targets": ["[fd00::1]:80"], "labels": {
+              "__meta_consul_address": "10.0.0.1", "__meta_consul_dc": "dc1",
+              "__meta_consul_health": "passing", "__meta_consul_metadata_rack_id": "r:1",
+              "__meta_consul_node": "a", "__meta_consul_service": "web",
+              "__meta_consul_service_address": "fd00::1", "__meta_consul_service_id": "web-a",
+              "__meta_consul_service_port": "80", "__meta_consul_tagged_address_wan": "w",
+              "__meta_consul_tags": ",x,y,"}}]
+            """);
+  }
+}

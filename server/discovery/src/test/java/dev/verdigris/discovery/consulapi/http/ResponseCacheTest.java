@@ -1,0 +1,51 @@
+package dev.verdigris.discovery.consulapi.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ResponseCacheTest {
+  private final ResponseCache cache = new ResponseCache(25_000);
+  private final List<String> rendered = new ArrayList<>();
+
+  private void get(String key, long index, int status, int bytes) {
+    var _ =
+        cache.get(
+            key,
+            index,
+            () -> {
+              rendered.add(key);
+              return CompletableFuture.completedFuture(Response.raw(new byte[bytes]).withStatus(status));
+            });
+  }
+
+  @Test
+  void evictsTheLeastRecentlyUsedResponse() {
+    for (String key : List.of("a", "b", "a", "c", "a", "b")) {
+      get(key, 1, 200, 10_000);
+    }
+    assertThat(rendered).containsExactly("a", "b", "c", "b");
+  }
+
+  @Test
+  void replacedResponseFreesItsMemory() {
+    get("a", 1, 200, 10_000);
+    for (int index = 1; index <= 3; index++) {
+      get("b", index, 200, 10_000);
+    }
+    get("a", 1, 200, 10_000);
+    assertThat(rendered).containsExactly("a", "b", "b", "b");
+  }
+
+  @Test
+  void keepsNeitherErrorsNorVeryLargeResponses() {
+    for (int i = 0; i < 2; i++) {
+      get("error", 1, 503, 1);
+      get("large", 1, 200, 20_000);
+    }
+    assertThat(rendered).hasSize(4);
+  }
+}
