@@ -75,6 +75,7 @@
     <!-- The version that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.18</slf4j.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <tomlj.version>2.2.0</tomlj.version>
@@ -325,6 +326,11 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>dnsjava</groupId>

@@ -37,7 +37,9 @@ class CatalogReadsTest {
   void start() throws IOException {
     catalog.edit(
         edit ->
-            edit.putNode(new Node("a", "1", "10.0.0.1", "dc1", Map.of("wan", "w"), Map.of("rack-id", "r:1")))
+            edit.putNode(
+                    new Node(
+                        "a", "1", "10.0.0.1", "dc1", Map.of("wan", "w"), Map.of("rack-id", "r:1")))
                 .putNode(catalog.localNode())
                 .putNode(Node.of("c", "10.0.0.3"))
                 .putNode(new Node("far", "2", "10.1.0.1", "dc2", Map.of(), Map.of()))
@@ -63,15 +65,27 @@ class CatalogReadsTest {
 
   private static List<String> ids(Received response) {
     assertThat(response.status()).as(response.body()).isEqualTo(200);
-    return Pattern.compile("\"web-(\\w+)\"").matcher(response.body()).results().map(each -> each.group(1)).distinct().toList();
+    return Pattern.compile("\"web-(\\w+)\"")
+        .matcher(response.body())
+        .results()
+        .map(each -> each.group(1))
+        .distinct()
+        .toList();
   }
 
   @Test
   void returnsErrorsUntilTheNodeHasCaughtUp() throws IOException {
     List<String> paths =
         List.of(
-            "health/service/web", "health/state/any?index=1", "catalog/services", "catalog/datacenters",
-            "catalog/node/a", "agent/services", "agent/members", "agent/health/service/id/web-b", "prometheus/targets");
+            "health/service/web",
+            "health/state/any?index=1",
+            "catalog/services",
+            "catalog/datacenters",
+            "catalog/node/a",
+            "agent/services",
+            "agent/members",
+            "agent/health/service/id/web-b",
+            "prometheus/targets");
     for (String path : paths) {
       assertThat(client.get(path).body()).as(path).contains("has not caught up");
     }
@@ -90,7 +104,8 @@ class CatalogReadsTest {
     assertThat(ids(client.get("catalog/service/web?dc=dc2"))).containsExactly("far");
     assertThat(ids(client.get("health/service/web?node-meta=rack-id:r:1"))).containsExactly("a");
     assertThat(client.get("catalog/services?dc=dc2").body()).isEqualTo("{\"web\":[]}");
-    assertThat(client.get("catalog/services?filter=x+in+ServiceTags").body()).isEqualTo("{\"web\":[\"x\",\"y\"]}");
+    assertThat(client.get("catalog/services?filter=x+in+ServiceTags").body())
+        .isEqualTo("{\"web\":[\"x\",\"y\"]}");
     assertThat(client.get("catalog/node/far").body()).isEqualTo("null");
     assertThat(client.get("agent/services?dc=dc2").status()).isEqualTo(400);
     assertThat(client.get("catalog/services?dc=dc2&pretty").body()).contains("{\n  \"web\"");
@@ -126,7 +141,8 @@ class CatalogReadsTest {
   void indexThatThisNodeHasNotIssuedReturnsAtOnce() throws IOException {
     catalog.markReady();
     long index = client.get("catalog/nodes").index();
-    for (String foreign : List.of("7", Long.toString(catalog.lastIndex() + 1), "18446744073709551615")) {
+    for (String foreign :
+        List.of("7", Long.toString(catalog.lastIndex() + 1), "18446744073709551615")) {
       assertThat(client.get("catalog/nodes?index=" + foreign).index()).isEqualTo(index);
     }
   }

@@ -46,12 +46,14 @@ class ListenerTest {
     List<Route> routes =
         List.of(
             new Route("GET", "open", Permission.NONE, _ -> Response.OK),
-            Route.get("echo/", request -> Response.text(200, request.argument() + request.values("v"))),
+            Route.get(
+                "echo/", request -> Response.text(200, request.argument() + request.values("v"))),
             Route.get("large", _ -> new Reply.Read(() -> Response.raw(new byte[LARGE_BYTES]))),
             Route.get("watch", _ -> watch()),
             new Route("PUT", "store", Permission.WRITE, this::store),
             Route.put("register", this::store));
-    started.add(new TestListener(routes, new AccessPolicy(identities, isLoopback, anonymous), limits));
+    started.add(
+        new TestListener(routes, new AccessPolicy(identities, isLoopback, anonymous), limits));
     return started.getLast();
   }
 
@@ -71,7 +73,8 @@ class ListenerTest {
         },
         () -> index.get() > 1,
         Duration.ofMinutes(10),
-        new Reply.Read(index::get, true, () -> Response.text(200, "n" + renderings.incrementAndGet())));
+        new Reply.Read(
+            index::get, true, () -> Response.text(200, "n" + renderings.incrementAndGet())));
   }
 
   private void change() {
@@ -106,7 +109,8 @@ class ListenerTest {
           PUT | store?ns=team                       | 400 | no namespaces
           PUT | store?flag=1                        | 400 | flag is not supported by /v1/store
           """)
-  void decodesOrRejectsTheTarget(String method, String path, int status, String text) throws IOException {
+  void decodesOrRejectsTheTarget(String method, String path, int status, String text)
+      throws IOException {
     Received response = start(DEFAULT).connect().send(method, path).receive();
     assertThat(response.status()).isEqualTo(status);
     assertThat(response.body()).contains(text);
@@ -149,7 +153,8 @@ class ListenerTest {
     assertThat(client.receive().status()).isEqualTo(100);
     assertThat(client.write(largest).receive().status()).isEqualTo(200);
     assertThat(writes).containsExactly(largest);
-    assertThat(client.send("PUT", "store", "Content-Length: 9999999999").receive().status()).isEqualTo(413);
+    assertThat(client.send("PUT", "store", "Content-Length: 9999999999").receive().status())
+        .isEqualTo(413);
     assertThat(client.isClosedByServer()).isTrue();
   }
 
@@ -160,7 +165,8 @@ class ListenerTest {
     assertThat(client.write("1\r\na\r\nzz\r\n").receive().status()).isEqualTo(400);
     assertThat(client.isClosedByServer()).isTrue();
     listener.awaitConnections(0);
-    TestConnection truncated = listener.connect().send("PUT", "store", "Content-Length: 5").write("ab");
+    TestConnection truncated =
+        listener.connect().send("PUT", "store", "Content-Length: 5").write("ab");
     listener.awaitConnections(1);
     truncated.close();
     listener.awaitConnections(0);
@@ -219,7 +225,9 @@ class ListenerTest {
     assertThat(other.get("large").status()).isEqualTo(503);
     assertThat(other.get("echo/small").status()).isEqualTo(200);
     stalled.close();
-    await().atMost(Duration.ofMinutes(1)).until(() -> other.get("large").body().length() == LARGE_BYTES);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> other.get("large").body().length() == LARGE_BYTES);
   }
 
   /// The columns are the statuses of a read, a KV write and a registration.
@@ -240,7 +248,13 @@ class ListenerTest {
     "false, AUTO,  true,  admin,     200, 200, 200"
   })
   void grantsAccessByTokenAndSetting(
-      boolean isLoopback, AnonymousAccess anonymous, boolean hasUsers, String token, int read, int write, int register)
+      boolean isLoopback,
+      AnonymousAccess anonymous,
+      boolean hasUsers,
+      String token,
+      int read,
+      int write,
+      int register)
       throws IOException {
     if (hasUsers) {
       identities.replaceUsers(
@@ -253,8 +267,10 @@ class ListenerTest {
     TestConnection client = start(DEFAULT, isLoopback, anonymous).connect();
     assertThat(client.get("open").status()).isEqualTo(200);
     assertThat(client.get("echo?token=" + token).status()).isEqualTo(read);
-    assertThat(client.send("PUT", "store", "Authorization: Bearer " + token).receive().status()).isEqualTo(write);
-    assertThat(client.send("PUT", "register", "X-Consul-Token: " + token).receive().status()).isEqualTo(register);
+    assertThat(client.send("PUT", "store", "Authorization: Bearer " + token).receive().status())
+        .isEqualTo(write);
+    assertThat(client.send("PUT", "register", "X-Consul-Token: " + token).receive().status())
+        .isEqualTo(register);
   }
 
   @Test
@@ -271,7 +287,8 @@ class ListenerTest {
   @Test
   void webPageCanNeitherWriteNorReadAfterDnsRebinding() throws IOException {
     TestConnection client = start(DEFAULT).connect();
-    assertThat(client.send("PUT", "register", "Origin: http://localhost").receive().status()).isEqualTo(403);
+    assertThat(client.send("PUT", "register", "Origin: http://localhost").receive().status())
+        .isEqualTo(403);
     assertThat(client.send("OPTIONS", "register").receive().status()).isEqualTo(405);
     assertThat(client.send("POST", "register").receive().status()).isEqualTo(405);
     assertThat(writes).isEmpty();

@@ -18,7 +18,8 @@ class ResponseCacheTest {
             index,
             () -> {
               rendered.add(key);
-              return CompletableFuture.completedFuture(Response.raw(new byte[bytes]).withStatus(status));
+              return CompletableFuture.completedFuture(
+                  Response.raw(new byte[bytes]).withStatus(status));
             });
   }
 

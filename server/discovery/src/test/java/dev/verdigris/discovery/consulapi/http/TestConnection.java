@@ -48,7 +48,8 @@ public final class TestConnection implements AutoCloseable {
 
   public Received receive() throws IOException {
     Received head = receiveHead();
-    byte[] body = in.readNBytes(Integer.parseInt(head.headers().getOrDefault("Content-Length", "0")));
+    byte[] body =
+        in.readNBytes(Integer.parseInt(head.headers().getOrDefault("Content-Length", "0")));
     return new Received(head.status(), head.headers(), new String(body, StandardCharsets.UTF_8));
   }
 

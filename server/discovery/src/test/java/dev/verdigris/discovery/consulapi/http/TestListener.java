@@ -37,7 +37,10 @@ public final class TestListener implements AutoCloseable {
   }
 
   private static void awaitCount(IntSupplier actual, int count) {
-    await().pollInterval(Duration.ofMillis(2)).atMost(Duration.ofMinutes(1)).until(() -> actual.getAsInt() == count);
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> actual.getAsInt() == count);
   }
 
   public long wakeUps() {

@@ -142,7 +142,8 @@ class FilterTest {
   private static Generated generate(SplittableRandom random, int depth) {
     int kind = depth == 0 ? 3 : random.nextInt(4);
     if (kind == 3) {
-      List<String> trueOnes = List.of("Port == 80", "v1 in Tags", "Meta[\"v\"] matches `^[0-9]{1,2}(a|b)*`");
+      List<String> trueOnes =
+          List.of("Port == 80", "v1 in Tags", "Meta[\"v\"] matches `^[0-9]{1,2}(a|b)*`");
       List<String> falseOnes = List.of("Name is empty", "Parts.Name == \"\\t\"", "v not in Meta");
       boolean value = random.nextBoolean();
       return new Generated((value ? trueOnes : falseOnes).get(random.nextInt(3)), value, 3);
@@ -153,7 +154,8 @@ class FilterTest {
     }
     Generated right = generate(random, depth - 1);
     return kind == 1
-        ? new Generated(left.within(1) + " and " + right.within(1), left.value() && right.value(), 1)
+        ? new Generated(
+            left.within(1) + " and " + right.within(1), left.value() && right.value(), 1)
         : new Generated(left.text() + " or " + right.text(), left.value() || right.value(), 0);
   }
 

@@ -21,7 +21,8 @@ class KvIndexTest {
   @Test
   void notifiesOnlyTheWatchersOfAChangedKey() {
     var notified = new ArrayList<KeyRange>();
-    List<KeyRange> affected = List.of(KeyRange.of("app/a"), new KeyRange("app/a", true), APP, KeyRange.ALL);
+    List<KeyRange> affected =
+        List.of(KeyRange.of("app/a"), new KeyRange("app/a", true), APP, KeyRange.ALL);
     var all = new ArrayList<>(affected);
     all.addAll(List.of(KeyRange.of("app/"), new KeyRange("app/ab", true), KeyRange.of("b")));
     all.forEach(range -> index.watch(range, () -> notified.add(range)));
