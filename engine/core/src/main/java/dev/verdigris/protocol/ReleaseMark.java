@@ -20,8 +20,8 @@ public final class ReleaseMark {
   }
 
   /// Returns the latest marked generation that is not after `time`, or the first of all if there is
-  /// none. A generation must not be ahead of the clock, because it separates a node's writes from
-  /// those of its previous run.
+  /// none. A generation must not be ahead of the clock, so that the next start
+  /// supersedes it.
   public static Timestamp atOrBefore(Timestamp time) {
     long marked = time.ntp64() & -SPAN | PATTERN;
     return new Timestamp(

@@ -37,6 +37,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -238,7 +239,7 @@ final class ActorRuntime implements NodeContext {
         new Identity(
             store.actor(),
             Addresses.of(address),
-            clock.now(),
+            ReleaseMark.atOrBefore(clock.now()),
             new ClusterId(store.clusterId(), settings.gossip().memberId()));
     var random =
         RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong());
