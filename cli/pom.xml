@@ -55,6 +55,10 @@
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-discovery</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-net</artifactId>
     </dependency>
     <dependency>

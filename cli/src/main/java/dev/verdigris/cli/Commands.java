@@ -21,6 +21,7 @@ import dev.verdigris.cli.db.ReseedCommand;
 import dev.verdigris.cli.db.RestoreCommand;
 import dev.verdigris.cli.demo.DemoCommand;
 import dev.verdigris.cli.devcluster.DevclusterCommand;
+import dev.verdigris.cli.discovery.ServiceCommand;
 import dev.verdigris.cli.doctor.DoctorCommand;
 import dev.verdigris.cli.query.ExecCommand;
 import dev.verdigris.cli.query.QueryCommand;
@@ -50,6 +51,7 @@ final class Commands {
               Map.entry("query", QueryCommand.class),
               Map.entry("exec", ExecCommand.class),
               Map.entry("template", TemplateCommand.class),
+              Map.entry("service", ServiceCommand.class),
               Map.entry("reload", ReloadCommand.class),
               Map.entry("doctor", DoctorCommand.class),
               Map.entry("status", StatusCommand.class),

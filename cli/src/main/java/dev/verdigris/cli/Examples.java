@@ -49,6 +49,14 @@ final class Examples {
               List.of(
                   "verdigris template --once apps.rhai:apps.txt",
                   "verdigris template 'hosts.rhai:/etc/hosts.apps:systemctl reload dnsmasq'")),
+          Map.entry(
+              "service",
+              List.of(
+                  "verdigris service register --name web --port 80 --http http://localhost/up",
+                  "verdigris service register web.json",
+                  "verdigris service list web",
+                  "verdigris service maintenance on web --reason deploy",
+                  "verdigris service deregister web")),
           Map.entry("reload", List.of("verdigris reload", "verdigris reload --allow-destructive")),
           Map.entry("cluster", List.of("verdigris cluster members", "verdigris cluster set-id 7")),
           Map.entry("sync", List.of("verdigris sync lag", "verdigris sync generate | jq .heads")),

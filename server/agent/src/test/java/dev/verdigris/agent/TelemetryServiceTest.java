@@ -225,11 +225,13 @@ class TelemetryServiceTest {
     var exported =
         new TreeMap<>(
             EXPORTED
-                .matcher(scrape(writer))
+                .matcher(scrape(writer) + scrapeDiscovery())
                 .results()
                 .collect(
                     Collectors.toMap(
-                        metric -> metric.group(1), TelemetryServiceTest::typeAndHelp)));
+                        metric -> metric.group(1),
+                        TelemetryServiceTest::typeAndHelp,
+                        (first, _) -> first)));
     exported
         .keySet()
         .removeIf(
@@ -240,6 +242,26 @@ class TelemetryServiceTest {
         .keySet()
         .removeIf(name -> GC_METRICS.matcher(name).matches() && !exported.containsKey(name));
     assertThat(documented).containsExactlyInAnyOrderEntriesOf(exported);
+  }
+
+  /// Uses a node of its own, because the catalog's writes would change the counts of the others.
+  private static String scrapeDiscovery() throws Exception {
+    String config =
+        """
+        db.path = '%1$s/discovery/state.db'
+        api.bind_addr = '127.0.0.1:0'
+        gossip.bind_addr = '127.0.0.1:0'
+        gossip.plaintext = true
+        admin.uds_path = '%1$s/discovery/admin.sock'
+        telemetry.prometheus.addr = '127.0.0.1:0'
+        discovery.node_name = 'a'
+        discovery.dns_addr = '127.0.0.1:0'
+        discovery.consul_api_addr = '127.0.0.1:0'
+        """
+            .formatted(directory);
+    try (Agent agent = Agent.start(Config.parse(config, "discovery", Map.of()))) {
+      return scrape(agent);
+    }
   }
 
   private static String typeAndHelp(MatchResult metric) {

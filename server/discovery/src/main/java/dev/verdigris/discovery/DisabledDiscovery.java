@@ -3,13 +3,13 @@ package dev.verdigris.discovery;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.admin.ServiceRequest;
+import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StoreException;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,8 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
         new AdminRoute<ServiceRequest>(
             ServiceRequest::fromJson,
             (_, _) -> {
-              throw new IOException(
+              throw new RegistryException(
+                  RegistryException.Reason.INVALID,
                   "service discovery is not enabled; add [discovery] to the configuration and"
                       + " restart the node");
             }));
