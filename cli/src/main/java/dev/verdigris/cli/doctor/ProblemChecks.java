@@ -59,7 +59,8 @@ final class ProblemChecks {
       case DUPLICATE_ACTOR ->
           fault(
               text,
-              "find the node that runs on a copy of this database (docs/operations/recovery.md)");
+              "wait for the automatic recovery; if it takes more than five minutes, check the log"
+                  + " (docs/operations/recovery.md)");
       case NOT_CAUGHT_UP ->
           List.of(
               Finding.notice(

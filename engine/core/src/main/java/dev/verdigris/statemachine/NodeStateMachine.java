@@ -590,6 +590,7 @@ public final class NodeStateMachine {
         syncServer.addTo(syncClient.stats()),
         otherClusterPushes,
         stalePushes,
-        swim.stats());
+        swim.stats(),
+        forks.stats());
   }
 }

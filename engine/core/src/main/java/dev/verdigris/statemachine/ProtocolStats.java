@@ -1,6 +1,7 @@
 package dev.verdigris.statemachine;
 
 import dev.verdigris.broadcast.BroadcastStats;
+import dev.verdigris.fork.ForkStats;
 import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
@@ -18,4 +19,5 @@ public record ProtocolStats(
     SyncStats sync,
     long otherClusterPushes,
     long stalePushes,
-    SwimStats swim) {}
+    SwimStats swim,
+    ForkStats forks) {}

@@ -179,6 +179,15 @@ final class PolledMetrics {
             "Equal to `corro_db_gaps_sum`; Corrosion has both.",
             f -> f.lag().versions()),
         gauge(
+            "verdigris_forks",
+            "Actors whose version numbers were used by two copies of a database, including"
+                + " recovered ones.",
+            f -> f.node().forks().known()),
+        gauge(
+            "verdigris_forks_unresolved",
+            "Forked actors whose transactions this node has yet to reissue.",
+            f -> f.node().forks().unresolved().size()),
+        gauge(
             "verdigris_lag_seconds",
             "Time for which this node has continuously been missing versions.",
             f -> f.lag().age().toNanos() / 1e9),
