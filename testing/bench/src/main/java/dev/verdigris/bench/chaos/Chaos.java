@@ -46,7 +46,7 @@ public final class Chaos {
   private final Consumer<String> progress;
   private final Random random;
   private final History history = new History();
-  private final ConvergenceCheck convergence = new ConvergenceCheck(history);
+  private final ConvergenceCheck convergence;
   private final Network network;
   private final FaultInjector injector;
   private final List<ChaosNode> nodes = new ArrayList<>();
@@ -62,6 +62,7 @@ public final class Chaos {
     this.progress = progress;
     this.random = new Random(settings.seed());
     this.network = network;
+    this.convergence = new ConvergenceCheck(history, progress);
     this.injector = new FaultInjector(network, directory.resolve("images"), random);
     List<Ports> ports = Ports.free(2 * (NODES + 1));
     var all = new ArrayList<ChaosNode>();

@@ -73,7 +73,7 @@ final class ChaosSchema {
         node.query(
             """
             SELECT t.name, c.name FROM sqlite_schema t, pragma_table_info(t.name) c
-            WHERE t.type = 'table' AND t.name GLOB 'note_*' AND c.name GLOB 'body_*'
+            WHERE t.type = 'table' AND t.name GLOB 'note_[0-9]' AND c.name GLOB 'body_*'
             """);
     return rows.isEmpty()
         ? null

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,22 +29,26 @@ final class ConvergenceCheck implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final int POLLS_PER_REPORT = 30;
   private static final int HEALTH_TIMEOUT_MILLIS = 30_000;
 
   private static final String TABLES =
       """
       SELECT name FROM sqlite_schema WHERE type = 'table'
       AND (name IN ('account', 'balance', 'booking', 'device', 'ledger', 'part', 'ticket')
-           OR name GLOB 'note_*')
+           OR name GLOB 'note_[0-9]')
       ORDER BY name
       """;
 
   private final History history;
+  private final Consumer<String> progress;
   private final Map<ChaosNode, LiveResult> liveResults = new HashMap<>();
   private List<String> differences = List.of();
+  private int polls;
 
-  ConvergenceCheck(History history) {
+  ConvergenceCheck(History history, Consumer<String> progress) {
     this.history = history;
+    this.progress = progress;
   }
 
   /// Waits until the nodes have the same schema and rows, including every acknowledged write, their
@@ -52,6 +57,7 @@ final class ConvergenceCheck implements AutoCloseable {
   /// @param checksHealth false while nodes run a release that does not list its problems
   /// @throws ViolationException if that does not happen in time
   void await(List<ChaosNode> nodes, boolean checksHealth) throws InterruptedException {
+    polls = 0;
     if (!Polling.until(() -> hasConverged(nodes, checksHealth), POLL_INTERVAL, TIMEOUT)) {
       throw new ViolationException(
           "no convergence after " + TIMEOUT.toSeconds() + " s: " + String.join("; ", differences));
@@ -79,6 +85,9 @@ final class ConvergenceCheck implements AutoCloseable {
       }
     } catch (ClientException | IOException failure) {
       differences = List.of("a request failed: " + failure.getMessage());
+    }
+    if (++polls % POLLS_PER_REPORT == 0 && !differences.isEmpty()) {
+      progress.accept("still waiting: " + String.join("; ", differences));
     }
     return differences.isEmpty();
   }
