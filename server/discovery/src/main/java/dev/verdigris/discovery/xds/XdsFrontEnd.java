@@ -9,31 +9,50 @@ import dev.verdigris.node.lifecycle.ReloadFailedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves xDS. Without an address, it loads neither gRPC nor Protocol Buffers.
 final class XdsFrontEnd implements Component<XdsConfig> {
   private final Catalog catalog;
   private final XdsConfig config;
+  private final Supplier<XdsConfig> latestConfig;
   private final XdsStats stats = new XdsStats();
   private volatile @Nullable XdsListener listener;
 
-  XdsFrontEnd(Catalog catalog, XdsConfig config) {
+  /// @param latestConfig returns the keys as they were last reloaded
+  XdsFrontEnd(Catalog catalog, XdsConfig config, Supplier<XdsConfig> latestConfig) {
+    this.latestConfig = latestConfig;
     this.catalog = catalog;
     this.config = config;
   }
 
+  /// Listens on the initial address with the latest rules, so that a restart as a new actor does not
+  /// briefly accept clients that a reload has locked out.
   @Override
   public void start() throws IOException, TlsException {
-    if (config.address() != null) {
-      listener = new XdsListener(config.address(), catalog, config, stats);
+    InetSocketAddress address = config.address();
+    if (address == null) {
+      return;
+    }
+    XdsConfig latest = latestConfig.get();
+    XdsConfig rules = latest.address() == null || latest.exposes(address) ? config : latest;
+    try {
+      listener = new XdsListener(address, catalog, rules, stats);
+    } catch (TlsException unusable) {
+      if (rules.equals(config)) {
+        throw unusable;
+      }
+      // A reload that failed must not stop the node. The reload after the restart reports it.
+      listener = new XdsListener(address, catalog, config, stats);
     }
   }
 
   @Override
   public void reload(XdsConfig next) throws ReloadFailedException {
     XdsListener started = listener;
-    if (started != null) {
+    // Without an address, the listener runs until a restart, and keeps its certificates.
+    if (started != null && next.address() != null) {
       started.reconfigure(next);
     }
   }

@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.net.tls.KeyFiles;
@@ -37,7 +38,7 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
 
   @Override
   public Component<XdsConfig> create(DiscoveryContext context, XdsConfig config) {
-    return new XdsFrontEnd(context.catalog(), config);
+    return new XdsFrontEnd(context.catalog(), config, () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class));
   }
 
   @Override

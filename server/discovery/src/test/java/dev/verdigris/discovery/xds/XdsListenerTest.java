@@ -36,10 +36,12 @@ class XdsListenerTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
   private final XdsStats stats = new XdsStats();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private Path directory;
   private XdsListener listener;
+  private InetSocketAddress address;
 
   @BeforeEach
   void start(@TempDir Path temporary) throws Exception {
@@ -50,9 +52,9 @@ class XdsListenerTest {
     CertificateFiles.writeCertificates(
         directory.resolve("ca.pem"), authority.credentials().chain(), Existing.FAIL);
     revoke(authority.issueClient(Instant.now()));
-    var catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
     catalog.markReady();
     listener = new XdsListener(ANY_PORT, catalog, config("cert.pem"), stats);
+    address = listener.address();
   }
 
   @AfterEach
@@ -98,6 +100,20 @@ class XdsListenerTest {
     assertThat(connected.subscribe(CDS, "web").next(CDS)).hasSize(1);
   }
 
+  @Test
+  void restartAsANewActorUsesTheReloadedRulesFromTheStart() throws Exception {
+    var plaintext = new XdsConfig(ANY_PORT, false, true, false, null);
+    var frontEnd = new XdsFrontEnd(catalog, plaintext, () -> config("cert.pem"));
+    frontEnd.start();
+    try {
+      address = frontEnd.addresses().getFirst();
+
+      assertThat(connect(authority.issueClient(Instant.now())).next(CDS)).isEmpty();
+    } finally {
+      frontEnd.stop();
+    }
+  }
+
   private void revoke(Credentials client) throws Exception {
     CertificateFiles.writeRevocations(
         directory.resolve("crl.pem"),
@@ -119,7 +135,7 @@ class XdsListenerTest {
       tls.keyManager(client.key(), client.chain());
     }
     channels.add(
-        NettyChannelBuilder.forAddress(listener.address())
+        NettyChannelBuilder.forAddress(address)
             .proxyDetector(_ -> null)
             .sslContext(GrpcSslContexts.configure(tls, SslProvider.JDK).build())
             .build());
