@@ -2,19 +2,24 @@ package dev.verdigris.cli.doctor;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.discovery.DiscoveryConfig;
+import dev.verdigris.discovery.xds.XdsConfig;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the TLS files that the configuration refers to.
 public final class CertificateChecks {
@@ -34,9 +39,14 @@ public final class CertificateChecks {
       certificates.checkGossip(gossip, HostChecks.advertised(config).getAddress());
     }
     for (PostgresConfig.Listener listener : config.get(PostgresConfig.class).listeners()) {
-      if (listener.tls() != null) {
-        certificates.checkPostgres(listener.tls());
+      PostgresConfig.Tls tls = listener.tls();
+      if (tls != null) {
+        certificates.checkListener("api.pg.tls", tls.own(), tls.caFile(), tls.crlFiles());
       }
+    }
+    XdsConfig.Tls xds = config.get(DiscoveryConfig.class).frontEnd(XdsConfig.class).tls();
+    if (xds != null) {
+      certificates.checkListener("discovery.xds_tls", xds.own(), xds.caFile(), xds.crlFiles());
     }
     return certificates.findings;
   }
@@ -60,16 +70,17 @@ public final class CertificateChecks {
     }
   }
 
-  private void checkPostgres(PostgresConfig.Tls files) {
+  private void checkListener(
+      String section, KeyFiles own, @Nullable Path caFile, List<Path> crlFiles) {
     try {
-      checkValidity(Credentials.load(files.own()).certificate(), "api.pg.tls");
-      var revocations = Revocations.load(files.crlFiles());
-      if (files.caFile() != null) {
-        revocations.authorities(files.caFile()).forEach(each -> checkValidity(each, "api.pg.tls"));
+      checkValidity(Credentials.load(own).certificate(), section);
+      var revocations = Revocations.load(crlFiles);
+      if (caFile != null) {
+        revocations.authorities(caFile).forEach(each -> checkValidity(each, section));
       }
       checkRevocationLists(revocations);
     } catch (TlsException problem) {
-      reportUnusable("api.pg.tls", problem);
+      reportUnusable(section, problem);
     }
   }
 

@@ -38,7 +38,10 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
 
   @Override
   public Component<XdsConfig> create(DiscoveryContext context, XdsConfig config) {
-    return new XdsFrontEnd(context.catalog(), config, () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class));
+    return new XdsFrontEnd(
+        context.catalog(),
+        config,
+        () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class));
   }
 
   @Override
