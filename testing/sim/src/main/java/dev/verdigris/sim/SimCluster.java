@@ -12,6 +12,7 @@ import dev.verdigris.statemachine.ProtocolConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -266,6 +267,12 @@ public final class SimCluster implements AutoCloseable {
       throw new IllegalStateException("node " + host + " is down");
     }
     return process.memberStates().get(world.hosts.get(other).actor);
+  }
+
+  /// Makes a running node record that an operator has removed `member`.
+  public void removeMember(int host, int member) {
+    SimProcess process = Objects.requireNonNull(world.hosts.get(host).process());
+    guarded(() -> process.handle(new Input.RemoveMember(world.hosts.get(member).actor)));
   }
 
   public void restart(int host) {

@@ -1,0 +1,85 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.stability.StabilityConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Tests tombstone garbage collection after an operator has removed a member.
+class MemberRemovalSimulationTest {
+  private static final int GONE = 3;
+  private static final Duration RETENTION = Duration.ofMinutes(30);
+
+  /// Long enough to collect a tombstone, and twice is still less than the retention.
+  private static final Duration COLLECTION_TIME = Duration.ofMinutes(12);
+
+  private static final String CLOCKS = "SELECT id FROM service__vg_clock ORDER BY id";
+  private static final String INSERT = "INSERT INTO service VALUES (?, 'a', ?, '')";
+
+  private static SimCluster clusterWithRowsOneAndTwo() {
+    var cluster =
+        new SimCluster(
+            SimConfig.withoutFaults(4),
+            ProtocolConfig.DEFAULT.with(
+                new StabilityConfig(true, RETENTION, Duration.ofMinutes(4))),
+            1,
+            BugInjection.NONE);
+    cluster.run(Duration.ofSeconds(20));
+    cluster.write(0, INSERT, 1, 1);
+    cluster.write(0, INSERT, 2, 2);
+    cluster.run(RETENTION); // collection starts only after one retention period
+    return cluster;
+  }
+
+  @Test
+  void removalReachesOfflineNodesSurvivesRestartsAndResurrectsNothing() {
+    try (SimCluster cluster = clusterWithRowsOneAndTwo()) {
+      cluster.isolate(GONE);
+      cluster.write(GONE, "UPDATE service SET name = 'late' WHERE id = 1");
+      cluster.write(GONE, INSERT, 3, 3);
+      cluster.write(0, "DELETE FROM service WHERE id = 1");
+      cluster.run(COLLECTION_TIME);
+      cluster.crash(GONE);
+      assertThat(cluster.query(1, CLOCKS)).contains(List.of("1"));
+
+      cluster.crash(1);
+      cluster.crash(2);
+      cluster.removeMember(0, GONE);
+      cluster.crash(0);
+      List.of(0, 1, 2).forEach(cluster::restart);
+      cluster.run(COLLECTION_TIME);
+      for (int node = 0; node < GONE; node++) {
+        assertThat(cluster.query(node, CLOCKS)).as("node %d", node).containsExactly(List.of("2"));
+      }
+
+      cluster.heal(GONE);
+      cluster.restart(GONE);
+      cluster.run(Duration.ofMinutes(3));
+      for (int node = 0; node <= GONE; node++) {
+        assertThat(cluster.query(node, "SELECT id FROM service ORDER BY id"))
+            .as("node %d", node)
+            .containsExactly(List.of("2"), List.of("3"));
+      }
+    }
+  }
+
+  @Test
+  void memberThatReturnsInTimeIsAwaitedAgain() {
+    try (SimCluster cluster = clusterWithRowsOneAndTwo()) {
+      cluster.crash(GONE);
+      cluster.run(Duration.ofSeconds(40));
+      cluster.removeMember(0, GONE);
+      cluster.run(Duration.ofSeconds(20));
+      cluster.restart(GONE);
+      cluster.run(Duration.ofMinutes(3));
+
+      cluster.crash(GONE);
+      cluster.write(0, "DELETE FROM service WHERE id = 1");
+      cluster.run(COLLECTION_TIME);
+      assertThat(cluster.query(1, CLOCKS)).contains(List.of("1"));
+    }
+  }
+}
