@@ -10,9 +10,7 @@ import dev.verdigris.discovery.consulapi.kv.KeyRange;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 
@@ -69,19 +67,11 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   }
 
   private Response entries(KeyRange range, boolean isRaw) {
-    var entries = new ArrayList<KvStore.Entry>();
-    var bytes = new AtomicLong();
-    kv.forEach(
-        range,
-        entry -> {
-          if (bytes.addAndGet(entry.value().remaining()) > RESULT_BYTES_MAX) {
-            throw ApiException.badRequest(
-                "the values are larger than "
-                    + (RESULT_BYTES_MAX >> 20)
-                    + " MiB in total; use a longer prefix, or the parameter keys");
-          }
-          entries.add(entry);
-        });
+    List<KvStore.Entry> entries = kv.entries(range, RESULT_BYTES_MAX);
+    if (entries == null) {
+      throw ApiException.badRequest(
+          "the values are larger than " + (RESULT_BYTES_MAX >> 20) + " MiB in total; use a longer prefix, or the parameter keys");
+    }
     if (entries.isEmpty()) {
       return NOT_FOUND;
     }

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 /// Sends one response. A large body is copied to the socket in pieces, so a slow client holds only
 /// one piece in addition to the shared [Response]. Owned by the channel's event loop.
 final class ResponseWriter {
-  private static final int PIECE_BYTES = 256 * 1024;
+  private static final int PIECE_BYTES = 64 * 1024;
 
   /// A body up to this size is not counted against the memory budget.
   private static final int SMALL_BYTES = 16 * 1024;

@@ -130,6 +130,10 @@ final class KvIndex {
     return versions.get(key);
   }
 
+  synchronized List<String> keys(KeyRange range) {
+    return List.copyOf(within(versions, range).keySet());
+  }
+
   synchronized int size() {
     return versions.size();
   }

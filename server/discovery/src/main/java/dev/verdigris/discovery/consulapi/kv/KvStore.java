@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes keys, and follows the changes that other nodes and SQL clients make.
 ///
@@ -95,31 +97,42 @@ public final class KvStore implements AutoCloseable {
     return index.watch(range, listener);
   }
 
-  /// Passes the entries of a range to `action`, in the byte order of their keys.
-  public void forEach(KeyRange range, Consumer<Entry> action) {
-    scan(
-        "key, value, flags",
-        range,
-        row -> {
-          String key = key(row);
-          KvIndex.Version version = index.version(key);
-          if (version != null) { // Otherwise the key is so new that it has no index yet.
-            action.accept(
-                new Entry(
-                    key,
-                    ByteBuffer.wrap(value(row)),
-                    row.columnLong(2),
-                    version.createIndex(),
-                    version.modifyIndex()));
-          }
-        });
+  /// Returns the entries of a range, in the byte order of their keys.
+  ///
+  /// @return null if their values are larger than `bytesMax` in total
+  public @Nullable List<Entry> entries(KeyRange range, long bytesMax) {
+    record Row(String key, ByteBuffer value, long flags) {}
+    var rows = new ArrayList<Row>();
+    var bytes = new AtomicLong();
+    refreshLock.lock();
+    try {
+      // What a client has seen must get an index, even if it is undone before its notification.
+      refresh(
+          range,
+          row -> {
+            byte[] value = value(row);
+            if (bytes.addAndGet(value.length) <= bytesMax) {
+              rows.add(new Row(key(row), ByteBuffer.wrap(value), row.columnLong(2)));
+            }
+          });
+      var entries = new ArrayList<Entry>();
+      for (Row row : rows) {
+        KvIndex.Version version = Objects.requireNonNull(index.version(row.key()));
+        entries.add(new Entry(row.key(), row.value(), row.flags(), version.createIndex(), version.modifyIndex()));
+      }
+      return bytes.get() <= bytesMax ? entries : null;
+    } finally {
+      refreshLock.unlock();
+    }
   }
 
-  /// Returns the keys of a range, in byte order.
+  /// Returns the keys of a range, in byte order. Does not block.
   public List<String> keys(KeyRange range) {
-    var keys = new ArrayList<String>();
-    scan("key", range, row -> keys.add(key(row)));
-    return keys;
+    return index.keys(range).stream()
+        .map(key -> key.getBytes(StandardCharsets.UTF_8))
+        .sorted(Arrays::compareUnsigned)
+        .map(key -> new String(key, StandardCharsets.UTF_8))
+        .toList();
   }
 
   /// Stores a value. When this returns, the write is durable and reads on this node show it.
@@ -147,11 +160,11 @@ public final class KvStore implements AutoCloseable {
     refresh(range);
   }
 
-  private void scan(String columns, KeyRange range, Consumer<Statement> action) {
+  private void scan(KeyRange range, Consumer<Statement> action) {
     store.query(
         Deadline.after(TIMEOUT),
         session -> {
-          try (Statement rows = session.prepare("SELECT " + columns + IN_RANGE + " ORDER BY key")) {
+          try (Statement rows = session.prepare("SELECT key, value, flags" + IN_RANGE + " ORDER BY key")) {
             bind(rows, range);
             while (rows.step()) {
               action.accept(rows);
@@ -180,10 +193,18 @@ public final class KvStore implements AutoCloseable {
   }
 
   private void refresh(KeyRange range) {
+    refresh(range, _ -> {});
+  }
+
+  /// Records the current content of a range, and passes each of its rows to `action`.
+  private void refresh(KeyRange range, Consumer<Statement> action) {
     refreshLock.lock();
     try {
       var fingerprints = new HashMap<String, Long>();
-      scan("key, value, flags", range, row -> fingerprints.put(key(row), fingerprint(row)));
+      scan(range, row -> {
+fingerprints.put(key(row), fingerprint(row));
+action.accept(row);
+});
       index.update(range, fingerprints);
     } finally {
       refreshLock.unlock();

@@ -1,0 +1,84 @@
+package dev.verdigris.discovery.consulapi.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.verdigris.live.LiveConfig;
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreConfig;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.sqlite.Statement;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KvStoreTest {
+  private static final KeyRange KEY = KeyRange.of("k");
+
+  private Store store;
+  private LiveQueries live;
+  private KvStore kv;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    var replica = ReplicaConfig.file(directory.resolve("db.sqlite"), ActorId.parse("0f0e0d0c0b0a49088706050403020100"));
+    store =
+        Store.open(
+            new StoreConfig(replica, 1, StoreConfig.LOCAL_JOBS_MAX_DEFAULT, StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT),
+            new HybridClock(() -> System.currentTimeMillis() * 1_000_000),
+            _ -> {});
+    live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
+    store.applySchema(
+        Deadline.NONE,
+        List.of("CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER NOT NULL DEFAULT 0)"));
+    kv = new KvStore(store, live, new AtomicLong()::incrementAndGet);
+    await().atMost(Duration.ofMinutes(1)).until(kv::isReady);
+  }
+
+  @AfterEach
+  void close() {
+    kv.close();
+    live.close();
+    store.close();
+  }
+
+  private void execute(String sql) {
+    store.transact(
+        Deadline.NONE,
+        session -> {
+          try (Statement statement = session.prepare(sql)) {
+            statement.run();
+          }
+          return true;
+        });
+  }
+
+  @Test
+  void valueThatIsReadAndThenUndoneMovesTheIndex() {
+    kv.close(); // No notification arrives between the two changes.
+    kv.put("k", new byte[] {1}, 0);
+    long before = kv.index(KEY);
+    execute("UPDATE discovery_kv SET value = x'0202'");
+    assertThat(kv.entries(KEY, 100)).singleElement().matches(each -> each.value().remaining() == 2);
+    kv.put("k", new byte[] {1}, 0);
+    assertThat(kv.index(KEY)).isGreaterThan(before);
+  }
+
+  @Test
+  void followsRowsThatSqlWritesInAnyForm() {
+    execute("INSERT INTO discovery_kv VALUES ('a\"' || char(10, 8232), NULL, 'x'), (x'00', 1, 0), ('k', 1.5, -1)");
+    await().atMost(Duration.ofMinutes(1)).until(() -> kv.size() == 2);
+    assertThat(kv.keys(KeyRange.ALL)).containsExactly("a\"\n\u2028", "k");
+    execute("DELETE FROM discovery_kv");
+    await().atMost(Duration.ofMinutes(1)).until(() -> kv.size() == 0);
+  }
+}
