@@ -20,6 +20,7 @@ def test_file_follows_services_and_keys(cluster: Cluster, tmp_path: Path) -> Non
     command: list[str | Path] = [
         tools.go("github.com/hashicorp/consul-template"),
         f"-consul-addr={cluster.second.address}",
+        "-kill-signal=SIGTERM",
         "-vault-renew-token=false",
         f"-template={source}:{target}",
     ]

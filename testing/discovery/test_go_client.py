@@ -9,7 +9,13 @@ from harness.processes import output
 
 @pytest.mark.parametrize(
     "case",
-    ["register", "maintenance", "kv", pytest.param("lock", marks=pytest.mark.verdigris_only)],
+    [
+        "register",
+        "maintenance",
+        "kv",
+        "external",
+        pytest.param("lock", marks=pytest.mark.verdigris_only),
+    ],
 )
 def test_go_client(cluster: Cluster, case: str) -> None:
     client = tools.go("verdigris.dev/testing/discovery")

@@ -216,13 +216,19 @@ def test_registering_again_keeps_checks_unless_replaced(cluster: Cluster) -> Non
         {"Name": "x", "Weights": {"Passing": 0}},
         {"Name": "x", "Meta": {"a b": "c"}},
         {"Name": "x", "Check": {"TTL": "10m", "Status": "fine"}},
-        {"Name": "x", "Check": {"TCP": "127.0.0.1:1"}},
         b"{",
     ],
     ids=str,
 )
 def test_invalid_registration_changes_nothing(cluster: Cluster, definition: object) -> None:
     assert cluster.first.put("agent/service/register", definition).status == 400
+    assert cluster.first.get("agent/services").json() == {}
+
+
+def test_probing_check_needs_an_interval(cluster: Cluster) -> None:
+    with Backend("x") as backend:
+        definition = {"Name": "x", "Check": {"TCP": f"127.0.0.1:{backend.port}"}}
+        assert cluster.first.put("agent/service/register", definition).status == 400
     assert cluster.first.get("agent/services").json() == {}
 
 

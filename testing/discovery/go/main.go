@@ -22,6 +22,7 @@ const timeout = 60 * time.Second
 var cases = map[string]func(ctx context.Context, first, second *api.Client) error{
 	"register":    register,
 	"maintenance": maintenance,
+	"external":    external,
 	"kv":          keyValue,
 	"lock":        lockIsRejected,
 }
@@ -136,6 +137,42 @@ func maintenance(ctx context.Context, first, second *api.Client) error {
 		return err
 	}
 	return agent.ServiceDeregister("go-maint")
+}
+
+func external(ctx context.Context, first, second *api.Client) error {
+	catalog := first.Catalog()
+	_, err := catalog.Register(&api.CatalogRegistration{
+		Node:     "printer",
+		Address:  "127.0.0.1",
+		NodeMeta: map[string]string{"floor": "2"},
+		Service:  &api.AgentService{Service: "ipp", Port: 631},
+		Check:    &api.AgentCheck{CheckID: "paper", ServiceID: "ipp", Status: api.HealthWarning},
+	}, nil)
+	if err != nil {
+		return err
+	}
+	if err := awaitStatus(ctx, second, "ipp", api.HealthWarning); err != nil {
+		return err
+	}
+	onFloor := &api.QueryOptions{NodeMeta: map[string]string{"floor": "2"}}
+	entries, _, err := second.Catalog().Service("ipp", "", onFloor)
+	if err != nil {
+		return err
+	}
+	if len(entries) != 1 || entries[0].Node != "printer" || entries[0].ServicePort != 631 {
+		return fmt.Errorf("unexpected instances: %+v", entries)
+	}
+	check := &api.CatalogDeregistration{Node: "printer", CheckID: "paper"}
+	if _, err := catalog.Deregister(check, nil); err != nil {
+		return err
+	}
+	if err := awaitStatus(ctx, second, "ipp", api.HealthPassing); err != nil {
+		return err
+	}
+	if _, err := catalog.Deregister(&api.CatalogDeregistration{Node: "printer"}, nil); err != nil {
+		return err
+	}
+	return awaitStatus(ctx, second, "ipp", "")
 }
 
 func keyValue(ctx context.Context, first, second *api.Client) error {

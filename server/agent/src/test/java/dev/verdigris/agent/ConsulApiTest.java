@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsulApiTest {
-  private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private Path directory;
   private int port;
   private Agent agent;
@@ -74,7 +75,8 @@ class ConsulApiTest {
     client.shutdownNow();
   }
 
-  private CompletableFuture<HttpResponse<String>> send(int toPort, String method, String path, String body) {
+  private CompletableFuture<HttpResponse<String>> send(
+      int toPort, String method, String path, String body) {
     var request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + toPort + path))
             .header("Content-Type", "application/json")
@@ -98,7 +100,12 @@ class ConsulApiTest {
     int metricsPort = Objects.requireNonNull(agent.metricsAddress()).getPort();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> send(metricsPort, "GET", "/metrics", "").join().body().contains("\nverdigris_consul_api_watchers " + count));
+        .until(
+            () ->
+                send(metricsPort, "GET", "/metrics", "")
+                    .join()
+                    .body()
+                    .contains("\nverdigris_consul_api_watchers " + count));
   }
 
   @Test
@@ -109,7 +116,9 @@ class ConsulApiTest {
     long keyIndex = index(get("kv/kept"));
     String query = "health/service/web?index=" + serviceIndex;
     try (var watcher = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      watcher.getOutputStream().write(("GET /v1/" + query + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+      watcher
+          .getOutputStream()
+          .write(("GET /v1/" + query + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
       awaitWatchers(1);
       agent.close();
       assertThat(watcher.getInputStream().read()).isEqualTo(-1);
@@ -128,7 +137,8 @@ class ConsulApiTest {
     awaitWatchers(1);
     String insert = "[\"INSERT INTO discovery_kv (key, value) VALUES ('sql/a', 'text')\"]";
     int apiPort = agent.apiAddresses().getFirst().getPort();
-    assertThat(send(apiPort, "POST", "/v1/transactions", insert).join().statusCode()).isEqualTo(200);
+    assertThat(send(apiPort, "POST", "/v1/transactions", insert).join().statusCode())
+        .isEqualTo(200);
     assertThat(watcher.join().body()).isEqualTo("text");
   }
 
@@ -147,7 +157,9 @@ class ConsulApiTest {
 
   @Test
   void prefixIsLiteralAndKeysAreInByteOrder() {
-    for (String key : List.of("p%25_/%F0%9F%98%80", "p%25_/%EF%BF%BD", "p%25_/B", "p%25_/a", "pxy/a", "P%25_/a")) {
+    for (String key :
+        List.of(
+            "p%25_/%F0%9F%98%80", "p%25_/%EF%BF%BD", "p%25_/B", "p%25_/a", "pxy/a", "P%25_/a")) {
       put("kv/" + key, "");
     }
     assertThat(get("kv/p%25_/?keys").body()).startsWith("[\"p%_/B\",\"p%_/a\",\"p%_/\ufffd\",");
@@ -171,10 +183,18 @@ class ConsulApiTest {
   @Test
   void rejectedWritesChangeNothing() {
     put("kv/guarded/a", "old");
-    for (String path : List.of("kv/guarded/a?cas=1", "kv/guarded/a?flags=-1", "kv/guarded/a?dc=dc2", "kv/guarded/%00", "kv/guarded/" + "x".repeat(1024), "kv/")) {
+    for (String path :
+        List.of(
+            "kv/guarded/a?cas=1",
+            "kv/guarded/a?flags=-1",
+            "kv/guarded/a?dc=dc2",
+            "kv/guarded/%00",
+            "kv/guarded/" + "x".repeat(1024),
+            "kv/")) {
       assertThat(put(path, "new").statusCode()).as(path).isEqualTo(400);
     }
-    assertThat(send(port, "DELETE", "/v1/kv/guarded?recurse&cas=1", "").join().statusCode()).isEqualTo(400);
+    assertThat(send(port, "DELETE", "/v1/kv/guarded?recurse&cas=1", "").join().statusCode())
+        .isEqualTo(400);
     assertThat(get("kv/guarded?keys").body()).isEqualTo("[\"guarded/a\"]");
     assertThat(get("kv/guarded/a?raw").body()).isEqualTo("old");
 
@@ -196,7 +216,9 @@ class ConsulApiTest {
     assertThatThrownBy(() -> config(address))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("verdigris access token");
-    assertThat(config(address + "consul_api_anonymous = 'read'").warnings()).noneMatch(each -> each.contains("consul_api"));
-    assertThat(config(address + "consul_api_anonymous = 'write'").warnings()).anyMatch(each -> each.contains("can register services"));
+    assertThat(config(address + "consul_api_anonymous = 'read'").warnings())
+        .noneMatch(each -> each.contains("consul_api"));
+    assertThat(config(address + "consul_api_anonymous = 'write'").warnings())
+        .anyMatch(each -> each.contains("can register services"));
   }
 }

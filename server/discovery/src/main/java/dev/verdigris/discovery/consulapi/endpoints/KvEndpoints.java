@@ -70,7 +70,9 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     List<KvStore.Entry> entries = kv.entries(range, RESULT_BYTES_MAX);
     if (entries == null) {
       throw ApiException.badRequest(
-          "the values are larger than " + (RESULT_BYTES_MAX >> 20) + " MiB in total; use a longer prefix, or the parameter keys");
+          "the values are larger than "
+              + (RESULT_BYTES_MAX >> 20)
+              + " MiB in total; use a longer prefix, or the parameter keys");
     }
     if (entries.isEmpty()) {
       return NOT_FOUND;

@@ -118,7 +118,9 @@ public final class KvStore implements AutoCloseable {
       var entries = new ArrayList<Entry>();
       for (Row row : rows) {
         KvIndex.Version version = Objects.requireNonNull(index.version(row.key()));
-        entries.add(new Entry(row.key(), row.value(), row.flags(), version.createIndex(), version.modifyIndex()));
+        entries.add(
+            new Entry(
+                row.key(), row.value(), row.flags(), version.createIndex(), version.modifyIndex()));
       }
       return bytes.get() <= bytesMax ? entries : null;
     } finally {
@@ -164,7 +166,8 @@ public final class KvStore implements AutoCloseable {
     store.query(
         Deadline.after(TIMEOUT),
         session -> {
-          try (Statement rows = session.prepare("SELECT key, value, flags" + IN_RANGE + " ORDER BY key")) {
+          try (Statement rows =
+              session.prepare("SELECT key, value, flags" + IN_RANGE + " ORDER BY key")) {
             bind(rows, range);
             while (rows.step()) {
               action.accept(rows);
@@ -201,10 +204,12 @@ public final class KvStore implements AutoCloseable {
     refreshLock.lock();
     try {
       var fingerprints = new HashMap<String, Long>();
-      scan(range, row -> {
-fingerprints.put(key(row), fingerprint(row));
-action.accept(row);
-});
+      scan(
+          range,
+          row -> {
+            fingerprints.put(key(row), fingerprint(row));
+            action.accept(row);
+          });
       index.update(range, fingerprints);
     } finally {
       refreshLock.unlock();

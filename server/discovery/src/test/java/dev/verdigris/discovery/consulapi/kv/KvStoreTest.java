@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.time.HybridClock;
-import dev.verdigris.sqlite.Statement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,16 +30,24 @@ class KvStoreTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    var replica = ReplicaConfig.file(directory.resolve("db.sqlite"), ActorId.parse("0f0e0d0c0b0a49088706050403020100"));
+    var replica =
+        ReplicaConfig.file(
+            directory.resolve("db.sqlite"), ActorId.parse("0f0e0d0c0b0a49088706050403020100"));
     store =
         Store.open(
-            new StoreConfig(replica, 1, StoreConfig.LOCAL_JOBS_MAX_DEFAULT, StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT),
+            new StoreConfig(
+                replica,
+                1,
+                StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
+                StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT),
             new HybridClock(() -> System.currentTimeMillis() * 1_000_000),
             _ -> {});
     live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
     store.applySchema(
         Deadline.NONE,
-        List.of("CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER NOT NULL DEFAULT 0)"));
+        List.of(
+            "CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER"
+                + " NOT NULL DEFAULT 0)"));
     kv = new KvStore(store, live, new AtomicLong()::incrementAndGet);
     await().atMost(Duration.ofMinutes(1)).until(kv::isReady);
   }
@@ -75,7 +83,9 @@ class KvStoreTest {
 
   @Test
   void followsRowsThatSqlWritesInAnyForm() {
-    execute("INSERT INTO discovery_kv VALUES ('a\"' || char(10, 8232), NULL, 'x'), (x'00', 1, 0), ('k', 1.5, -1)");
+    execute(
+        "INSERT INTO discovery_kv VALUES ('a\"' || char(10, 8232), NULL, 'x'), (x'00', 1, 0), ('k',"
+            + " 1.5, -1)");
     await().atMost(Duration.ofMinutes(1)).until(() -> kv.size() == 2);
     assertThat(kv.keys(KeyRange.ALL)).containsExactly("a\"\n\u2028", "k");
     execute("DELETE FROM discovery_kv");

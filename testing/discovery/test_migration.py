@@ -1,0 +1,55 @@
+"""The steps of docs/guides/moving-from-consul.md, on one host that runs both servers."""
+
+import re
+
+import pytest
+
+from harness import tools
+from harness.cluster import Cluster, ConsulAgent, VerdigrisAgent
+from harness.processes import await_equal, output
+
+pytestmark = pytest.mark.verdigris_only
+
+
+def test_host_moves_without_losing_an_instance(own_cluster: Cluster) -> None:
+    own_cluster.start(("first",))
+    node = own_cluster.first
+    assert isinstance(node, VerdigrisAgent)
+    consul = ConsulAgent("first", node.directory / "consul", None)
+
+    def sql(statement: str) -> None:
+        output([tools.verdigris(), "exec", "--config", node.config, statement])
+
+    def ports() -> dict[str, int]:
+        entries = node.get("health/service/web?passing").json()
+        return {entry["Service"]["ID"]: entry["Service"]["Port"] for entry in entries}
+
+    with consul.process:
+        consul.await_ready()
+        consul.register("web", ID="a", Port=80, Check={"TTL": "10m", "Status": "passing"})
+        consul.register("web", ID="b", Port=81, Check={"TTL": "10m"})
+        consul.write("kv/app/port", b"80")
+
+        guide = (tools.REPOSITORY / "docs/guides/consul.md").read_text()
+        for table in re.findall(r"CREATE TABLE consul_.*?\);", guide, re.DOTALL):
+            sql(table)
+        own_config = node.config.read_text()
+        sync = f'[consul]\nnode = "first"\nclient.address = "{consul.address}"\n'
+        node.config.write_text(own_config + sync)
+        await_equal(ports, {"a": 80})
+        consul.write("agent/check/pass/service:b")
+        await_equal(ports, {"a": 80, "b": 81})
+
+        kv = [tools.conda("consul"), "kv"]
+        exported = output([*kv, "export", f"-http-addr={consul.address}"])
+        output([*kv, "import", f"-http-addr={node.address}", exported])
+        assert node.get("kv/app/port?raw").text == "80"
+
+        node.register("web", ID="a", Port=90, Check={"TTL": "10m", "Status": "passing"})
+        assert ports() == {"a": 90, "b": 81}
+        consul.process.kill()
+
+    node.config.write_text(own_config)
+    sql("DELETE FROM consul_services WHERE node = 'first'")
+    sql("DELETE FROM consul_checks WHERE node = 'first'")
+    await_equal(ports, {"a": 90})
