@@ -1,5 +1,6 @@
 package dev.verdigris.crr;
 
+import dev.verdigris.crr.tables.ForcedWrite;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.conflicts.Conflicts;
@@ -238,16 +239,21 @@ public final class Alterations {
   public void changeIndex(String table, String statement) {
     ReplicatedTable indexed = Objects.requireNonNull(tables.find(table));
     List<UniqueKey> before = UniqueKeys.of(sql, table);
+    sql.connection().prepare(statement).close(); // any later error is caused by the rows
     try {
       exec(statement);
     } catch (SqliteException e) {
-      if (!e.isUniqueViolation()) {
+      if (!ForcedWrite.isRetryable(sql, e)) {
         throw e;
       }
       conflicts.create();
-      UniqueKey added = uniqueKeyAddedBy(table, statement, before);
-      withoutTriggers(indexed, () -> uniqueness.replaceDuplicates(table, added));
-      exec(statement);
+      if (e.isUniqueViolation()) {
+        UniqueKey added = uniqueKeyAddedBy(table, statement, before);
+        withoutTriggers(indexed, () -> uniqueness.replaceDuplicates(table, added));
+        exec(statement);
+      } else {
+        withoutTriggers(indexed, () -> createIndexWithPlaceholders(indexed, statement));
+      }
     }
     if (!UniqueKeys.of(sql, table).equals(before)) {
       withoutTriggers(
@@ -258,6 +264,15 @@ public final class Alterations {
             uniqueness.onUniqueKeysChanged(table, before);
           });
     }
+  }
+
+  /// Creates an index whose expression fails on some rows. Those rows are listed as conflicts.
+  private void createIndexWithPlaceholders(ReplicatedTable table, String statement) {
+    uniqueness.clearConflicts(table.name());
+    shadowValues.reinsertRowsAfter(table, statement);
+    updateAlteredColumns(table.id(), table.name());
+    tables.load(table.id());
+    uniqueness.resolve(table.name());
   }
 
   /// Returns the unique key that a statement would add.
@@ -370,10 +385,7 @@ public final class Alterations {
     }
     boolean isUnique = !prepareUniqueKeys(REBUILT).isEmpty();
     uniqueness.clearConflicts(table.name());
-    exec(
-        new AlterationSql(table)
-            .copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
-    if (isUnique) {
+    if (!tryCopyRows(table, tableColumns, isUnique) || isUnique) {
       shadowValues.copyConflictingRows(table, REBUILT, tableColumns);
       conflicts.rename(REBUILT, table.name());
     }
@@ -392,6 +404,22 @@ public final class Alterations {
     uniqueness.resolve(table.name());
     triggers.forEach(this::exec);
     objects.createTriggers(tables.byId(table.id())); // last, so that they fire first
+  }
+
+  /// Copies rows to the rebuilt table with one statement.
+  ///
+  /// @return false if a generated column failed, so that rows may need placeholders
+  private boolean tryCopyRows(ReplicatedTable table, TableColumns tableColumns, boolean isUnique) {
+    try {
+      exec(new AlterationSql(table).copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
+      return true;
+    } catch (SqliteException e) {
+      if (!ForcedWrite.isRetryable(sql, e) || RowExpressions.of(sql, REBUILT).inputs().isEmpty()) {
+        throw e;
+      }
+      conflicts.create();
+      return false;
+    }
   }
 
   /// Rejects a type change that converts a key, because the key would then identify a different row

@@ -1,5 +1,9 @@
 package dev.verdigris.crr;
 
+import dev.verdigris.crr.tables.RowExpressions;
+import dev.verdigris.crr.conflicts.Conflict;
+import dev.verdigris.crr.tables.Names;
+import dev.verdigris.sqlite.Connection;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.tables.Affinity;
@@ -70,7 +74,7 @@ final class ShadowValueRestorer {
         write(table, key, () -> rows.restoreCell(key, column, value));
       }
     }
-    dropOriginals(table, column, table.storages().get(column));
+    dropOriginals(table, table.name(), column, table.storages().get(column));
   }
 
   /// Prepares for a change of a column's type: keeps in shadow storage exactly the values that the
@@ -81,22 +85,41 @@ final class ShadowValueRestorer {
       if (next.isRequired() && sql.connection().changes() > 0) {
         Layout.flagShadowNulls(sql);
       }
-      dropOriginals(table, column, next);
-    }
-  }
+      dropOriginals(table, Alterations.REBUILT, column, next); } }
 
-  private void dropOriginals(ReplicatedTable table, int column, Storage next) {
+  /// @param holder the table that has the rows now
+  private void dropOriginals(ReplicatedTable table, String holder, int column, Storage next) {
+    boolean isInput = RowExpressions.of(sql, holder).inputs().contains(table.columns().get(column));
     sql.connection()
         .exec(
             new AlterationSql(table).dropOriginals(column, next)
-                + conflicts.excludeUniqueConflictsSql(table.name(), "key"));
+                + conflicts.excludeSql(isInput ? Conflict.Kind.EXPRESSION : Conflict.Kind.UNIQUE, table.name(), "key"));
   }
 
-  /// Copies the rows that a rebuilt table lacks because they violate its unique keys. Their
+  /// Copies the rows that a rebuilt table lacks because they need placeholders in it. Their
   /// conflicting values go to shadow storage, and the conflicts are listed under that table's name.
   ///
   /// @param tableColumns the columns of the rebuilt table, which has the same key
   void copyConflictingRows(ReplicatedTable table, String other, TableColumns tableColumns) {
+    insertRows(table, new AlterationSql(table).selectMissing(other), other, tableColumns);
+  }
+
+  /// Runs a statement that the rows of a table prevent: removes the rows, and inserts them again
+  /// afterwards, with placeholders where they need them.
+  void reinsertRowsAfter(ReplicatedTable table, String statement) {
+    Connection connection = sql.connection();
+    connection.exec(
+        "CREATE TABLE " + Alterations.REBUILT + " AS " + new TableSql(table).selectAll()
+            + " WHERE t." + Names.quoted(table.keys().getFirst()) + " IS NOT NULL");
+    connection.exec("DELETE FROM " + Names.quoted(table.name()));
+    connection.exec(statement);
+    insertRows(table, "SELECT * FROM " + Alterations.REBUILT, table.name(), TableColumns.of(sql, table.name()));
+    connection.exec("DROP TABLE " + Alterations.REBUILT);
+    table.altered().stream().forEach(column -> dropOriginals(table, table.name(), column, table.storages().get(column)));
+  }
+
+  /// @param select returns rows in the form of [TableSql#selectAll]
+  private void insertRows(ReplicatedTable table, String select, String other, TableColumns tableColumns) {
     var columns = new ArrayList<>(table.columns());
     tableColumns.columns().stream()
         .filter(column -> !columns.contains(column))
@@ -127,7 +150,7 @@ final class ShadowValueRestorer {
                 table.initialCausalLength()));
     int keys = table.keys().size();
     var clock = new ClockRow();
-    try (Statement all = sql.connection().prepare(new AlterationSql(table).selectMissing(other))) {
+    try (Statement all = sql.connection().prepare(select)) {
       while (all.step()) {
         var key = new ArrayList<SqlValue>();
         for (int i = 0; i < keys; i++) {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Detects existing rows that violate a new `CHECK` constraint, or for which a new generated column
-/// cannot be computed. A node that applies a remote schema change lists them as conflicts, but a
+/// or index expression fails. A node that applies a remote schema change lists them as conflicts, but a
 /// local change is rejected until they are fixed. Conflicts that are already listed do not prevent
 /// a change.
 final class ViolationCheck {
@@ -72,7 +72,7 @@ final class ViolationCheck {
     for (RowKey row : withPlaceholder) {
       if (!failedBefore.contains(row)) {
         throw rejection(
-            row, "a generated column cannot be computed", location, ResultCode.CONSTRAINT);
+            row, "a generated column or index expression fails", location, ResultCode.CONSTRAINT);
       }
     }
     withPlaceholder.addAll(listed(Conflict.Kind.UNIQUE, table.name()));

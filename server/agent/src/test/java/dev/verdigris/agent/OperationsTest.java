@@ -51,7 +51,7 @@ class OperationsTest {
     Files.writeString(
         directory.resolve("schema.sql"),
         "CREATE TABLE t (id INTEGER NOT NULL"
-            + " PRIMARY KEY, a TEXT CHECK (a <> 'odd'));"
+            + " PRIMARY KEY, a TEXT, g AS (nullif(a = 'odd' OR a IS NULL OR a = '{}', 1)) NOT NULL);"
             + "CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT UNIQUE);");
     agent =
         Agent.start(
@@ -253,7 +253,7 @@ class OperationsTest {
     assertThat(mergeParked(1)).contains("is merged");
     assertThatThrownBy(() -> mergeParked(2)).hasMessageContaining("missing");
     assertThatThrownBy(() -> mergeParked(3)).hasMessageContaining("has not been received");
-    assertThatThrownBy(() -> mergeParked(4)).hasMessageContaining("CHECK");
+    assertThatThrownBy(() -> mergeParked(4)).hasMessageContaining("NOT NULL");
   }
 
   private String mergeParked(long version) {

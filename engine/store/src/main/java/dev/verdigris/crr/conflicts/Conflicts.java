@@ -137,18 +137,17 @@ public final class Conflicts {
         .run();
   }
 
-  /// Returns an SQL fragment, starting with `AND`, that excludes the rows of a table that have a
-  /// unique conflict.
+  /// Returns an SQL fragment, starting with `AND`, that excludes the rows of a table that have a conflict of this kind.
   ///
   /// @param pk an expression for the row's packed key
-  public String excludeUniqueConflictsSql(String table, String pk) {
+  public String excludeSql(Kind kind, String table, String pk) {
     return tables.haveConflicts()
         ? " AND "
             + pk
             + " NOT IN (SELECT pk"
             + FROM
             + " WHERE "
-            + "kind = 'unique' AND table_name = "
+            + "kind = " + Names.literal(kind.text()) + " AND table_name = "
             + Names.literal(table)
             + ")"
         : "";
