@@ -51,13 +51,15 @@ final class SqliteStore implements HostStore {
   /// cluster.
   private static final Template WITH_PRECREATED_TABLES = Template.of(withPrecreatedTables());
 
-  /// Triggers that make a host reject certain local and remote changes.
+  /// Triggers that make a host reject certain local changes and park such remote ones. Unlike
+  /// `RAISE`, a statement that ends the transaction also stops a merge.
   private static final List<String> REJECTING =
       List.of(
-          "CREATE TRIGGER IF NOT EXISTS no_insert BEFORE INSERT ON service"
-              + " WHEN NEW.port = 8001 BEGIN SELECT RAISE(ABORT, 'not here'); END",
-          "CREATE TRIGGER IF NOT EXISTS no_update BEFORE UPDATE ON service"
-              + " WHEN NEW.port = 8001 BEGIN SELECT RAISE(ABORT, 'not here'); END");
+          "CREATE TABLE IF NOT EXISTS rejection (reason NOT NULL)",
+          "CREATE TRIGGER IF NOT EXISTS no_insert BEFORE INSERT ON service WHEN NEW.port = 8001"
+              + " BEGIN INSERT OR ROLLBACK INTO rejection VALUES (NULL); END",
+          "CREATE TRIGGER IF NOT EXISTS no_update BEFORE UPDATE ON service WHEN NEW.port = 8001"
+              + " BEGIN INSERT OR ROLLBACK INTO rejection VALUES (NULL); END");
 
   private static final List<String> ACCEPTING =
       List.of("DROP TRIGGER IF EXISTS no_insert", "DROP TRIGGER IF EXISTS no_update");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks `UNIQUE` and foreign key constraints after convergence: all nodes must have the same rows
+/// Checks `UNIQUE`, `CHECK` and foreign key constraints after convergence: all nodes must have the same rows
 /// and the same conflicts, and no row may be lost.
 final class ConstraintConflictCheck {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -38,6 +38,9 @@ final class ConstraintConflictCheck {
           + "FROM verdigris_conflicts WHERE table_name = 'member' AND NOT EXISTS (SELECT 1 "
           + "FROM member m WHERE value = CASE columns WHEN 'email' THEN m.email "
           + "ELSE m.login END)";
+
+  private static final String UNLISTED_VIOLATIONS =
+      "SELECT id FROM stay WHERE lo > hi EXCEPT SELECT \"key\" FROM verdigris_conflicts WHERE kind = 'check' AND table_name = 'stay'";
 
   private final SimCluster cluster;
   private final List<List<List<@Nullable String>>> tables;
@@ -74,6 +77,12 @@ final class ConstraintConflictCheck {
   private void check() {
     List<List<@Nullable String>> conflicts = assertSameOnAllNodes("verdigris_conflicts", CONFLICTS);
     assertSameOnAllNodes("member", "SELECT id, entry, email, login FROM member ORDER BY id");
+    assertSameOnAllNodes("stay", "SELECT id, lo, hi, doc, guest, extra FROM stay ORDER BY id");
+    assertSameOnAllNodes("stay", "SELECT substr(sql, instr(sql, '(')) FROM sqlite_schema WHERE name = 'stay'");
+    assertThat(rows(0, "stay", UNLISTED_VIOLATIONS)).as("CHECK violations not listed as conflicts").isEmpty();
+    for (int node = 0; node < tables.size(); node++) {
+      assertThat(cluster.query(node, "SELECT reason FROM __vg_parked")).as("parked versions of node %d", node).isEmpty();
+    }
     assertThat(rows(0, "verdigris_conflicts", ORPHANS)).as("unresolved orphaned rows").isEmpty();
     assertThat(
             rows(0, "journal", "SELECT id FROM journal WHERE entry = '" + Workload.STALE_ROW + "'"))
