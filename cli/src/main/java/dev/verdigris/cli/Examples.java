@@ -65,6 +65,14 @@ final class Examples {
           Map.entry(
               "db check",
               List.of("verdigris db check", "verdigris db check --db-path backup.db --json")),
+          Map.entry(
+              "db blame",
+              List.of("verdigris db blame service 42", "verdigris db blame --json tag web-1 prod")),
+          Map.entry(
+              "db recover",
+              List.of(
+                  "verdigris db recover --from backup.db --table orders --dry-run",
+                  "verdigris db recover --from backup.db --table orders --where 'customer = 7'")),
           Map.entry("backup", List.of("verdigris backup /var/backups/node.db")),
           Map.entry(
               "restore",

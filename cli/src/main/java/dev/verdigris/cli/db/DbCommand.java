@@ -10,8 +10,10 @@ import picocli.CommandLine.Option;
     name = "db",
     description = "Inspect and maintain a node's database.",
     subcommands = {
+      DbBlameCommand.class,
       DbCheckCommand.class,
       DbLockCommand.class,
+      DbRecoverCommand.class,
       DbSampleChangesCommand.class,
       DbVacuumCommand.class
     })

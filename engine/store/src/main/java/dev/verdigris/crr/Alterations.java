@@ -1,6 +1,5 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.crr.tables.ForcedWrite;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.conflicts.Conflicts;
@@ -8,6 +7,7 @@ import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.Names;
@@ -411,7 +411,9 @@ public final class Alterations {
   /// @return false if a generated column failed, so that rows may need placeholders
   private boolean tryCopyRows(ReplicatedTable table, TableColumns tableColumns, boolean isUnique) {
     try {
-      exec(new AlterationSql(table).copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
+      exec(
+          new AlterationSql(table)
+              .copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
       return true;
     } catch (SqliteException e) {
       if (!ForcedWrite.isRetryable(sql, e) || RowExpressions.of(sql, REBUILT).inputs().isEmpty()) {

@@ -1,9 +1,6 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.crr.tables.RowExpressions;
 import dev.verdigris.crr.conflicts.Conflict;
-import dev.verdigris.crr.tables.Names;
-import dev.verdigris.sqlite.Connection;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.tables.Affinity;
@@ -12,7 +9,9 @@ import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
+import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowExpressions;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableColumns;
@@ -20,6 +19,7 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Arguments;
+import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
@@ -85,7 +85,9 @@ final class ShadowValueRestorer {
       if (next.isRequired() && sql.connection().changes() > 0) {
         Layout.flagShadowNulls(sql);
       }
-      dropOriginals(table, Alterations.REBUILT, column, next); } }
+      dropOriginals(table, Alterations.REBUILT, column, next);
+    }
+  }
 
   /// @param holder the table that has the rows now
   private void dropOriginals(ReplicatedTable table, String holder, int column, Storage next) {
@@ -93,7 +95,10 @@ final class ShadowValueRestorer {
     sql.connection()
         .exec(
             new AlterationSql(table).dropOriginals(column, next)
-                + conflicts.excludeSql(isInput ? Conflict.Kind.EXPRESSION : Conflict.Kind.UNIQUE, table.name(), "key"));
+                + conflicts.excludeSql(
+                    isInput ? Conflict.Kind.EXPRESSION : Conflict.Kind.UNIQUE,
+                    table.name(),
+                    "key"));
   }
 
   /// Copies the rows that a rebuilt table lacks because they need placeholders in it. Their
@@ -109,17 +114,29 @@ final class ShadowValueRestorer {
   void reinsertRowsAfter(ReplicatedTable table, String statement) {
     Connection connection = sql.connection();
     connection.exec(
-        "CREATE TABLE " + Alterations.REBUILT + " AS " + new TableSql(table).selectAll()
-            + " WHERE t." + Names.quoted(table.keys().getFirst()) + " IS NOT NULL");
+        "CREATE TABLE "
+            + Alterations.REBUILT
+            + " AS "
+            + new TableSql(table).selectAll()
+            + " WHERE t."
+            + Names.quoted(table.keys().getFirst())
+            + " IS NOT NULL");
     connection.exec("DELETE FROM " + Names.quoted(table.name()));
     connection.exec(statement);
-    insertRows(table, "SELECT * FROM " + Alterations.REBUILT, table.name(), TableColumns.of(sql, table.name()));
+    insertRows(
+        table,
+        "SELECT * FROM " + Alterations.REBUILT,
+        table.name(),
+        TableColumns.of(sql, table.name()));
     connection.exec("DROP TABLE " + Alterations.REBUILT);
-    table.altered().stream().forEach(column -> dropOriginals(table, table.name(), column, table.storages().get(column)));
+    table.altered().stream()
+        .forEach(
+            column -> dropOriginals(table, table.name(), column, table.storages().get(column)));
   }
 
   /// @param select returns rows in the form of [TableSql#selectAll]
-  private void insertRows(ReplicatedTable table, String select, String other, TableColumns tableColumns) {
+  private void insertRows(
+      ReplicatedTable table, String select, String other, TableColumns tableColumns) {
     var columns = new ArrayList<>(table.columns());
     tableColumns.columns().stream()
         .filter(column -> !columns.contains(column))

@@ -15,6 +15,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
@@ -210,6 +211,11 @@ public final class SnapshotFile {
               .run();
         });
     return cluster.get();
+  }
+
+  /// Returns whether this is the fixed timestamp that [#resetForNewCluster] gives to all rows.
+  static boolean isNewClusterTime(Timestamp time) {
+    return time.unixMillis() == NEW_CLUSTER_UNIX_NANOS / 1_000_000;
   }
 
   /// Derives an actor ID from the contents. It is a UUIDv8, so it cannot collide with a random ID.

@@ -34,6 +34,7 @@ import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.store.types.HiddenSchemaStats;
 import dev.verdigris.store.types.ListedConflict;
 import dev.verdigris.store.types.LocalNames;
+import dev.verdigris.store.types.RowBlame;
 import dev.verdigris.store.writer.ClusterWrites;
 import dev.verdigris.store.writer.CommitNotifier;
 import dev.verdigris.store.writer.DiskMonitor;
@@ -490,6 +491,15 @@ public final class Store
   /// @param sinceByName the Unix time in milliseconds at which each node was found to be down
   public void replaceDownNodes(Map<String, Long> sinceByName) {
     writer.runLocal(replica -> BuiltInObjects.replaceDownNodes(replica, sinceByName));
+  }
+
+  /// Returns which node wrote each cell of a row, or null if this node has no record of the row.
+  ///
+  /// @param key one value for each key column, which is converted to the column's type. `x'0a'` is
+  ///     a blob and `'1'` is text
+  /// @throws IllegalArgumentException if there is no such table, or the key has another length
+  public @Nullable RowBlame blame(String table, List<String> key) {
+    return reads.readInternal(reader -> BlameReader.read(reader.sql(), table, key));
   }
 
   /// Runs `work` on the writer thread, queued with remote changes. For tests.

@@ -127,13 +127,17 @@ class ArrivalOrderTest {
     String index = "CREATE INDEX by_n ON t(doc ->> 'n')";
     run(a, index, "INSERT INTO t VALUES (3, '{}', '{}', 7)");
     run(b, "INSERT INTO t VALUES (1, 'bad', '{}', 7), (2, '[]', '[]', 8)");
-    assertThatThrownBy(() -> run(b, index)).hasMessageContaining("index expression fails in the row with key [1]");
+    assertThatThrownBy(() -> run(b, index))
+        .hasMessageContaining("index expression fails in the row with key [1]");
     sync(a, b);
     run(a, "ALTER TABLE t ADD n AS (other ->> 'n') STORED");
     run(b, "UPDATE t SET other = 'worse' WHERE id = 2");
     sync(a, b);
-    assertThat(text(b, ROWS)).isEqualTo("1,null,{},null,null 2,[],null,8,null 3,{},{},7,null").isEqualTo(text(a, ROWS));
-    assertThat(text(b, "SELECT name FROM pragma_index_list('t') WHERE origin = 'c'")).isEqualTo("by_n");
+    assertThat(text(b, ROWS))
+        .isEqualTo("1,null,{},null,null 2,[],null,8,null 3,{},{},7,null")
+        .isEqualTo(text(a, ROWS));
+    assertThat(text(b, "SELECT name FROM pragma_index_list('t') WHERE origin = 'c'"))
+        .isEqualTo("by_n");
     assertThat(conflicts(b)).isEqualTo(conflicts(a)).contains("bad", "worse");
     assertThat(b.digest()).isEqualTo(a.digest());
   }

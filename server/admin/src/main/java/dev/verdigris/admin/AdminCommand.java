@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// of the others is a record here that both writes and reads its JSON form.
 public sealed interface AdminCommand extends AdminRequest
     permits BasicCommand,
+        BlameRow,
+        RecoverRows,
         AdminCommand.Reload,
         AdminCommand.Vacuum,
         AdminCommand.SetClusterId,
@@ -27,6 +29,8 @@ public sealed interface AdminCommand extends AdminRequest
   static @Nullable AdminCommand fromJson(Object json) {
     return Stream.<@Nullable AdminCommand>of(
             BasicCommand.fromJson(json),
+            BlameRow.parse(json),
+            RecoverRows.parse(json),
             Reload.parse(json),
             Vacuum.parse(json),
             SetClusterId.parse(json),

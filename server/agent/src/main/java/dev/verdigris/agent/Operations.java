@@ -3,6 +3,8 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.BlameRow;
+import dev.verdigris.admin.RecoverRows;
 import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.node.runtime.NodeContext;
@@ -22,6 +24,7 @@ final class Operations implements AdminHandler<AdminCommand> {
   private final LiveOperations live;
   private final StatsOperations stats;
   private final LogOperations log;
+  private final RowOperations rows;
   private final VersionOperations versions;
   private final LifecycleOperations lifecycle;
 
@@ -35,6 +38,7 @@ final class Operations implements AdminHandler<AdminCommand> {
     this.live = new LiveOperations(node.liveQueries());
     this.stats = new StatsOperations(node, store, components.all());
     this.log = new LogOperations(() -> reloader.config().log().filter());
+    this.rows = new RowOperations(store, reloader.config().db().path());
     this.versions = new VersionOperations(node, store);
     this.lifecycle = new LifecycleOperations(components, Instant.now(), stopRequest);
   }
@@ -54,6 +58,8 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.STATS -> replies.json(stats.all());
       case BasicCommand.DIGEST -> replies.json(stats.digest().toJson());
       case BasicCommand.CONFLICTS -> ConflictReport.reply(store, replies);
+      case BlameRow request -> rows.blame(request, replies);
+      case RecoverRows request -> rows.recover(request, replies);
       case BasicCommand.CONFIG ->
           replies.json(
               reloader.effectiveSettings().stream()

@@ -50,9 +50,9 @@ class OperationsTest {
   void start() throws Exception {
     Files.writeString(
         directory.resolve("schema.sql"),
-        "CREATE TABLE t (id INTEGER NOT NULL"
-            + " PRIMARY KEY, a TEXT, g AS (nullif(a = 'odd' OR a IS NULL OR a = '{}', 1)) NOT NULL);"
-            + "CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT UNIQUE);");
+        "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT, g AS (nullif(a = 'odd' OR a IS"
+            + " NULL OR a = '{}', 1)) NOT NULL);CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT"
+            + " UNIQUE);");
     agent =
         Agent.start(
             Config.parse(

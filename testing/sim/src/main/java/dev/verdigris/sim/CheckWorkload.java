@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
-import java.util.List;
 import dev.verdigris.sim.Workload.Sql;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// Generates transactions that are valid on their own node and violate a `CHECK` constraint when
@@ -35,7 +35,8 @@ final class CheckWorkload {
           case 7 -> Sql.of("DELETE FROM stay WHERE id = ?", id);
           case 8 -> Sql.of("CREATE INDEX IF NOT EXISTS by_extra ON stay(extra ->> 'guest')");
           case 9 -> Sql.of("ALTER TABLE stay DROP CONSTRAINT IF EXISTS short");
-          default -> Sql.of("ALTER TABLE stay ADD CONSTRAINT short CHECK (hi - lo <> " + day % 4 + ")");
+          default ->
+              Sql.of("ALTER TABLE stay ADD CONSTRAINT short CHECK (hi - lo <> " + day % 4 + ")");
         };
     return List.of(
         Sql.of(Workload.JOURNAL),

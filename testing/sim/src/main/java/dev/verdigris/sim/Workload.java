@@ -125,7 +125,10 @@ final class Workload {
   /// The kind of data that clients change concurrently on several nodes.
   private enum ConflictKind {
     MEMBERS,
-    FOREIGN_KEYS, DEFINITIONS, CHECKS }
+    FOREIGN_KEYS,
+    DEFINITIONS,
+    CHECKS
+  }
 
   private final RandomGenerator random;
   private List<ConflictKind> conflictKinds = List.of();
@@ -190,7 +193,7 @@ final class Workload {
                 // The node that deletes an owner does not recreate it.
                 case FOREIGN_KEYS -> transactions.size() % nodes == 0 ? owner() : addPet();
                 case DEFINITIONS -> definitions(transactions.isEmpty());
- case CHECKS -> CheckWorkload.transaction(random, values++);
+                case CHECKS -> CheckWorkload.transaction(random, values++);
               });
     }
     return transactions;

@@ -40,7 +40,8 @@ final class ConstraintConflictCheck {
           + "ELSE m.login END)";
 
   private static final String UNLISTED_VIOLATIONS =
-      "SELECT id FROM stay WHERE lo > hi EXCEPT SELECT \"key\" FROM verdigris_conflicts WHERE kind = 'check' AND table_name = 'stay'";
+      "SELECT id FROM stay WHERE lo > hi EXCEPT SELECT \"key\" FROM verdigris_conflicts WHERE kind"
+          + " = 'check' AND table_name = 'stay'";
 
   private final SimCluster cluster;
   private final List<List<List<@Nullable String>>> tables;
@@ -78,10 +79,15 @@ final class ConstraintConflictCheck {
     List<List<@Nullable String>> conflicts = assertSameOnAllNodes("verdigris_conflicts", CONFLICTS);
     assertSameOnAllNodes("member", "SELECT id, entry, email, login FROM member ORDER BY id");
     assertSameOnAllNodes("stay", "SELECT id, lo, hi, doc, guest, extra FROM stay ORDER BY id");
-    assertSameOnAllNodes("stay", "SELECT substr(sql, instr(sql, '(')) FROM sqlite_schema WHERE name = 'stay'");
-    assertThat(rows(0, "stay", UNLISTED_VIOLATIONS)).as("CHECK violations not listed as conflicts").isEmpty();
+    assertSameOnAllNodes(
+        "stay", "SELECT substr(sql, instr(sql, '(')) FROM sqlite_schema WHERE name = 'stay'");
+    assertThat(rows(0, "stay", UNLISTED_VIOLATIONS))
+        .as("CHECK violations not listed as conflicts")
+        .isEmpty();
     for (int node = 0; node < tables.size(); node++) {
-      assertThat(cluster.query(node, "SELECT reason FROM __vg_parked")).as("parked versions of node %d", node).isEmpty();
+      assertThat(cluster.query(node, "SELECT reason FROM __vg_parked"))
+          .as("parked versions of node %d", node)
+          .isEmpty();
     }
     assertThat(rows(0, "verdigris_conflicts", ORPHANS)).as("unresolved orphaned rows").isEmpty();
     assertThat(

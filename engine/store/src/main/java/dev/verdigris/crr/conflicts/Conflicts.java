@@ -147,7 +147,9 @@ public final class Conflicts {
             + " NOT IN (SELECT pk"
             + FROM
             + " WHERE "
-            + "kind = " + Names.literal(kind.text()) + " AND table_name = "
+            + "kind = "
+            + Names.literal(kind.text())
+            + " AND table_name = "
             + Names.literal(table)
             + ")"
         : "";

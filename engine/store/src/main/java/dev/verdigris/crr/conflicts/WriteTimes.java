@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Finds when cells were written. All nodes with the same clocks get the same time.
-final class WriteTimes {
+public final class WriteTimes {
   private WriteTimes() {}
 
-  /// Returns the timestamp of a version. Its log exists because a row still carries its stamp.
-  static Timestamp ofVersion(EngineSql sql, long site, long version) {
+  /// Returns the timestamp of a version, or zero if it has no log. It has one as long as a row
+  /// carries its stamp.
+  public static Timestamp ofVersion(EngineSql sql, long site, long version) {
     Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
     try {
       return row.bindLong(1, site).bindLong(2, version).step()

@@ -1,0 +1,101 @@
+package dev.verdigris.cli.db;
+
+import dev.verdigris.admin.BlameReply;
+import dev.verdigris.admin.BlameRow;
+import dev.verdigris.cli.sql.TableLayout;
+import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.cli.support.AdminOutput;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.client.AdminClient;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// Shows which node wrote each cell of a row.
+@Command(
+    name = "blame",
+    description = "Show which node wrote each cell of a row, in which version and when.")
+final class DbBlameCommand implements Callable<Integer> {
+  private static final int VALUE_WIDTH_MAX = 40;
+
+  /// Wide enough for every column, since a truncated actor ID or time would be useless.
+  private static final int LINE_WIDTH = 1_000;
+
+  @Parameters(index = "0", paramLabel = "TABLE", description = "A replicated table.")
+  private String table = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "KEY",
+      description = "One value for each column of the primary key. Write a blob as x'0a1b'.")
+  private List<String> key = new ArrayList<>();
+
+  @Option(names = "--json", description = "Print the result as JSON, with complete values.")
+  private boolean asJson;
+
+  @Spec private CommandSpec spec;
+
+  DbBlameCommand() {}
+
+  @Override
+  public Integer call() {
+    var request = new BlameRow(table, key);
+    if (asJson) {
+      AdminOutput.send(spec, request);
+      return ExitCode.OK;
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
+      List<List<String>> lines = lines(BlameReply.fromJson(request.send(admin).getFirst()));
+      TableLayout.of(lines, LINE_WIDTH).lines().forEach(line -> out.print(line + "\n"));
+    }
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private static List<List<String>> lines(BlameReply row) {
+    var lines = new ArrayList<List<String>>();
+    lines.add(List.of("COLUMN", "VALUE", "TIME", "VERSION", "ACTOR", "NODE"));
+    if (row.deletion() != null) {
+      lines.add(line("(row)", "(deleted)", row.deletion()));
+    }
+    row.cells().forEach(cell -> lines.add(line(cell.column(), text(cell.value()), cell.write())));
+    return lines;
+  }
+
+  private static List<String> line(String column, String value, BlameReply.@Nullable Write write) {
+    String name = TerminalText.visible(column);
+    String shown = TerminalText.truncate(TerminalText.visible(value), VALUE_WIDTH_MAX);
+    return write == null
+        ? List.of(name, shown, "never written", "", "", "")
+        : List.of(
+            name,
+            shown,
+            Objects.requireNonNullElse(write.time(), "unknown"),
+            Long.toString(write.version()),
+            write.actor(),
+            write.isLocal()
+                ? "this node"
+                : Objects.requireNonNullElse(write.address(), "not a member"));
+  }
+
+  private static String text(@Nullable Object value) {
+    return switch (value) {
+      case null -> "NULL";
+      case String text -> "'" + text.replace("'", "''") + "'";
+      case Map<?, ?> blob -> "x'" + blob.get("hex") + "'";
+      default -> value.toString();
+    };
+  }
+}

@@ -1,0 +1,122 @@
+package dev.verdigris.cli.db;
+
+import dev.verdigris.admin.RecoverRows;
+import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.cli.support.DatabaseFile;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.client.AdminClient;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// Makes a running node bring rows back from a backup. Ctrl-C cancels the operation.
+@Command(
+    name = "recover",
+    description =
+        "Bring deleted or overwritten rows of a table back from a backup, as one replicated"
+            + " transaction of the running node. Rows that the backup lacks are kept.")
+final class DbRecoverCommand implements Callable<Integer> {
+  @Option(
+      names = "--from",
+      paramLabel = "BACKUP",
+      required = true,
+      description = "Backup file, which the node must be able to read. It is not modified.")
+  private Path backup = Path.of("");
+
+  @Option(
+      names = "--table",
+      paramLabel = "TABLE",
+      required = true,
+      description = "The table, by its current name.")
+  private String table = "";
+
+  @Option(
+      names = "--where",
+      paramLabel = "CONDITION",
+      description = "Recover only the backup's rows that match this SQL condition.")
+  private @Nullable String where;
+
+  @Option(names = "--dry-run", description = "Report what would change, and change nothing.")
+  private boolean isDryRun;
+
+  @Option(names = "--json", description = "Print the summary as JSON.")
+  private boolean asJson;
+
+  @Spec private CommandSpec spec;
+
+  DbRecoverCommand() {}
+
+  @Override
+  public Integer call() {
+    if (!Files.exists(backup) || Files.isDirectory(backup)) {
+      DatabaseFile.requireReadableBackup(backup); // reports the cause
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    var progress = new StageProgress(spec.commandLine().getErr());
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
+      admin.ask(
+          new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun).encode(),
+          new AdminClient.Replies() {
+            @Override
+            public void log(String message) {}
+
+            @Override
+            public void json(@Nullable Object value) {
+              RecoverRows.Progress update = RecoverRows.Progress.fromJson(value);
+              if (update != null) {
+                progress.update(update.stage(), update.rows());
+              } else {
+                progress.end();
+                out.print(
+                    asJson
+                        ? PrettyJson.of(value) + "\n"
+                        : summary(RecoverRows.Result.fromJson(value)));
+              }
+            }
+          });
+    } finally {
+      progress.end();
+    }
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private static String summary(RecoverRows.Result result) {
+    var lines = new ArrayList<String>();
+    lines.add(
+        "Rows of table %s selected in the backup: %,d"
+            .formatted(result.table(), result.selected()));
+    lines.add(
+        "  missing, %s: %,d"
+            .formatted(result.isDryRun() ? "would be inserted" : "inserted", result.inserted()));
+    lines.add(
+        "  different, %s: %,d"
+            .formatted(result.isDryRun() ? "would be updated" : "updated", result.updated()));
+    lines.add("  unchanged: %,d".formatted(result.unchanged()));
+    if (!result.ignoredColumns().isEmpty()) {
+      lines.add(
+          "Note: the table no longer has these columns: "
+              + String.join(", ", result.ignoredColumns()));
+    }
+    if (!result.newColumns().isEmpty()) {
+      lines.add(
+          "Note: the backup lacks these columns, which keep their values or get their defaults: "
+              + String.join(", ", result.newColumns()));
+    }
+    if (result.isDryRun()) {
+      lines.add("This was a dry run; no row was changed.");
+    }
+    return lines.stream().map(TerminalText::visible).collect(Collectors.joining("\n", "", "\n"));
+  }
+}

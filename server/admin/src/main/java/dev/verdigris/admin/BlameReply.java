@@ -1,0 +1,101 @@
+package dev.verdigris.admin;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The reply to [BlameRow]. Values are JSON scalars, and a blob is `{"hex": "…"}`.
+///
+/// @param deletion null if the row exists
+public record BlameReply(
+    String table,
+    List<@Nullable Object> key,
+    long causalLength,
+    @Nullable Write deletion,
+    List<Cell> cells) {
+  /// One column of the row.
+  ///
+  /// @param write null if no node has written the cell
+  public record Cell(
+      String column, @Nullable Object value, long columnVersion, @Nullable Write write) {}
+
+  /// One transaction.
+  ///
+  /// @param address null if the actor is not a known member
+  /// @param time in RFC 3339 format, or null if it is no longer known
+  public record Write(
+      String actor,
+      boolean isLocal,
+      @Nullable String address,
+      long version,
+      @Nullable String time) {}
+
+  public Map<String, @Nullable Object> toJson() {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("table", table);
+    json.put("key", key);
+    json.put("causal_length", causalLength);
+    json.put("deleted_by", toJson(deletion));
+    json.put("cells", cells.stream().map(BlameReply::toJson).toList());
+    return json;
+  }
+
+  private static Map<String, @Nullable Object> toJson(Cell cell) {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("column", cell.column());
+    json.put("value", cell.value());
+    json.put("column_version", cell.columnVersion());
+    json.put("written_by", toJson(cell.write()));
+    return json;
+  }
+
+  private static @Nullable Object toJson(@Nullable Write write) {
+    if (write == null) {
+      return null;
+    }
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("actor_id", write.actor());
+    json.put("local", write.isLocal());
+    json.put("address", write.address());
+    json.put("version", write.version());
+    json.put("time", write.time());
+    return json;
+  }
+
+  public static BlameReply fromJson(@Nullable Object json) {
+    var cells = new ArrayList<Cell>();
+    for (Object cell : list(json, "cells")) {
+      cells.add(
+          new Cell(
+              JsonFields.text(cell, "column"),
+              JsonFields.at(cell, "value"),
+              JsonFields.number(cell, "column_version"),
+              write(JsonFields.at(cell, "written_by"))));
+    }
+    return new BlameReply(
+        JsonFields.text(json, "table"),
+        list(json, "key"),
+        JsonFields.number(json, "causal_length"),
+        write(JsonFields.at(json, "deleted_by")),
+        cells);
+  }
+
+  private static List<@Nullable Object> list(@Nullable Object json, String key) {
+    return JsonFields.at(json, key) instanceof List<?> list
+        ? new ArrayList<>(list)
+        : new ArrayList<>();
+  }
+
+  private static @Nullable Write write(@Nullable Object json) {
+    return json == null
+        ? null
+        : new Write(
+            JsonFields.text(json, "actor_id"),
+            JsonFields.at(json, "local") instanceof Boolean isLocal && isLocal,
+            JsonFields.at(json, "address") instanceof String address ? address : null,
+            JsonFields.number(json, "version"),
+            JsonFields.at(json, "time") instanceof String time ? time : null);
+  }
+}

@@ -1,0 +1,100 @@
+package dev.verdigris.admin;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Brings rows back from a backup. The node replies with [Progress] meanwhile, and finally with a
+/// [Result].
+///
+/// @param from the absolute path of the backup, which the node reads
+/// @param where an SQL condition on the backup's rows, or null for all
+public record RecoverRows(String from, String table, @Nullable String where, boolean isDryRun)
+    implements AdminCommand {
+  private static final String NAME = "Recover";
+
+  @Override
+  public Object toJson() {
+    var arguments = new LinkedHashMap<String, @Nullable Object>();
+    arguments.put("from", from);
+    arguments.put("table", table);
+    arguments.put("where", where);
+    arguments.put("dry_run", isDryRun);
+    return Map.of(NAME, arguments);
+  }
+
+  /// An unknown or mistyped argument is rejected, since ignoring it would write more than intended.
+  static @Nullable RecoverRows parse(Object json) {
+    Map<String, @Nullable Object> arguments = JsonFields.entries(JsonFields.at(json, NAME));
+    Object where = arguments.remove("where");
+    Object dryRun = arguments.remove("dry_run");
+    return arguments.remove("from") instanceof String from
+            && arguments.remove("table") instanceof String table
+            && arguments.isEmpty()
+            && (where == null || where instanceof String)
+            && (dryRun == null || dryRun instanceof Boolean)
+        ? new RecoverRows(
+            from, table, (String) where, dryRun instanceof Boolean isDryRun && isDryRun)
+        : null;
+  }
+
+  /// An interim reply.
+  ///
+  /// @param rows the number of rows compared so far
+  public record Progress(String stage, long rows) {
+    public Map<String, Object> toJson() {
+      return new TreeMap<>(Map.of("stage", stage, "rows", rows));
+    }
+
+    /// Returns null if the reply is the [Result].
+    public static @Nullable Progress fromJson(@Nullable Object json) {
+      return JsonFields.at(json, "stage") instanceof String stage
+          ? new Progress(stage, JsonFields.number(json, "rows"))
+          : null;
+    }
+  }
+
+  /// The final reply.
+  ///
+  /// @param selected the number of the backup's rows that match the condition
+  /// @param ignoredColumns the backup's columns that the table no longer has
+  /// @param newColumns the table's columns that the backup lacks
+  public record Result(
+      String table,
+      boolean isDryRun,
+      long selected,
+      long inserted,
+      long updated,
+      List<String> ignoredColumns,
+      List<String> newColumns) {
+    public long unchanged() {
+      return selected - inserted - updated;
+    }
+
+    public Map<String, Object> toJson() {
+      var json = new LinkedHashMap<String, Object>();
+      json.put("table", table);
+      json.put("dry_run", isDryRun);
+      json.put("selected", selected);
+      json.put("inserted", inserted);
+      json.put("updated", updated);
+      json.put("unchanged", unchanged());
+      json.put("ignored_columns", ignoredColumns);
+      json.put("new_columns", newColumns);
+      return json;
+    }
+
+    public static Result fromJson(@Nullable Object json) {
+      return new Result(
+          JsonFields.text(json, "table"),
+          JsonFields.at(json, "dry_run") instanceof Boolean isDryRun && isDryRun,
+          JsonFields.number(json, "selected"),
+          JsonFields.number(json, "inserted"),
+          JsonFields.number(json, "updated"),
+          JsonFields.texts(json, "ignored_columns"),
+          JsonFields.texts(json, "new_columns"));
+    }
+  }
+}
