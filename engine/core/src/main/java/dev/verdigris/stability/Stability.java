@@ -380,10 +380,14 @@ public final class Stability {
         removals.removals());
   }
 
-  /// Stops waiting for a member on all nodes, from their next [#tick] on and for as long as the
-  /// member is not active. If it returns after tombstones were collected, it is stale.
-  public void removeMember(ActorId member, Moment now, Consumer<? super Effect> out) {
+  /// Stops waiting for a member for as long as it is not active. Peers do so from the [#tick] after
+  /// they learn of it. If the member returns after tombstones were collected, it is stale.
+  ///
+  /// @param known all known members except this node
+  public void removeMember(
+      ActorId member, List<PersistedMember> known, Moment now, Consumer<? super Effect> out) {
     mergeRemovals(removals.removals().with(member, true, seconds(clock.now())), now, out);
+    updateAbsences(known, Duration.ZERO);
   }
 
   /// Returns whether an operator has removed the member and it has not returned since.

@@ -209,10 +209,8 @@ public final class NodeStateMachine {
           reachability.onConnectionFailed(address, reason, swim::isExpectedAt, now, out);
       case Input.Rejoin _ -> swim.rejoin(now, out);
       case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);
-      case Input.RemoveMember(var member) -> {
-        stability.removeMember(member, now, out);
-        stability.tick(swim.membersToPersist(), now, out);
-      }
+      case Input.RemoveMember(var member) ->
+          stability.removeMember(member, swim.membersToPersist(), now, out);
       case Input.Leave _ -> leave(now, out);
     }
     // Each protocol ends the step by flushing its accumulated output as a batch.

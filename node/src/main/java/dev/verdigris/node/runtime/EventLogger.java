@@ -1,6 +1,7 @@
 package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -10,6 +11,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// Logs the events of the protocol state machine.
@@ -46,36 +48,15 @@ final class EventLogger {
               "another node runs on a copy of this database with the same actor ID; restarting as a"
                   + " new actor, which keeps the writes of both {0}",
               memberFields(other));
-      case Event.ActorForked(var actor, var isSelf) ->
-          LOG.log(
-              isSelf ? Level.ERROR : Level.WARNING,
-              isSelf
-                  ? "this database was restored from an old image, or another node runs on a copy"
-                        + " of it; restarting as a new actor, which keeps the writes of both"
-                        + " actor={0}"
-                  : "two copies of a database used the same version numbers; the transactions of"
-                      + " both will be reissued actor={0}",
-              actor);
-      case Event.CaughtUp(var after, var peers) ->
-          LOG.log(
-              peers.isEmpty() ? Level.DEBUG : Level.INFO,
-              "caught up with peers seconds={0} peers={1,number,#}",
-              seconds(after.toMillis()),
-              peers.size());
+      case Event.ActorForked(var actor, var isSelf) -> logActorForked(actor, isSelf);
+      case Event.CaughtUp(var after, var peers) -> logCaughtUp(after, peers);
       case Event.CatchUpTimedOut(var after) ->
           LOG.log(
               Level.WARNING,
               "found no peer to catch up with; continuing with the local data, which may be"
                   + " incomplete seconds={0}",
               seconds(after.toMillis()));
-      case Event.MemberRemoved(var member, var isSelf) ->
-          LOG.log(
-              isSelf ? Level.WARNING : Level.INFO,
-              isSelf
-                  ? "an operator removed this node from the cluster, but it is running; revoking"
-                      + " the removal actor={0}"
-                  : "member removed; tombstone collection no longer waits for it actor={0}",
-              member);
+      case Event.MemberRemoved(var member, var isSelf) -> logMemberRemoved(member, isSelf);
       case Event.ForkRecovery(var unresolved) -> {
         if (unresolved.isEmpty()) {
           LOG.log(Level.INFO, "finished recovering from a fork");
@@ -103,20 +84,8 @@ final class EventLogger {
           logPeerClockAhead(
               peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
       case Event.ClockBehind(var peer, var offset) -> logPeerClockBehind(peer, offset);
-      case Event.LocalClockSkewed(var ahead) ->
-          LOG.log(
-              Level.ERROR,
-              "the local clock is {0} the clocks of most peers; correct it and check time"
-                  + " synchronization (NTP) seconds={1}",
-              ahead.isNegative() ? "behind" : "ahead of",
-              seconds(ahead.abs().toMillis()));
-      case Event.ClockSetBack(var from, var to) ->
-          LOG.log(
-              Level.WARNING,
-              "the system clock moved back by more than a year, and the node reset its own clock to"
-                  + " match; peers will accept the node if the new time is correct from={0} to={1}",
-              date(from),
-              date(to));
+      case Event.LocalClockSkewed(var ahead) -> logLocalClockSkewed(ahead);
+      case Event.ClockSetBack(var from, var to) -> logClockSetBack(from, to);
       case Event.ClockUnset(var systemTime) ->
           LOG.log(
               Level.ERROR,
@@ -124,32 +93,9 @@ final class EventLogger {
                   + " clock={0}",
               date(systemTime));
       case Event.HistoryLost(var peer, var peerVersion, var localVersion) ->
-          LOG.log(
-              Level.ERROR,
-              "a peer has versions of this actor that the local database lacks, so the database is"
-                  + " an old copy or has lost transactions; restarting as a new actor (see"
-                  + " docs/operations/recovery.md) peer={0} peer_version={1} local_version={2}",
-              peer,
-              Long.toString(peerVersion.value()),
-              Long.toString(localVersion.value()));
-      case Event.NodeStale(var peer, var unsent, _) ->
-          LOG.log(
-              Level.WARNING,
-              "this node is stale: it was offline for longer than the tombstone retention and has"
-                  + " missed deletions; restarting as a new actor with an empty database, then"
-                  + " replaying the writes that peers lack (see docs/operations/tombstones.md)"
-                  + " peer={0} unsent={1}",
-              peer,
-              Long.toString(unsent));
-      case Event.StalenessReported(var peer) ->
-          LOG.log(
-              Level.WARNING,
-              "a peer reports that this node is stale (offline for longer than the tombstone"
-                  + " retention); changes from that peer are ignored until a second member confirms"
-                  + " it, and this node then resets itself automatically. Start another member or,"
-                  + " if there is none, stop this node, move its database away and start it again"
-                  + " peer={0}",
-              peer);
+          logHistoryLost(peer, peerVersion, localVersion);
+      case Event.NodeStale(var peer, var unsent, _) -> logNodeStale(peer, unsent);
+      case Event.StalenessReported(var peer) -> logStalenessReported(peer);
       case Event.Unreachable(var address, var since, var reason) ->
           LOG.log(
               Level.WARNING,
@@ -170,6 +116,87 @@ final class EventLogger {
               attempts.stream().map(EventLogger::describeAttempt).collect(Collectors.joining("; ")),
               seconds(since.toMillis()));
     }
+  }
+
+  private static void logCaughtUp(Duration after, List<ActorId> peers) {
+    LOG.log(
+        peers.isEmpty() ? Level.DEBUG : Level.INFO,
+        "caught up with peers seconds={0} peers={1,number,#}",
+        seconds(after.toMillis()),
+        peers.size());
+  }
+
+  private static void logMemberRemoved(ActorId member, boolean isSelf) {
+    LOG.log(
+        isSelf ? Level.WARNING : Level.INFO,
+        isSelf
+            ? "an operator removed this node from the cluster, but it is running; revoking"
+                + " the removal actor={0}"
+            : "member removed; tombstone collection no longer waits for it actor={0}",
+        member);
+  }
+
+  private static void logHistoryLost(ActorId peer, DbVersion peerVersion, DbVersion localVersion) {
+    LOG.log(
+        Level.ERROR,
+        "a peer has versions of this actor that the local database lacks, so the database is"
+            + " an old copy or has lost transactions; restarting as a new actor (see"
+            + " docs/operations/recovery.md) peer={0} peer_version={1} local_version={2}",
+        peer,
+        Long.toString(peerVersion.value()),
+        Long.toString(localVersion.value()));
+  }
+
+  private static void logNodeStale(ActorId peer, long unsent) {
+    LOG.log(
+        Level.WARNING,
+        "this node is stale: it was offline for longer than the tombstone retention and has"
+            + " missed deletions; restarting as a new actor with an empty database, then"
+            + " replaying the writes that peers lack (see docs/operations/tombstones.md)"
+            + " peer={0} unsent={1}",
+        peer,
+        Long.toString(unsent));
+  }
+
+  private static void logStalenessReported(ActorId peer) {
+    LOG.log(
+        Level.WARNING,
+        "a peer reports that this node is stale (offline for longer than the tombstone"
+            + " retention); changes from that peer are ignored until a second member confirms"
+            + " it, and this node then resets itself automatically. Start another member or,"
+            + " if there is none, stop this node, move its database away and start it again"
+            + " peer={0}",
+        peer);
+  }
+
+  private static void logClockSetBack(Timestamp from, Timestamp to) {
+    LOG.log(
+        Level.WARNING,
+        "the system clock moved back by more than a year, and the node reset its own clock to"
+            + " match; peers will accept the node if the new time is correct from={0} to={1}",
+        date(from),
+        date(to));
+  }
+
+  private static void logLocalClockSkewed(Duration ahead) {
+    LOG.log(
+        Level.ERROR,
+        "the local clock is {0} the clocks of most peers; correct it and check time"
+            + " synchronization (NTP) seconds={1}",
+        ahead.isNegative() ? "behind" : "ahead of",
+        seconds(ahead.abs().toMillis()));
+  }
+
+  private static void logActorForked(ActorId actor, boolean isSelf) {
+    LOG.log(
+        isSelf ? Level.ERROR : Level.WARNING,
+        isSelf
+            ? "this database was restored from an old image, or another node runs on a copy"
+                + " of it; restarting as a new actor, which keeps the writes of both"
+                + " actor={0}"
+            : "two copies of a database used the same version numbers; the transactions of"
+                + " both will be reissued actor={0}",
+        actor);
   }
 
   private static String describeAttempt(Event.ConnectionAttempt attempt) {

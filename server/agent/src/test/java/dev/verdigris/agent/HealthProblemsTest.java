@@ -197,6 +197,28 @@ class HealthProblemsTest {
   }
 
   @Test
+  void parkedVersionIsReportedUntilASchemaChangeAppliesIt() throws Exception {
+    try (Agent writer = start("a", "")) {
+      Path config = configure("b", bootstrap(writer.gossipAddress().getPort()));
+      Path schema = directory.resolve("schema.sql");
+      Files.writeString(
+          schema, SCHEMA.replace("v TEXT)", "v TEXT, g AS (nullif(id, 2)) NOT NULL)"));
+      try (Agent strict = Agent.start(Config.load(config, Map.of()))) {
+        write(writer, "INSERT INTO t VALUES (2, 'a')");
+        eventually()
+            .untilAsserted(() -> assertThat(health(strict, "").body()).contains("parked_versions"));
+        assertThat(health(strict, "").statusCode()).isEqualTo(200);
+
+        Files.writeString(schema, SCHEMA);
+        admin("b", new AdminCommand.Reload(true));
+        eventually()
+            .untilAsserted(
+                () -> assertThat(health(strict, "").body()).doesNotContain("parked_versions"));
+      }
+    }
+  }
+
+  @Test
   void healthAndMetricsRespondWhileTheWriterAndTheEventLoopAreBlocked() throws Exception {
     var released = new CompletableFuture<Boolean>();
     var blocked = new CountDownLatch(2);

@@ -32,7 +32,8 @@ class MonitoringFilesTest {
 
   private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_]\\w*+(?!\\s*\\()");
 
-  private final Set<String> series = new TreeSet<>();
+  /// Prometheus itself records `up` for each target.
+  private final Set<String> series = new TreeSet<>(Set.of("up"));
 
   MonitoringFilesTest() throws IOException {
     DOCUMENTED_METRIC

@@ -116,7 +116,9 @@ class BugDetectionTest {
   @Test
   void detectsOverstatedHeadVersion() {
     assertDetected(
-        Bugs.HEAD_ONE_TOO_HIGH, Set.of(Fault.PARTITION), "is missing changes of|heads never fall");
+        Bugs.HEAD_ONE_TOO_HIGH,
+        Set.of(Fault.PARTITION),
+        "is missing changes of|heads never fall|claims to have caught up");
   }
 
   @Test

@@ -1,0 +1,31 @@
+package dev.verdigris.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProblemChecksTest {
+  @ParameterizedTest
+  @CsvSource({
+    "corrupt_database, FAULT, true",
+    "writer_stalled, FAULT, true",
+    "event_loop_stalled, FAULT, true",
+    "divergence, FAULT, false",
+    "duplicate_actor, FAULT, false",
+    "component_failing, FAULT, false",
+    "code_of_a_later_release, FAULT, false",
+    "not_caught_up, NOTICE, false",
+    "isolated, NOTICE, false"
+  })
+  void reportsAProblemWithItsCode(String code, Finding.Level level, boolean endsTheExamination) {
+    var problems = List.of(new AdminResponse(Map.of("code", code, "message", "the cause")));
+    assertThat(ProblemChecks.examine(problems))
+        .singleElement()
+        .returns(level, Finding::level)
+        .returns("the cause (" + code + ")", Finding::problem);
+    assertThat(ProblemChecks.preventsOtherChecks(problems)).isEqualTo(endsTheExamination);
+  }
+}
