@@ -47,9 +47,9 @@ public final class PreparedTransport implements AutoCloseable {
             Math.min(1 + sockets, threadsMax()),
             new DefaultThreadFactory("quic", true),
             MillisecondIoHandler.factory());
+    var clients = new ArrayList<Channel>();
     try {
       var tls = new TlsContexts(identity, context);
-      var clients = new ArrayList<Channel>();
       for (int i = 0; i < sockets; i++) {
         clients.add(
             Sockets.bind(
@@ -57,7 +57,7 @@ public final class PreparedTransport implements AutoCloseable {
       }
       return new PreparedTransport(context, tls, loops, List.copyOf(clients));
     } catch (IOException | InterruptedException | RuntimeException e) {
-      QuicTransport.stop(loops);
+      QuicTransport.stop(loops, clients);
       throw e;
     }
   }
@@ -97,6 +97,6 @@ public final class PreparedTransport implements AutoCloseable {
   /// them.
   @Override
   public void close() {
-    QuicTransport.stop(loops);
+    QuicTransport.stop(loops, clients);
   }
 }

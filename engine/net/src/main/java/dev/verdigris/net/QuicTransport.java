@@ -232,10 +232,17 @@ public final class QuicTransport implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // close the rest without waiting
     }
-    stop(loops);
+    stop(loops, clients);
   }
 
-  static void stop(EventLoopGroup loops) {
+  /// Closes the sockets explicitly, because an event loop that is busy when it is stopped ends
+  /// without closing them.
+  static void stop(EventLoopGroup loops, List<Channel> sockets) {
+    for (Channel socket : sockets) {
+      if (socket.isOpen()) {
+        var _ = socket.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
+      }
+    }
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 

@@ -3,9 +3,13 @@ package dev.verdigris.net;
 import static dev.verdigris.net.Nodes.await;
 import static dev.verdigris.net.Recorder.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -145,5 +149,35 @@ class QuicTransportTest {
       stream.write(frame, Nodes.TIMEOUT);
     }
     stream.finish();
+  }
+
+  /// Netty does not close the channels of an event loop that is told to stop while it runs tasks.
+  @Test
+  void closeReleasesTheClientPortWhileTheEventLoopIsBusy() throws Exception {
+    InetSocketAddress source;
+    try (var socket = new DatagramSocket(Nodes.anyPort())) {
+      source = (InetSocketAddress) socket.getLocalSocketAddress();
+    }
+    var plain = TransportConfig.at(Nodes.anyPort());
+    var config =
+        new TransportConfig(plain.bindAddress(), source, 0, plain.times(), plain.limits(), false);
+    for (int i = 0; i < 20; i++) {
+      try (var transport = QuicTransport.start(config, Nodes.MUTUAL_TLS, new Recorder())) {
+        keepBusy(transport.eventLoop(), 20);
+      }
+      assertThatCode(() -> new DatagramSocket(source).close()).doesNotThrowAnyException();
+    }
+  }
+
+  private static void keepBusy(Executor eventLoop, int milliseconds) {
+    eventLoop.execute(
+        () -> {
+          for (long end = System.nanoTime() + 1_000_000; System.nanoTime() < end; ) {
+            Thread.onSpinWait();
+          }
+          if (milliseconds > 1) {
+            keepBusy(eventLoop, milliseconds - 1);
+          }
+        });
   }
 }
