@@ -48,7 +48,7 @@ class ClusterSchemaConvergenceTest {
           "INTEGER DEFAULT 3 UNIQUE",
           "INTEGER UNIQUE REFERENCES t");
   private static final List<String> COLUMNS = List.of("x", "y", "z", "X");
-  private static final List<String> TABLES = List.of("t", "u", "T");
+  private static final List<String> TABLES = List.of("t", "t", "u", "u", "T", "t_2");
   private static final List<String> INDEXES = List.of("i", "j", "u");
   private static final List<String> KEYS =
       List.of("id INTEGER PRIMARY KEY", "id INTEGER PRIMARY KEY", "nr INTEGER PRIMARY KEY");
@@ -128,7 +128,7 @@ class ClusterSchemaConvergenceTest {
   private static String definition(Random random) {
     String table = any(TABLES, random);
     String column = any(COLUMNS, random);
-    return switch (random.nextInt(13)) {
+    return switch (random.nextInt(15)) {
       case 0, 1, 2 ->
           "CREATE TABLE "
               + table
@@ -156,7 +156,8 @@ class ClusterSchemaConvergenceTest {
               + (random.nextInt(3) == 0 ? ", w" : "")
               + ")";
       case 8 -> "DROP INDEX " + any(INDEXES, random);
-      case 9 -> "ALTER TABLE " + table + " RENAME TO " + any(TABLES, random);
+      case 13 -> "ALTER TABLE " + table + " RENAME COLUMN " + any(List.of("id TO nr", "nr TO id", "id TO z", "x_2 TO id"), random);
+ case 9, 14 -> "ALTER TABLE " + table + " RENAME TO " + any(TABLES, random);
       case 10 ->
           "ALTER TABLE " + table + " RENAME COLUMN " + column + " TO " + any(COLUMNS, random);
       default ->
@@ -205,6 +206,8 @@ class ClusterSchemaConvergenceTest {
   }
 
   private void converge(Random random) {
+ // A new node must derive from the final state what the others reached step by step.
+ replicas.add(open(ReplicaConfig.memory(new ActorId(8, 8))));
     for (int round = 0; round < 8; round++) {
       for (Replica to : replicas) {
         var order = new ArrayList<>(replicas);
@@ -249,7 +252,7 @@ class ClusterSchemaConvergenceTest {
         column(
             replica,
             "SELECT name FROM sqlite_schema WHERE type = 'table'"
-                + " AND name IN ('t', 'T', 'u', 'kept') ORDER BY name")) {
+                + " AND name IN ('t', 'T', 't_2', 'u', 'u_2', 'kept') ORDER BY name")) {
       List<String> columns =
           column(
               replica,

@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import java.util.stream.Stream;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.MalformedMessageException;
@@ -80,11 +81,21 @@ enum ReplicationRule {
                   && change.column().equals("definition")
                   && change.value().equals(SqlValue.NULL))),
 
-  /// Without this rule, a recreated table starts with the old rows, and a renamed table leaves its
-  /// rows under the old name.
+  /// Without this rule, the rows of a dropped table keep their space on some nodes.
   THE_ROWS_OF_A_DROPPED_TABLE_ARE_DELETED(
       without(change -> change.table().startsWith("made") && change.causalLength() % 2 == 0)),
 
+  /// Without this rule, a rename is a copy and a drop, which loses concurrent writes.
+  LATE_WRITES_FOLLOW_RENAME(
+      "writes lost in a rename",
+      () -> rewritingSql(sql -> sql.replaceAll(
+          "(ALTER TABLE (ledger\\w+)) RENAME (note\\w+) TO (note\\w+)",
+          "$1 ADD $4 TEXT; UPDATE $2 SET $4 = $3; $1 DROP $3"))),
+  /// Without this rule, a column that is dropped and added again is the same column.
+  RECREATED_COLUMN_STARTS_EMPTY(
+      "dropped values that reappeared",
+      () -> rewritingSql(sql -> sql.replace("ALTER TABLE sketch DROP era", "SELECT 1")
+          .replace("ADD era INTEGER DEFAULT", "ALTER era SET DEFAULT"))),
   /// Without this rule, rows that arrive before their table are lost.
   ROWS_ARRIVING_BEFORE_TABLE_ARE_KEPT(
       "as absent instead", ReplicationRule::dropRowsOfUnknownTables);
@@ -109,13 +120,13 @@ enum ReplicationRule {
     return bug.get();
   }
 
-  /// Rewrites the SQL of all clients.
+  /// Rewrites the SQL of all clients. A statement without parameters may become several.
   private static BugInjection rewritingSql(UnaryOperator<String> rewrite) {
     return new BugInjection() {
       @Override
       public List<Workload.Sql> filterStatements(int host, List<Workload.Sql> statements) {
         return statements.stream()
-            .map(sql -> new Workload.Sql(rewrite.apply(sql.text()), sql.values()))
+            .flatMap(sql -> Stream.of(rewrite.apply(sql.text()).split("; ")).map(text -> new Workload.Sql(text, sql.values())))
             .toList();
       }
     };

@@ -12,7 +12,7 @@ class ReplicationRulesTest {
 
   /// Seeds that expose most of the bugs and are tried first. If they stop doing so, the test only
   /// gets slower.
-  private static final long[] PRIORITY_SEEDS = {9, 14, 1, 27};
+  private static final long[] PRIORITY_SEEDS = {9, 14, 10, 1, 27};
 
   @ParameterizedTest
   @EnumSource
