@@ -367,6 +367,11 @@ public final class Store
     return clusterWrites.setDdlMode(deadline, mode);
   }
 
+  /// See [dev.verdigris.store.replica.SchemaManager#setOutdatedMembers].
+  public void setOutdatedMembers(Supplier<List<String>> source) {
+    writer.runLocal(replica -> replica.schema().setOutdatedMembers(source));
+  }
+
   @Override
   public SchemaView schemaView() {
     return reads.readInternal(reader -> SchemaView.read(reader.sql()));

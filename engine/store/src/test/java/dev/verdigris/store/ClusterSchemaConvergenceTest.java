@@ -156,8 +156,12 @@ class ClusterSchemaConvergenceTest {
               + (random.nextInt(3) == 0 ? ", w" : "")
               + ")";
       case 8 -> "DROP INDEX " + any(INDEXES, random);
-      case 13 -> "ALTER TABLE " + table + " RENAME COLUMN " + any(List.of("id TO nr", "nr TO id", "id TO z", "x_2 TO id"), random);
- case 9, 14 -> "ALTER TABLE " + table + " RENAME TO " + any(TABLES, random);
+      case 13 ->
+          "ALTER TABLE "
+              + table
+              + " RENAME COLUMN "
+              + any(List.of("id TO nr", "nr TO id", "id TO z", "x_2 TO id"), random);
+      case 9, 14 -> "ALTER TABLE " + table + " RENAME TO " + any(TABLES, random);
       case 10 ->
           "ALTER TABLE " + table + " RENAME COLUMN " + column + " TO " + any(COLUMNS, random);
       default ->
@@ -206,8 +210,8 @@ class ClusterSchemaConvergenceTest {
   }
 
   private void converge(Random random) {
- // A new node must derive from the final state what the others reached step by step.
- replicas.add(open(ReplicaConfig.memory(new ActorId(8, 8))));
+    // A new node must derive from the final state what the others reached step by step.
+    replicas.add(open(ReplicaConfig.memory(new ActorId(8, 8))));
     for (int round = 0; round < 8; round++) {
       for (Replica to : replicas) {
         var order = new ArrayList<>(replicas);

@@ -228,6 +228,7 @@ final class ActorRuntime implements NodeContext {
           submit(new Input.Leave());
           loop.close();
         });
+    store().setOutdatedMembers(() -> OutdatedMembers.of(loop));
     verifier.start();
     resources.add("verifier", verifier);
     resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD);

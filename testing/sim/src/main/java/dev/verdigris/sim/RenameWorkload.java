@@ -132,7 +132,9 @@ final class RenameWorkload {
     List<String> eras = eras(node, "sketch");
     if (eras.isEmpty()) {
       return isUnused(node, "sketch")
-          ? List.of(Sql.of("CREATE TABLE sketch (id INTEGER PRIMARY KEY, era INTEGER DEFAULT 1)"), Sql.of("INSERT INTO sketch (id) VALUES (?)", ++rows))
+          ? List.of(
+              Sql.of("CREATE TABLE sketch (id INTEGER PRIMARY KEY, era INTEGER DEFAULT 1)"),
+              Sql.of("INSERT INTO sketch (id) VALUES (?)", ++rows))
           : List.of();
     }
     int era = Integer.parseInt(eras.getFirst());

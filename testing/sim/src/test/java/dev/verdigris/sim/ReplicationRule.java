@@ -1,6 +1,5 @@
 package dev.verdigris.sim;
 
-import java.util.stream.Stream;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.MalformedMessageException;
@@ -10,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// The rules that make partitioned nodes converge on the same tables, rows and conflicts, each with
 /// an injected bug that breaks it.
@@ -88,14 +88,20 @@ enum ReplicationRule {
   /// Without this rule, a rename is a copy and a drop, which loses concurrent writes.
   LATE_WRITES_FOLLOW_RENAME(
       "writes lost in a rename",
-      () -> rewritingSql(sql -> sql.replaceAll(
-          "(ALTER TABLE (ledger\\w+)) RENAME (note\\w+) TO (note\\w+)",
-          "$1 ADD $4 TEXT; UPDATE $2 SET $4 = $3; $1 DROP $3"))),
+      () ->
+          rewritingSql(
+              sql ->
+                  sql.replaceAll(
+                      "(ALTER TABLE (ledger\\w+)) RENAME (note\\w+) TO (note\\w+)",
+                      "$1 ADD $4 TEXT; UPDATE $2 SET $4 = $3; $1 DROP $3"))),
   /// Without this rule, a column that is dropped and added again is the same column.
   RECREATED_COLUMN_STARTS_EMPTY(
       "dropped values that reappeared",
-      () -> rewritingSql(sql -> sql.replace("ALTER TABLE sketch DROP era", "SELECT 1")
-          .replace("ADD era INTEGER DEFAULT", "ALTER era SET DEFAULT"))),
+      () ->
+          rewritingSql(
+              sql ->
+                  sql.replace("ALTER TABLE sketch DROP era", "SELECT 1")
+                      .replace("ADD era INTEGER DEFAULT", "ALTER era SET DEFAULT"))),
   /// Without this rule, rows that arrive before their table are lost.
   ROWS_ARRIVING_BEFORE_TABLE_ARE_KEPT(
       "as absent instead", ReplicationRule::dropRowsOfUnknownTables);
@@ -126,7 +132,10 @@ enum ReplicationRule {
       @Override
       public List<Workload.Sql> filterStatements(int host, List<Workload.Sql> statements) {
         return statements.stream()
-            .flatMap(sql -> Stream.of(rewrite.apply(sql.text()).split("; ")).map(text -> new Workload.Sql(text, sql.values())))
+            .flatMap(
+                sql ->
+                    Stream.of(rewrite.apply(sql.text()).split("; "))
+                        .map(text -> new Workload.Sql(text, sql.values())))
             .toList();
       }
     };
