@@ -38,11 +38,11 @@ public final class DataChecks {
         ? List.of(
             Finding.notice(
                 Finding.count(status.number("conflicts"), "row is", "rows are")
-                    + " in conflict: concurrent writes on different nodes duplicated a unique value"
-                    + " or deleted a referenced row",
+                    + " in conflict: concurrent writes on different nodes duplicated a unique"
+                    + " value, deleted a referenced row or violated a CHECK constraint",
                 "list them with `verdigris db conflicts`; for a duplicate value, change or delete"
                     + " one of the rows; for a missing row, insert it or update the rows that"
-                    + " reference it"))
+                    + " reference it; otherwise update the listed columns"))
         : List.of();
   }
 
