@@ -13,7 +13,8 @@ from harness.processes import output
         "register",
         "maintenance",
         "kv",
-        "external",
+        # Consul 1.7 rejects ExposedPort, which this version of the client always sends.
+        pytest.param("external", marks=pytest.mark.verdigris_only),
         pytest.param("lock", marks=pytest.mark.verdigris_only),
     ],
 )

@@ -142,6 +142,15 @@ def test_catalog_lists_services_and_nodes(web: Agent) -> None:
     assert web.get("catalog/node/nothing").json() is None
 
 
+def test_external_node_is_registered_and_removed(cluster: Cluster) -> None:
+    node = {"Node": "printer", "Address": "127.0.0.1"}
+    check = {"CheckID": "paper", "ServiceID": "ipp", "Status": "warning"}
+    cluster.first.write("catalog/register", {**node, "Service": {"Service": "ipp"}, "Check": check})
+    await_equal(lambda: statuses(cluster.second, "ipp"), {"paper": "warning"})
+    assert cluster.second.put("catalog/deregister", {"Node": "printer"}).json() is True
+    await_equal(lambda: cluster.first.get("catalog/node/printer").json(), None)
+
+
 def test_checks_are_listed_by_state_and_node(web: Agent) -> None:
     def ids(path: str) -> list[str]:
         return sorted(check["CheckID"] for check in web.get(path).json())
@@ -298,6 +307,13 @@ def test_kv_stores_lists_and_deletes(cluster: Cluster) -> None:
     assert (deleted.status, deleted.index > index) == (404, True)
     assert first.get("kv/app?keys").json() == ["app/a", "apple"]
     assert first.put("kv/large", bytes(512 * 1024 + 1)).status == 413
+
+
+def test_empty_prefix_has_the_index_of_the_whole_store(cluster: Cluster) -> None:
+    cluster.first.write("kv/elsewhere", b"1")
+    index = cluster.first.get("kv/empty/?recurse").index
+    cluster.first.write("kv/elsewhere", b"2")
+    assert cluster.first.get("kv/empty/?recurse").index > index
 
 
 @pytest.mark.verdigris_only

@@ -15,6 +15,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The index of the last change to each key, and the watchers of keys and prefixes. Thread-safe.
+///
+/// As in Consul, a prefix without keys has the index of the whole store. Spring Cloud Consul depends
+/// on that: it watches its prefixes one after another, so it would wait for every empty one to time
+/// out before it saw a change.
 final class KvIndex {
   /// The limit on remembered deletions. At the limit they are replaced by one index for all ranges,
   /// which makes the next blocking query of a prefix or a missing key return early.
@@ -27,7 +31,9 @@ final class KvIndex {
   private final NavigableMap<String, Version> versions = new TreeMap<>();
   private final NavigableMap<String, Long> deletions = new TreeMap<>();
   private final Map<KeyRange, Watched> watched = new HashMap<>();
+  private final Set<KeyRange> watchedEmptyPrefixes = new HashSet<>();
   private long floor;
+  private long lastChange;
 
   /// A range that has watchers. It keeps its index, so that waking many of them scans nothing.
   private static final class Watched {
@@ -42,6 +48,7 @@ final class KvIndex {
   KvIndex(LongSupplier nextIndex) {
     this.nextIndex = nextIndex;
     this.floor = nextIndex.getAsLong();
+    this.lastChange = floor;
   }
 
   /// Records the current content of a range, and notifies the watchers of the keys that differ.
@@ -71,6 +78,10 @@ final class KvIndex {
         deletions.clear();
         floor = index;
       }
+      if (!changed.isEmpty()) {
+        lastChange = index;
+        List.copyOf(watchedEmptyPrefixes).forEach(each -> mark(each, index, listeners));
+      }
       if (!watched.isEmpty()) {
         changed.forEach(key -> markWatched(key, index, listeners));
       }
@@ -90,7 +101,20 @@ final class KvIndex {
     if (entry != null && entry.index != index) {
       entry.index = index;
       listeners.addAll(entry.listeners);
+      trackEmptiness(range);
     }
+  }
+
+  private void trackEmptiness(KeyRange range) {
+    if (isEmptyPrefix(range)) {
+      watchedEmptyPrefixes.add(range);
+    } else {
+      watchedEmptyPrefixes.remove(range);
+    }
+  }
+
+  private boolean isEmptyPrefix(KeyRange range) {
+    return range.isPrefix() && within(versions, range).isEmpty();
   }
 
   /// Returns the index of the last change in a range. It never decreases.
@@ -98,6 +122,9 @@ final class KvIndex {
     Watched entry = watched.get(range);
     if (entry != null) {
       return entry.index;
+    }
+    if (isEmptyPrefix(range)) {
+      return lastChange;
     }
     Version only = range.isPrefix() ? null : versions.get(range.key());
     if (only != null) {
@@ -142,6 +169,7 @@ final class KvIndex {
   synchronized Catalog.Watch watch(KeyRange range, Runnable listener) {
     long index = index(range);
     watched.computeIfAbsent(range, _ -> new Watched(index)).listeners.add(listener);
+    trackEmptiness(range);
     return () -> unwatch(range, listener);
   }
 
@@ -149,6 +177,7 @@ final class KvIndex {
     Watched entry = watched.get(range);
     if (entry != null && entry.listeners.remove(listener) && entry.listeners.isEmpty()) {
       watched.remove(range);
+      watchedEmptyPrefixes.remove(range);
     }
   }
 }

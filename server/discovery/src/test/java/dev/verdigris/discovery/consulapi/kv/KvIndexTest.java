@@ -20,6 +20,7 @@ class KvIndexTest {
 
   @Test
   void notifiesOnlyTheWatchersOfAChangedKey() {
+    put("app/ab", 1);
     var notified = new ArrayList<KeyRange>();
     List<KeyRange> affected =
         List.of(KeyRange.of("app/a"), new KeyRange("app/a", true), APP, KeyRange.ALL);
@@ -42,6 +43,21 @@ class KvIndexTest {
     index.update(KeyRange.of("app/a"), Map.of());
     assertThat(index.index(APP)).isGreaterThan(before);
     assertThat(index.index(KeyRange.of("app/b"))).isEqualTo(before);
+  }
+
+  @Test
+  void prefixFollowsTheWholeStoreOnlyWhileItIsEmpty() {
+    long initial = index.index(APP);
+    put("other", 1);
+    assertThat(index.index(APP)).isGreaterThan(initial);
+
+    var notifications = new AtomicLong();
+    index.watch(APP, notifications::incrementAndGet);
+    put("other", 2);
+    put("app/a", 1);
+    assertThat(notifications).hasValue(2);
+    put("other", 3);
+    assertThat(notifications).hasValue(2);
   }
 
   @Test
