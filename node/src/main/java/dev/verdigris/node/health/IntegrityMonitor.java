@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -31,7 +32,7 @@ public final class IntegrityMonitor implements AutoCloseable {
   ///
   /// @param firstScan the delay of the first background scan, which must not slow down the start
   /// @param scanInterval the pause between background scans
-  /// @param recheckInterval the pause between checks of a database that is known to be corrupt
+  /// @param recheckInterval the longest pause between checks of a database that is known to be corrupt
   public record Schedule(Duration firstScan, Duration scanInterval, Duration recheckInterval) {
     public static final Schedule DEFAULT =
         new Schedule(Duration.ofMinutes(10), Duration.ofDays(1), Duration.ofMinutes(10));
@@ -39,6 +40,10 @@ public final class IntegrityMonitor implements AutoCloseable {
 
   /// A background scan pauses this many times as long as it has worked, and so uses 1 % of a core.
   private static final int PAUSE_FACTOR = 99;
+
+  /// The first pause between checks of a corrupt database, which then doubles. It is short because
+  /// the repair of a row meets a damaged index just before it rebuilds that index.
+  private static final Duration RECHECK_PAUSE_MIN = Duration.ofSeconds(10);
 
   private static final int CACHE_KIB = 2_048;
   private static final int DETAIL_CHARS_MAX = 200;
@@ -109,6 +114,7 @@ public final class IntegrityMonitor implements AutoCloseable {
   private void run() {
     try {
       Duration pause = schedule.firstScan();
+      Duration recheckPause = RECHECK_PAUSE_MIN;
       while (true) {
         var _ = wakeUp.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
         if (closed) {
@@ -123,7 +129,13 @@ public final class IntegrityMonitor implements AutoCloseable {
         } catch (SqliteException failure) { // corruption has been reported by the connection
           LOG.log(Level.DEBUG, "integrity check did not finish reason={0}", failure.message());
         }
-        pause = isCorrupt ? schedule.recheckInterval() : schedule.scanInterval();
+        if (isCorrupt) {
+          pause = Collections.min(List.of(recheckPause, schedule.recheckInterval()));
+          recheckPause = pause.multipliedBy(2);
+        } else {
+          pause = schedule.scanInterval();
+          recheckPause = RECHECK_PAUSE_MIN;
+        }
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

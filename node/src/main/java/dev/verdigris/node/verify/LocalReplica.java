@@ -11,6 +11,8 @@ import dev.verdigris.store.StoreException;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class LocalReplica {
   /// The most rows that peers may have queued for a recheck. Further ones wait for the next pass.
   private static final int HINTS_MAX = 4_096;
+
+  private static final System.Logger LOG = System.getLogger(ReplicaVerifier.class.getName());
 
   private final ActorId actor;
   private final ContentVerification store;
@@ -37,6 +41,19 @@ final class LocalReplica {
     this.store = store;
     this.problems = problems;
     divergence = new Divergence(store, problems);
+  }
+
+  /// Like [#perform], and logs repairs. The peer logs the individual rows.
+  VerifyResponse performForPeer(VerifyRequest request) {
+    VerifyResponse response = perform(request);
+    if (response instanceof VerifyResponse.Repaired(var results)
+        && results.contains(VerifyResponse.RepairResult.WRITTEN)) {
+      LOG.log(
+          Level.WARNING,
+          "repaired rows for `verdigris cluster verify --repair` on a peer rows={0}",
+          Collections.frequency(results, VerifyResponse.RepairResult.WRITTEN));
+    }
+    return response;
   }
 
   VerifyResponse perform(VerifyRequest request) {

@@ -10,6 +10,7 @@ import dev.verdigris.node.peers.ContentGuard;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.settings.VerifySettings;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -69,7 +70,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
     this.transport = transport;
     this.clock = clock;
     local = new LocalReplica(node.actor(), node.store(), node.problems());
-    server = new VerifyServer(local::perform);
+    server = new VerifyServer(local::performForPeer);
   }
 
   /// Starts the background comparison. The event loop must be running.
@@ -124,7 +125,17 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
 
   private ClusterView cluster() throws InterruptedException {
     return node.inspect(
-        machine -> new ClusterView(machine.self(), machine.members(), transport, clock));
+        machine ->
+            new ClusterView(
+                machine.self(),
+                machine.members().stream()
+                    .filter(
+                        member ->
+                            member.liveness().isActive()
+                                || !machine.stability().isRemoved(member.identity().actor()))
+                    .toList(),
+                transport,
+                clock));
   }
 
   private void runInBackground() {
@@ -220,8 +231,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
     }
     Map<TableRef, Set<PackedKey>> hints = local.takeHints();
     if (!hints.isEmpty() || local.divergence().size() > 0) {
-      List<Identity> remembered =
-          node.store().loadMembers().stream().map(member -> member.update().member()).toList();
+      List<Identity> remembered = rememberedMembers();
       ClusterView cluster = cluster();
       try (NetworkReplicas replicas = cluster.connect(local)) {
         new Rechecker(local, cluster, replicas, options()).run(hints, remembered);
@@ -234,6 +244,17 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
       }
     }
     local.divergence().save();
+  }
+
+  /// Returns the stored members, which the membership protocol may not list yet after a restart.
+  private List<Identity> rememberedMembers() throws InterruptedException {
+    List<PersistedMember> stored = node.store().loadMembers();
+    return node.inspect(
+        machine ->
+            stored.stream()
+                .map(member -> member.update().member())
+                .filter(member -> !machine.stability().isRemoved(member.actor()))
+                .toList());
   }
 
   private VerifyOptions options() {

@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
       LiveCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
+      VerifyCommand.class,
       ChaosCommand.class
     })
 public final class Main implements Runnable {

@@ -17,6 +17,11 @@ interface BugInjection {
     return List.of(effect);
   }
 
+  /// Returns whether the repairs that verification decides on are discarded.
+  default boolean dropsRepairs() {
+    return false;
+  }
+
   /// Returns the changesets that reach the database in place of `batch`.
   default List<Changeset> filterBatch(int host, List<Changeset> batch) {
     return batch;

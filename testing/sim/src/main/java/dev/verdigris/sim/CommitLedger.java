@@ -16,6 +16,7 @@ final class CommitLedger {
   private final TreeMap<ActorId, ActorVersions> expected = new TreeMap<>();
   private final TreeSet<ActorId> forked = new TreeSet<>();
   private long commits;
+  private boolean isDamaged;
 
   /// Records a local commit.
   ///
@@ -63,7 +64,14 @@ final class CommitLedger {
   ///
   /// @throws dev.verdigris.model.InvariantViolationError if they contradict each other
   void checkInvariants(SimHost host) {
-    ReplicaCheck.checkAlways(replicaState(host), model);
+    if (!isDamaged) {
+      ReplicaCheck.checkAlways(replicaState(host), model);
+    }
+  }
+
+  /// Suspends [#checkInvariants] while rows that a fault has altered await their repair.
+  void setDamaged(boolean damaged) {
+    isDamaged = damaged;
   }
 
   /// Checks a node after convergence.

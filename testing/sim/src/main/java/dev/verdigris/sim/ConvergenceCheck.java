@@ -62,6 +62,11 @@ final class ConvergenceCheck {
     check();
   }
 
+  /// Runs until all nodes have the same versions, without checking their rows.
+  void awaitVersions() {
+    runUntilConverged(world.schedule.elapsedNanos() + max.toNanos());
+  }
+
   private void runUntilConverged(long endNanos) {
     @Nullable String divergence = divergence();
     while (divergence != null) {

@@ -16,6 +16,8 @@ import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -152,6 +154,11 @@ interface HostStore extends AutoCloseable {
   List<List<@Nullable String>> query(String sql);
 
   ContentDigest digest();
+
+  /// Performs a request of the comparison between replicas.
+  default VerifyResponse verify(VerifyRequest request) {
+    throw new UnsupportedOperationException("this store has no rows");
+  }
 
   @Override
   void close();

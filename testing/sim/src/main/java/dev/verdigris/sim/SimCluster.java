@@ -38,6 +38,7 @@ public final class SimCluster implements AutoCloseable {
   private final Schedule schedule;
   private final ConvergenceCheck convergence;
   private final Workload workload;
+  private final VerificationCheck verification;
   private final RenameWorkload renames;
   private final List<Schedule.Entry> starts = new ArrayList<>();
 
@@ -76,6 +77,7 @@ public final class SimCluster implements AutoCloseable {
     convergence = new ConvergenceCheck(world, config.convergenceTimeout());
     workload = new Workload(world.seededRandom.stream("workload"));
     renames = new RenameWorkload(world.seededRandom.stream("renames"));
+    verification = new VerificationCheck(world, config.largeRows() > 0);
     RandomGenerator delays = world.seededRandom.stream("starts");
     for (SimHost host : world.hosts) {
       starts.add(
@@ -111,9 +113,21 @@ public final class SimCluster implements AutoCloseable {
     } else {
       scheduleWrites();
     }
-    run(config.workloadDuration());
+    runWhileVerifying(config.workloadDuration());
     awaitConvergence();
+    if (config.faults().contains(Fault.ALTERED_ROWS)) {
+      guarded(this::alterRowsAndAwaitRepair);
+    } else {
+      guarded(verification::checkNoFalseAlarm);
+    }
     return stats();
+  }
+
+  private void alterRowsAndAwaitRepair() {
+    verification.damageAndRepair(host -> write(host.index, workload.transaction()));
+    convergence.awaitVersions();
+    verification.repairRemainder();
+    convergence.await();
   }
 
   private void scheduleWrites() {
@@ -185,6 +199,13 @@ public final class SimCluster implements AutoCloseable {
   /// Advances virtual time.
   public void run(Duration duration) {
     guarded(() -> world.run(duration));
+  }
+
+  /// Like [#run], while some nodes compare their rows.
+  ///
+  /// @throws SimulationFailure if they report a difference
+  public void runWhileVerifying(Duration duration) {
+    guarded(() -> verification.runWithoutFalseAlarms(duration));
   }
 
   /// Advances virtual time until every running node has all changes and membership is stable, then

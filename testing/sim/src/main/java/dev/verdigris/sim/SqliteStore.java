@@ -24,6 +24,8 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -425,6 +427,13 @@ final class SqliteStore implements HostStore {
   @Override
   public ContentDigest digest() {
     return replica().digest();
+  }
+
+  @Override
+  public VerifyResponse verify(VerifyRequest request) {
+    return replica()
+        .verify(
+            request, _ -> LazyAssert.check(false, () -> "a repair unexpectedly wrote a version"));
   }
 
   private Replica replica() {

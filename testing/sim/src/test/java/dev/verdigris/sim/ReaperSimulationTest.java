@@ -134,7 +134,7 @@ class ReaperSimulationTest {
     cluster.crash(brieflyOffline);
     cluster.run(ABSENCE.dividedBy(2));
     cluster.restart(brieflyOffline);
-    cluster.run(ABSENCE.plus(SLACK));
+    cluster.runWhileVerifying(ABSENCE.plus(SLACK));
     assertThat(cluster.query(connectedNode, "SELECT count(*) FROM service__vg_clock"))
         .as("no tombstone is left")
         .isEqualTo(cluster.query(connectedNode, "SELECT count(*) FROM service"));
@@ -148,6 +148,11 @@ class ReaperSimulationTest {
     cluster.heal(NEW_NODE);
     cluster.heal(partitioned.toArray(Integer[]::new));
     partitioned.forEach(cluster::restart);
+    if (restarts) { // compares stale, joining and current nodes
+      for (int i = 0; i < 3; i++) {
+        cluster.runWhileVerifying(Duration.ofSeconds(5));
+      }
+    }
     cluster.run(Duration.ofMinutes(5));
   }
 

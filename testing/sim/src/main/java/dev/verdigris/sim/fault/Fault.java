@@ -44,23 +44,35 @@ public enum Fault {
   /// A host is replaced by a copy of another, and both run with the same actor ID.
   CLONED_HOST,
   /// A clock jumps forward or backward by seconds.
-  CLOCK_JUMP;
+  CLOCK_JUMP,
+  /// After the workload, values are altered, or rows vanish or appear, on the disk of one host.
+  /// Verification must repair them while other hosts write.
+  ALTERED_ROWS;
 
   /// Only one in this many runs changes its schema, because that costs about as much as the rest of
   /// a run.
   private static final int RUNS_PER_SCHEMA_CHANGE = 8;
+
+  /// Only one in this many runs alters rows, because the cluster must then converge a second time.
+  private static final int RUNS_PER_ALTERATION = 4;
 
   /// Picks a random half of the faults. If all were always enabled, some would mask the bugs that
   /// others expose.
   public static Set<Fault> swarm(RandomGenerator random) {
     var set = EnumSet.noneOf(Fault.class);
     for (Fault fault : values()) {
-      if (!fault.copiesDisks()
-          && random.nextInt(fault == SCHEMA_CHANGE ? RUNS_PER_SCHEMA_CHANGE : 2) == 0) {
+      if (!fault.copiesDisks() && random.nextInt(fault.runsPerOccurrence()) == 0) {
         set.add(fault);
       }
     }
     return set;
+  }
+
+  private int runsPerOccurrence() {
+    if (this == SCHEMA_CHANGE) {
+      return RUNS_PER_SCHEMA_CHANGE;
+    }
+    return this == ALTERED_ROWS ? RUNS_PER_ALTERATION : 2;
   }
 
   /// Returns whether the fault forks an actor. [#swarm] omits these, because they relax the checks
@@ -71,6 +83,10 @@ public enum Fault {
 
   /// Returns whether the fault requires hosts with real databases.
   public boolean needsRows() {
-    return copiesDisks() || this == POWER_LOSS || this == POISONED_CHANGE || this == SCHEMA_CHANGE;
+    return copiesDisks()
+        || this == POWER_LOSS
+        || this == POISONED_CHANGE
+        || this == SCHEMA_CHANGE
+        || this == ALTERED_ROWS;
   }
 }

@@ -57,6 +57,7 @@ public final class FaultInjector {
       case CRASH -> repeat(random, () -> crash(random, faultDuration(random)));
       case MASS_CRASH -> schedule.at(between(random), () -> massCrash(random));
       case POWER_LOSS -> repeat(random, () -> losePower(random));
+      case ALTERED_ROWS -> {} // the cluster injects it once it has converged
       case ABSENCE -> crash(random, endNanos - schedule.elapsedNanos());
       case SLOW_DISK -> repeat(random, () -> slowDisk(random));
       case FAILED_APPLY -> repeat(random, () -> failedApplies(random));
