@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes an [Effect.Reissue] on a thread of its own. It merges one version at a time, so that
 /// other writes interleave and memory use stays bounded.
 record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implements Runnable {
-  private static final System.Logger LOG = System.getLogger(ReissueTask.class.getName());
+  private static final System.Logger LOG = System.getLogger("verdigris.cluster");
 
   @Override
   public void run() {
