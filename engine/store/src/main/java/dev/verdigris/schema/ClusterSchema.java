@@ -141,6 +141,7 @@ public final class ClusterSchema {
             table ->
                 changedElsewhere.contains(table)
                     || elements.referencesAny(table, parents)
+                    || referencesDroppedTable(table, elements)
                     || filesChanged && referencesNonClusterTable(table, elements))
         .sorted(Comparator.comparing(table -> !changedElsewhere.contains(table)))
         .toList();
@@ -264,6 +265,16 @@ public final class ClusterSchema {
                     .containsAll(elements.indexes(table).toList()))
         .forEach(recheck::add);
     return recheck;
+  }
+
+  /// Returns whether a table references a dropped one. The foreign key then goes by that table's
+  /// last name, which a concurrent rename can still change.
+  private static boolean referencesDroppedTable(String table, ClusterElements elements) {
+    Namespace tables = elements.naming().tables();
+    return elements.of(table).values().stream()
+        .flatMap(stored -> ForeignKeyRules.parents(stored.row()).stream())
+        .map(tables::resolve)
+        .anyMatch(parent -> !tables.isLive(parent) && elements.identities().containsValue(parent));
   }
 
   /// Returns whether a table references one that was not created with DDL.

@@ -201,11 +201,9 @@ final class DdlExecutor {
     if (!outdatedMembers.isEmpty()) {
       throw new SchemaException(
           Code.UNSUPPORTED_STATEMENT,
-          "cannot rename a table or column while "
-              + outdatedMembers.size()
-              + " of the members, such as "
+          "cannot rename a table or column because the member "
               + outdatedMembers.getFirst()
-              + ", run Verdigris 0.1.0, which would keep the old name; upgrade all nodes first");
+              + " runs Verdigris 0.1.0, which would keep the old name; upgrade all nodes first");
     }
     bindForeignKeys(table, elements);
     schemaTable.rename(elements.identity(table), id, name);

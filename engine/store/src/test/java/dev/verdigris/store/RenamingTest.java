@@ -397,6 +397,18 @@ class RenamingTest {
   }
 
   @Test
+  void foreignKeyToDroppedTableFollowsItsConcurrentRename() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY)",
+        "CREATE TABLE child(id INTEGER PRIMARY KEY, t INTEGER REFERENCES t)");
+    syncAll();
+    run(a, "ALTER TABLE t RENAME TO u");
+    run(b, "DROP TABLE t", "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    assertOnBoth("SELECT count(*) FROM pragma_foreign_key_list('child')", "0");
+  }
+
+  @Test
   void newNodeReceivesRenamedAndRecreatedTables() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 'old')");
     run(a, "ALTER TABLE t RENAME x TO y", "ALTER TABLE t ADD x", "ALTER TABLE t RENAME TO u");
@@ -428,7 +440,7 @@ class RenamingTest {
         .isEqualTo("t,COLUMN,id t,COLUMN,x t,TABLE,");
     for (String statement : List.of("ALTER TABLE t RENAME TO u", "ALTER TABLE t RENAME x TO y")) {
       assertThatThrownBy(() -> run(a, statement))
-          .hasMessageContaining("192.0.2.1:8787, run Verdigris 0.1.0");
+          .hasMessageContaining("192.0.2.1:8787 runs Verdigris 0.1.0");
     }
     a.core().schema().setOutdatedMembers(List::of);
     run(a, "ALTER TABLE t RENAME TO u");
