@@ -37,6 +37,9 @@ final class DiskCopies {
       protectedHosts.addAll(List.of(source.index, target, holder.index));
       world.ledger.forked(actor);
       world.crash(host);
+      if (!actor.equals(host.actor)) {
+        world.recordActorChange(host);
+      }
       host.replaceDisk(image, actor);
       world.start(host);
       return true;

@@ -153,6 +153,9 @@ final class World {
   void start(SimHost host) {
     trace.add(schedule.elapsedNanos(), host.index, InputCodes.START);
     var clock = new HybridClock(host::unixNanos);
+    if (host.actorEndsAfter != null) {
+      recordActorChange(host);
+    }
     host.renewActorIfEnded(() -> new ActorId(newActorIds.nextLong(), newActorIds.nextLong()));
     host.open(clock);
     host.initialHead =
@@ -174,6 +177,10 @@ final class World {
     var process = new SimProcess(this, host, node);
     host.setProcess(process);
     process.start();
+  }
+
+  void recordActorChange(SimHost host) {
+    hosts.forEach(other -> other.checker.onActorChangedAt(host.address));
   }
 
   void crash(SimHost host) {

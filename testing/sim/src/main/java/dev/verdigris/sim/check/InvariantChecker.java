@@ -3,6 +3,7 @@ package dev.verdigris.sim.check;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
@@ -26,6 +27,10 @@ public final class InvariantChecker {
   private final boolean checkEverySend;
   private final TreeMap<ActorId, ActorVersions> versionVector = new TreeMap<>();
   private final HashMap<ChunkSend, Integer> sendCounts = new HashMap<>();
+
+  /// By address, how often the host there has changed its actor.
+  private final HashMap<Long, Integer> actorChanges = new HashMap<>();
+
   private Timestamp generation = Timestamp.ZERO;
   private long incarnation;
   private Timestamp lastCommit = Timestamp.ZERO;
@@ -68,6 +73,12 @@ public final class InvariantChecker {
   /// Records that the host lost data, so its version vector is allowed to shrink.
   public void onDataLoss() {
     versionVector.clear();
+  }
+
+  /// Records that a peer has changed its actor. Until the previous one is declared down, both are
+  /// members at that address, and each is sent its own copy of a chunk.
+  public void onActorChangedAt(NodeAddress address) {
+    actorChanges.merge(address.low(), 1, Integer::sum);
   }
 
   /// Checks that a version vector entry never shrinks.
@@ -171,7 +182,8 @@ public final class InvariantChecker {
     var chunkSend =
         new ChunkSend(to, chunk.actor(), chunk.version().value(), chunk.seqs().first().value());
     int times = sendCounts.merge(chunkSend, 1, Integer::sum);
-    int limit = SENDS_PER_CHUNK_AND_PEER_MAX + (chunk.actor().equals(self) ? 1 : 0);
+    int limitPerMember = SENDS_PER_CHUNK_AND_PEER_MAX + (chunk.actor().equals(self) ? 1 : 0);
+    int limit = limitPerMember * (1 + actorChanges.getOrDefault(to, 0));
     LazyAssert.check(
         times <= limit, () -> node + ": sent the same chunk " + times + " times: " + chunkSend);
   }
