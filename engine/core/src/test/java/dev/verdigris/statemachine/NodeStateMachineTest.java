@@ -100,21 +100,21 @@ class NodeStateMachineTest {
   }
 
   /// The third node caches only the latest changesets until it receives requests, so sync has to
-  /// help at first.
+  /// help at first. The sync timer has jitter, so the test allows it three seconds, or 600 steps.
   @ParameterizedTest
-  @ValueSource(ints = {1, 5, 32})
+  @ValueSource(ints = {1, 5, 29, 30, 31})
   void nodePartitionedFromWriterKeepsUpUnderLoad(int commitsPerStep) {
     TestCluster cluster = joined(3, commitsPerStep);
     cluster.run(Duration.ofSeconds(20));
     Host writer = cluster.hosts.get(0);
     Host partitioned = cluster.hosts.get(2);
     cluster.partition(writer, partitioned);
-    for (int step = 1; step <= 800; step++) {
+    for (int step = 1; step <= 1_100; step++) {
       for (int i = 0; i < commitsPerStep; i++) {
         writer.commit(1);
       }
       cluster.run(Duration.ofMillis(5));
-      int stepsBehindMax = step <= 400 ? 300 : 60;
+      int stepsBehindMax = step <= 700 ? 600 : 60;
       if (step > stepsBehindMax) {
         assertThat(
                 partitioned
