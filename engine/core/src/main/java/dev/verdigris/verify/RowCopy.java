@@ -1,6 +1,10 @@
 package dev.verdigris.verify;
 
 import dev.verdigris.crdt.Stamp;
+import dev.verdigris.model.Timestamp;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One replica's state of a row, with the evidence needed to judge it.
 ///
@@ -17,6 +21,27 @@ record RowCopy(
   /// earlier time, so it shows in the copy of the replica that has it.
   boolean claims(Stamp stamp) {
     return earlier.contains(stamp) && current.contains(stamp);
+  }
+
+  /// Returns whether this copy's write `own` was made after the other copy's write `theirs`. It is
+  /// false if that is unknown.
+  boolean wroteLater(Stamp own, RowCopy other, Stamp theirs) {
+    if (own.site().equals(theirs.site())) {
+      return own.version().isAfter(theirs.version());
+    }
+    Timestamp ownTime = timeOf(own);
+    Timestamp theirTime = other.timeOf(theirs);
+    return ownTime != null && theirTime != null && ownTime.isAfter(theirTime);
+  }
+
+  private @Nullable Timestamp timeOf(Stamp stamp) {
+    return row.positions().stream().filter(position -> position.stamp().equals(stamp)).map(LogPosition::timestamp).findFirst().orElse(null);
+  }
+
+  /// Returns this copy as if its clock were unreadable.
+  RowCopy withoutClock() {
+    var damaged = new RowState(row.key(), 0, null, Collections.emptySortedMap(), true, List.of());
+    return new RowCopy(damaged, earlier, current, initialCausalLength);
   }
 
   boolean claimsAll(RowState other) {

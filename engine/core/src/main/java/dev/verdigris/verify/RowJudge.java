@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /// Decides whether one replica's state of a row is wrong, given the states of several replicas.
 ///
@@ -44,7 +45,38 @@ final class RowJudge {
   /// @param copies all copies, including `subject`
   static Verdict judge(RowCopy subject, List<RowCopy> copies) {
     var judge = new RowJudge(subject, copies);
+    List<RowCopy> objectors = judge.intact.stream().filter(judge::contestsCausalLength).toList();
+    if (hasMajority(objectors.size(), judge.leaders.size())) {
+      UnaryOperator<RowCopy> demote = copy -> judge.leaders.contains(copy) ? copy.withoutClock() : copy;
+      return judge(demote.apply(subject), copies.stream().map(demote).toList());
+    }
+    if (!hasMajority(judge.leaders.size(), objectors.size())
+        && objectors.stream().anyMatch(judge::sharesWriterWithLeader)
+        && (objectors.contains(subject) || judge.leaders.contains(subject))) {
+      return new Verdict.Undecided(Kind.ALTERED_VALUE, List.of());
+    }
     return subject.row().isDamaged() ? judge.judgeDamaged() : judge.judgeIntact();
+  }
+
+  /// Returns whether a copy suggests that the leaders' causal length was altered: it has merged
+  /// their insertion or deletion, and yet shows the same or a later one at a lower causal length.
+  private boolean contestsCausalLength(RowCopy copy) {
+    Stamp own = copy.row().sentinel();
+    return own != null
+        && copy.row().causalLength() < top
+        && (copy.row().isAlive() || top % 2 != 0)
+        && leaders.stream()
+            .allMatch(
+                leader -> {
+                  Stamp theirs = leader.row().sentinel();
+                  return theirs != null && copy.claims(theirs) && (own.equals(theirs) || copy.wroteLater(own, leader, theirs));
+                });
+  }
+
+  /// The counters of one actor's writes never decrease, so one of the two clocks must be wrong.
+  private boolean sharesWriterWithLeader(RowCopy objector) {
+    Stamp own = Objects.requireNonNull(objector.row().sentinel());
+    return own.site().equals(Objects.requireNonNull(leaders.getFirst().row().sentinel()).site());
   }
 
   private Verdict judgeIntact() {
@@ -216,7 +248,8 @@ final class RowJudge {
   ///
   /// The greatest cell is contested by copies of the same write with other content. It is also
   /// contested by replicas that have merged it and resolved a tie against it, since an altered
-  /// value can win a tie that the written value lost.
+  /// value can win a tie that the written value lost. The same goes for a later write, which loses
+  /// to an altered column version.
   private @Nullable CellState elect(String column) {
     if (leaders.stream().noneMatch(leader -> leader.row().cells().containsKey(column))) {
       return null;
@@ -233,9 +266,13 @@ final class RowJudge {
         continue;
       }
       boolean isSameWrite = cell.stamp().equals(greatest.stamp());
-      isContradicted |= isSameWrite && !cell.hasSameContent(greatest);
-      if (isSameWrite
-          || cell.hasSameContent(greatest)
+      boolean isLater =
+          cell.columnVersion() < greatest.columnVersion()
+              && leader.claims(greatest.stamp())
+              && leaders.stream().anyMatch(other -> leader.wroteLater(cell.stamp(), other, greatest.stamp()));
+      isContradicted |=
+          isSameWrite && !cell.hasSameContent(greatest) || isLater && cell.stamp().site().equals(greatest.stamp().site());
+      if (isSameWrite || isLater || cell.hasSameContent(greatest)
           || cell.columnVersion() == greatest.columnVersion() && leader.claims(greatest.stamp())) {
         votes.add(cell);
       }
