@@ -3,15 +3,15 @@ package dev.verdigris.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.client.Statement;
-import dev.verdigris.config.Config;
-import java.net.URI;
-import dev.verdigris.sqlite.Setting;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
+import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
+import dev.verdigris.config.Config;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
+import dev.verdigris.sqlite.Setting;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,33 +43,52 @@ class ClusterVerifyCommandTest {
   }
 
   private Cli verify(int expectedExitCode, String... options) {
-    var line = new ArrayList<>(List.of("--admin-path=" + directory.resolve("a/admin.sock"), "cluster", "verify"));
+    var line =
+        new ArrayList<>(
+            List.of("--admin-path=" + directory.resolve("a/admin.sock"), "cluster", "verify"));
     line.addAll(List.of(options));
     var cli = new Cli();
-    assertThat(cli.execute(line.toArray(String[]::new))).as(cli.out() + cli.err()).isEqualTo(expectedExitCode);
+    assertThat(cli.execute(line.toArray(String[]::new)))
+        .as(cli.out() + cli.err())
+        .isEqualTo(expectedExitCode);
     return cli;
   }
 
   @Test
   void exitCodeAndOutputShowWhetherRowsDiffer() throws Exception {
-    Files.writeString(directory.resolve("schema.sql"), "CREATE TABLE t (id TEXT NOT NULL PRIMARY KEY, a TEXT);");
+    Files.writeString(
+        directory.resolve("schema.sql"), "CREATE TABLE t (id TEXT NOT NULL PRIMARY KEY, a TEXT);");
     try (Agent first = start("a", "")) {
       assertThat(verify(4).out()).contains("this node knows no other member");
       assertThat(verify(1, "--table", "u").err()).contains("no replicated table named u");
       URI api = URI.create("http://127.0.0.1:" + first.apiAddresses().getFirst().getPort());
-      new VerdigrisClient(api, null).transact(List.of(Statement.of("INSERT INTO t VALUES ('k' || char(27), 'x')")), null);
+      new VerdigrisClient(api, null)
+          .transact(List.of(Statement.of("INSERT INTO t VALUES ('k' || char(27), 'x')")), null);
       try (Agent _ = start("b", "'127.0.0.1:" + first.gossipAddress().getPort() + "'");
           Connection file = Connection.open(directory.resolve("b/state.db"), OpenMode.READ_WRITE)) {
         file.exec("PRAGMA busy_timeout = 30000");
         file.set(Setting.TRIGGERS, false);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(verify(0).out()).contains("1 row in 1 table with 1 of 1 peer: no differences found"));
-        await().pollInSameThread().atMost(TIMEOUT).until(() -> {
-          file.exec("DELETE FROM t");
-          return file.changes() == 1;
-        });
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(verify(0).out())
+                        .contains("1 row in 1 table with 1 of 1 peer: no differences found"));
+        await()
+            .pollInSameThread()
+            .atMost(TIMEOUT)
+            .until(
+                () -> {
+                  file.exec("DELETE FROM t");
+                  return file.changes() == 1;
+                });
 
-        assertThat(verify(3).out()).containsPattern("table t, key \\('k\\?'\\), on peer 127.0.0.1:\\d+: missing row; repairable").contains("--repair");
-        assertThat(verify(0, "--repair", "--json", "--table", "t").out()).contains("\"result\": \"repaired\"", "\"kind\": \"missing_row\"");
+        assertThat(verify(3).out())
+            .containsPattern(
+                "table t, key \\('k\\?'\\), on peer 127.0.0.1:\\d+: missing row; repairable")
+            .contains("--repair");
+        assertThat(verify(0, "--repair", "--json", "--table", "t").out())
+            .contains("\"result\": \"repaired\"", "\"kind\": \"missing_row\"");
         assertThat(verify(0, "--json").out()).contains("\"result\": \"equal\"");
       }
     }

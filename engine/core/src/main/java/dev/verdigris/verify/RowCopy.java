@@ -35,7 +35,11 @@ record RowCopy(
   }
 
   private @Nullable Timestamp timeOf(Stamp stamp) {
-    return row.positions().stream().filter(position -> position.stamp().equals(stamp)).map(LogPosition::timestamp).findFirst().orElse(null);
+    return row.positions().stream()
+        .filter(position -> position.stamp().equals(stamp))
+        .map(LogPosition::timestamp)
+        .findFirst()
+        .orElse(null);
   }
 
   /// Returns this copy as if its clock were unreadable.

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether one replica's state of a row is wrong, given the states of several replicas.
 ///
@@ -47,7 +47,8 @@ final class RowJudge {
     var judge = new RowJudge(subject, copies);
     List<RowCopy> objectors = judge.intact.stream().filter(judge::contestsCausalLength).toList();
     if (hasMajority(objectors.size(), judge.leaders.size())) {
-      UnaryOperator<RowCopy> demote = copy -> judge.leaders.contains(copy) ? copy.withoutClock() : copy;
+      UnaryOperator<RowCopy> demote =
+          copy -> judge.leaders.contains(copy) ? copy.withoutClock() : copy;
       return judge(demote.apply(subject), copies.stream().map(demote).toList());
     }
     if (!hasMajority(judge.leaders.size(), objectors.size())
@@ -69,7 +70,9 @@ final class RowJudge {
             .allMatch(
                 leader -> {
                   Stamp theirs = leader.row().sentinel();
-                  return theirs != null && copy.claims(theirs) && (own.equals(theirs) || copy.wroteLater(own, leader, theirs));
+                  return theirs != null
+                      && copy.claims(theirs)
+                      && (own.equals(theirs) || copy.wroteLater(own, leader, theirs));
                 });
   }
 
@@ -269,10 +272,14 @@ final class RowJudge {
       boolean isLater =
           cell.columnVersion() < greatest.columnVersion()
               && leader.claims(greatest.stamp())
-              && leaders.stream().anyMatch(other -> leader.wroteLater(cell.stamp(), other, greatest.stamp()));
+              && leaders.stream()
+                  .anyMatch(other -> leader.wroteLater(cell.stamp(), other, greatest.stamp()));
       isContradicted |=
-          isSameWrite && !cell.hasSameContent(greatest) || isLater && cell.stamp().site().equals(greatest.stamp().site());
-      if (isSameWrite || isLater || cell.hasSameContent(greatest)
+          isSameWrite && !cell.hasSameContent(greatest)
+              || isLater && cell.stamp().site().equals(greatest.stamp().site());
+      if (isSameWrite
+          || isLater
+          || cell.hasSameContent(greatest)
           || cell.columnVersion() == greatest.columnVersion() && leader.claims(greatest.stamp())) {
         votes.add(cell);
       }

@@ -168,7 +168,8 @@ class VerifyAndRepairTest {
           DELETE FROM t WHERE id = 7 | __vg_cl = 6 | INSERT INTO t VALUES (7, 'new', 0) | new
           REPLACE INTO t VALUES (7, 'old', 0) | __vg_cl = 7 | DELETE FROM t WHERE id = 7 | ""
           """)
-  void raisedClockDoesNotUndoTheLaterWriteThatItHides(String before, String damage, String later, String expected) throws Exception {
+  void raisedClockDoesNotUndoTheLaterWriteThatItHides(
+      String before, String damage, String later, String expected) throws Exception {
     try (VerifiedCluster cluster = filled(3)) {
       cluster.writeEverywhere(0, before);
       cluster.damage(1, "UPDATE t__vg_clock SET " + damage + " WHERE id = 7");
@@ -178,7 +179,11 @@ class VerifyAndRepairTest {
       assertThat(String.join("", cluster.read(0, VALUE))).isEqualTo(expected);
 
       cluster.down.clear();
-      assertThat(cluster.verify(0, 1, ALL)).singleElement().asString().startsWith("1 (7)").endsWith("REPAIRED");
+      assertThat(cluster.verify(0, 1, ALL))
+          .singleElement()
+          .asString()
+          .startsWith("1 (7)")
+          .endsWith("REPAIRED");
       assertThat(String.join("", cluster.read(1, VALUE))).isEqualTo(expected);
       cluster.assertConverged();
     }

@@ -93,7 +93,8 @@ public final class RowRepairs {
             cell -> keepsRow && cell.getValue().hasSameContent(current.cells().get(cell.getKey())));
     if (table != null && keepsRow) {
       clearCellClocks(table, key, cells.keySet());
-    } else if (table != null && (current.isDamaged() || target.causalLength() < current.causalLength())) {
+    } else if (table != null
+        && (current.isDamaged() || target.causalLength() < current.causalLength())) {
       var rows = new TableRows(sql, sites, table);
       sql.withoutForeignKeys(() -> rows.remove(key));
       KeyBinder.bind(sql.get(new RangeSql(table).deleteClock()), key).run();
