@@ -4,6 +4,7 @@ import static dev.verdigris.discovery.TestNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.live.EventStream;
 import dev.verdigris.live.Start;
@@ -14,12 +15,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests what the catalog shows when nodes die, return, or are partitioned.
+@Execution(ExecutionMode.CONCURRENT)
 class FailureTest {
   private static final String STATUSES = "SELECT status FROM discovery_instances ORDER BY node";
 
@@ -88,6 +93,9 @@ class FailureTest {
       each.removeAfter = Duration.ofMillis(each == c ? 5000 : 1);
     }
 
+    var seenByA = new CopyOnWriteArrayList<String>();
+    a.catalog().watch(new Topic.OfService("web"), () -> seenByA.addAll(a.instances("web")));
+
     c.port.isCutOff = true;
 
     a.expect("web", "a/web=passing", "b/web=passing", "c/web=critical");
@@ -110,5 +118,6 @@ class FailureTest {
       each.expect("db", "c/db=passing");
     }
     eventually(() -> assertThat(c.registry().membership().isIsolated()).isFalse());
+    assertThat(seenByA).contains("c/web=critical").doesNotContain("a/web=critical", "b/web=critical");
   }
 }

@@ -25,8 +25,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests who writes a node's rows, with two real nodes.
+@Execution(ExecutionMode.CONCURRENT)
 class OwnershipTest {
   private static final String TTL = "'check':{'ttl':'1h','status':'passing'}";
 
@@ -145,6 +148,15 @@ class OwnershipTest {
 
     eventually(() -> assertThat(twin.instances("web")).contains("a/second=passing"));
     assertThat(twin.context().problems().has(ProblemCode.DUPLICATE_NODE_NAME)).isFalse();
+  }
+
+  @Test
+  void namesThatDifferOnlyInCaseConflict() throws Exception {
+    TestNode twin = nodes.add("A").start();
+
+    assertThat(twin.context().problems().has(ProblemCode.DUPLICATE_NODE_NAME)).isTrue();
+    assertThatThrownBy(() -> a.registry().registerExternal(Node.of("A", "10.0.0.1"), false, null, List.of()))
+        .hasMessageContaining("already exists as a");
   }
 
   @Test

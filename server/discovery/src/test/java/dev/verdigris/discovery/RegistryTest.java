@@ -16,6 +16,7 @@ import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.schema.Permission;
 import dev.verdigris.store.Feed;
 import dev.verdigris.store.PeerSnapshot;
 import java.io.IOException;
@@ -176,6 +177,21 @@ class RegistryTest {
 
     assertThat(a.instances("web")).isEmpty();
     assertThat(a.context().problems().has(ProblemCode.INVALID_SERVICE_FILE)).isFalse();
+  }
+
+  @Test
+  void tablesExistDespiteRejectedSchemaFilesAndSurviveADestructiveReload() throws Exception {
+    Path schema = Files.writeString(directory.resolve("schema.sql"), "CREATE TABLE (");
+    a.schemaPaths.add(schema);
+    a.start();
+    a.register("{'name':'web'}");
+    long versions = a.versions();
+
+    Files.writeString(schema, "CREATE TABLE t (id TEXT PRIMARY KEY NOT NULL);");
+    a.context().schema().apply(Permission.DESTRUCTIVE);
+
+    assertThat(a.query("SELECT id FROM discovery_instances")).containsExactly("web");
+    assertThat(a.versions()).isEqualTo(versions);
   }
 
   @Test

@@ -42,7 +42,10 @@ final class AddressIndex {
   }
 
   void remove(@Nullable InetAddress address, String name) {
-    Map<String, Integer> names = address == null ? null : uses.get(address);
+    if (address == null) {
+      return;
+    }
+    Map<String, Integer> names = uses.get(address);
     if (names instanceof ConcurrentHashMap) {
       names.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
     }

@@ -259,8 +259,7 @@ public final class MemoryCatalog implements Catalog {
     return Stream.concat(
             Stream.of(localNode.datacenter()),
             entriesByLowercaseName.values().stream()
-                .map(entry -> entry.node)
-                .filter(Objects::nonNull)
+                .flatMap(entry -> Stream.ofNullable(entry.node))
                 .map(Node::datacenter)
                 .sorted())
         .distinct()
@@ -307,8 +306,7 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public List<NodeView> nodes() {
     return entries.values().stream()
-        .map(entry -> entry.view)
-        .filter(Objects::nonNull)
+        .flatMap(entry -> Stream.ofNullable(entry.view))
         .sorted(Comparator.comparing(NodeView::name))
         .toList();
   }
@@ -328,8 +326,7 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public List<NodeView> nodesAt(InetAddress address) {
     return nodeAddresses.namesAt(address).stream()
-        .map(this::node)
-        .filter(Objects::nonNull)
+        .flatMap(name -> Stream.ofNullable(node(name)))
         .toList();
   }
 

@@ -108,7 +108,7 @@ final class CheckParser {
     if (warning > critical) {
       throw json.invalid("FailuresBeforeWarning", "at most FailuresBeforeCritical", warning);
     }
-    return new CheckDefinition.Thresholds(passing, warning == 0 ? critical : warning, critical);
+    return passing == 1 && critical == 1 ? CheckDefinition.Thresholds.IMMEDIATE : new CheckDefinition.Thresholds(passing, warning == 0 ? critical : warning, critical);
   }
 
   private static Probe probe(Fields json, String id, boolean allowScripts)

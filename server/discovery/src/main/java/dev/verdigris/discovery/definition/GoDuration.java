@@ -38,10 +38,10 @@ public final class GoDuration {
 
   /// Formats a duration so that [#parse] reads it back.
   public static String format(Duration duration) {
-    if (duration.getNano() == 0) {
+    if (duration.toNanosPart() == 0) {
       return duration.toSeconds() + "s";
     }
-    return duration.getNano() % 1_000_000 == 0
+    return duration.toNanosPart() % 1_000_000 == 0
         ? duration.toMillis() + "ms"
         : duration.toNanos() + "ns";
   }

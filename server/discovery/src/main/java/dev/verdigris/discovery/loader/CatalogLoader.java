@@ -133,10 +133,12 @@ public final class CatalogLoader implements AutoCloseable {
   private void guarded(Runnable work) {
     try {
       work.run();
-    } catch (SqliteException | StoreException | SubscriptionRejectedException problem) {
+    } catch (NodeStoppingException stopping) {
+ throw stopping;
+ } catch (RuntimeException problem) { // keys may have been lost, so everything is read again
       if (failure == null) {
         LOG.log(
-            Level.ERROR, "cannot read the catalog, will retry reason={0}", problem.getMessage());
+            Level.ERROR, "cannot read the catalog, will retry reason={0}", problem.toString());
         failure =
             new HealthProblem(
                 Instant.now(), "the discovery catalog cannot be read: " + problem.getMessage());

@@ -81,6 +81,10 @@ final class ForeignRows {
           "an external node needs a host name as its name, and an address that clients can connect"
               + " to");
     }
+    NodeView namesake = catalog.node(name);
+    if (namesake != null && !namesake.name().equals(name)) {
+      throw new RegistryException(Reason.INVALID, "node " + name + " already exists as " + namesake.name() + "; use that spelling");
+    }
     transact(
         rows -> {
           NodeRow stored = requireExternal(rows, name);

@@ -11,6 +11,7 @@ import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
@@ -165,7 +166,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
 
   /// Returns what keeps the catalog from following the tables, or this node from writing its rows.
   public List<HealthProblem> problems() {
-    return Stream.of(loader.failure(), failure).filter(Objects::nonNull).toList();
+    return Stream.concat(Stream.ofNullable(loader.failure()), Stream.ofNullable(failure)).toList();
   }
 
   /// Registers all of `definitions`, or nothing. Checks that an instance no longer lists are removed.
@@ -275,7 +276,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   private void apply(Request request, CompletableFuture<Boolean> done) {
     try {
       request.apply(parts().registrations());
-      if (outdated.isEmpty() || !isLoaded) {
+      if (outdated.isEmpty()) {
         done.complete(true);
       } else {
         awaitingFlush.add(done);
@@ -292,8 +293,10 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   private void markOutdated(CatalogKey key) {
-    outdated.add(key);
-    requestFlush.run();
+    if (isLoaded) { // the first publication compares every row
+      outdated.add(key);
+      requestFlush.run();
+    }
   }
 
   private void flush() {
@@ -306,6 +309,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
       Set<CatalogKey> written = parts().publisher().publish();
       if (!written.isEmpty()) {
         loader.refresh(written);
+        written.forEach(this::shareWithCatalog);
       }
       storeDownNodes();
       failure = null;
@@ -329,6 +333,14 @@ public final class LocalRegistry implements Registry, AutoCloseable {
           "the service catalog is ready node={0} instances={1}",
           catalog.localNode().name(),
           Integer.toString(catalog.instanceCount()));
+    }
+  }
+
+  /// Keeps one copy of an instance in memory instead of two.
+  private void shareWithCatalog(CatalogKey key) {
+    Instance published = key.kind() == CatalogKey.Kind.SERVICE ? catalog.instance(key.node(), key.id()) : null;
+    if (published != null) {
+      parts().registrations().replaceIfEqual(published.service());
     }
   }
 

@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.loader.CatalogLoader;
+import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
@@ -116,7 +117,8 @@ final class Publisher {
   private Plan plan(CatalogRows rows) {
     var plan = new Plan(new ArrayList<>(), new HashSet<>());
     NodeRow stored = rows.node(name);
-    if (isOwnedByAnother(stored)) {
+    NodeView namesake = stored == null ? catalog.node(name) : null; // lookups ignore case
+    if (isOwnedByAnother(namesake == null ? stored : rows.node(namesake.name()))) {
       return plan;
     }
     var wanted = new NodeRow(catalog.localNode(), node.actor());

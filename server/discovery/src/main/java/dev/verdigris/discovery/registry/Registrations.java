@@ -95,6 +95,14 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
     return services.get(id);
   }
 
+  /// Replaces the object of a registered instance with an equal one.
+  void replaceIfEqual(Service service) {
+    Registered current = services.get(service.id());
+    if (current != null && current.row().service().equals(service)) {
+      services.put(service.id(), new Registered(new ServiceRow(service, current.row().origin()), current.registeredAtMillis()));
+    }
+  }
+
   @Nullable CheckRow checkRow(String id) {
     CheckMonitor.Running check = checks.get(id);
     return check == null
