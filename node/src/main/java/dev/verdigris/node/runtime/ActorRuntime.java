@@ -484,7 +484,9 @@ final class ActorRuntime implements NodeContext {
 
   private void notifyMembershipListeners(Effect effect) {
     if (effect instanceof Effect.EmitEvent(Event event)
-        && (event instanceof Event.MemberUp || event instanceof Event.MemberDown)) {
+        && (event instanceof Event.MemberUp
+            || event instanceof Event.MemberSuspected
+            || event instanceof Event.MemberDown)) {
       membershipListeners.forEach(listener -> listener.accept(event));
     }
   }

@@ -114,7 +114,7 @@ public interface NodeContext {
   /// Adds a listener for the rest of this actor's lifetime.
   void addMergeListener(MergeListener listener);
 
-  /// Adds a listener for [Event.MemberUp] and [Event.MemberDown], for the rest of this actor's
-  /// lifetime. It runs on the event loop and must not block.
+  /// Adds a listener for [Event.MemberUp], [Event.MemberSuspected] and [Event.MemberDown], for the
+  /// rest of this actor's lifetime. It runs on the event loop and must not block.
   void addMembershipListener(Consumer<Event> listener);
 }

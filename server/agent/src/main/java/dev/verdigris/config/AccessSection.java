@@ -97,7 +97,7 @@ final class AccessSection implements Section<AccessConfig> {
               + " of [["
               + USERS
               + "]] are name,"
-              + " role, passwords, tokens and certificates");
+              + " role, register, passwords, tokens and certificates");
     }
   }
 

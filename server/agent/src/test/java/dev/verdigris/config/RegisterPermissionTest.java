@@ -2,14 +2,19 @@ package dev.verdigris.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.crr.tables.Identities;
+import dev.verdigris.access.Identities;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RegisterPermissionTest {
   @ParameterizedTest
-  @CsvSource({"read, '', false", "write, '', false", "admin, '', true", "read, register = true, true"})
+  @CsvSource({
+    "read, '', false",
+    "write, '', false",
+    "admin, '', true",
+    "read, register = true, true"
+  })
   void onlyAdminsAndUsersWithThePermissionMayRegister(String role, String line, boolean expected) {
     Config config =
         Config.parse(

@@ -118,6 +118,8 @@ class FailureTest {
       each.expect("db", "c/db=passing");
     }
     eventually(() -> assertThat(c.registry().membership().isIsolated()).isFalse());
-    assertThat(seenByA).contains("c/web=critical").doesNotContain("a/web=critical", "b/web=critical");
+    assertThat(seenByA)
+        .contains("c/web=critical")
+        .doesNotContain("a/web=critical", "b/web=critical");
   }
 }

@@ -155,7 +155,8 @@ class OwnershipTest {
     TestNode twin = nodes.add("A").start();
 
     assertThat(twin.context().problems().has(ProblemCode.DUPLICATE_NODE_NAME)).isTrue();
-    assertThatThrownBy(() -> a.registry().registerExternal(Node.of("A", "10.0.0.1"), false, null, List.of()))
+    assertThatThrownBy(
+            () -> a.registry().registerExternal(Node.of("A", "10.0.0.1"), false, null, List.of()))
         .hasMessageContaining("already exists as a");
   }
 

@@ -108,7 +108,9 @@ final class CheckParser {
     if (warning > critical) {
       throw json.invalid("FailuresBeforeWarning", "at most FailuresBeforeCritical", warning);
     }
-    return passing == 1 && critical == 1 ? CheckDefinition.Thresholds.IMMEDIATE : new CheckDefinition.Thresholds(passing, warning == 0 ? critical : warning, critical);
+    return passing == 1 && critical == 1
+        ? CheckDefinition.Thresholds.IMMEDIATE
+        : new CheckDefinition.Thresholds(passing, warning == 0 ? critical : warning, critical);
   }
 
   private static Probe probe(Fields json, String id, boolean allowScripts)

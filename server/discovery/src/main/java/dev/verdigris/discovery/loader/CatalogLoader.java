@@ -9,14 +9,10 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
-import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.transport.Addresses;
-import dev.verdigris.protocol.Event;
-import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.StoreException;
 import dev.verdigris.swim.MemberView;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -30,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +63,7 @@ public final class CatalogLoader implements AutoCloseable {
   private final Runnable wakeForMembers = worker.coalescing(() -> guarded(this::poll));
   private final OutageDetector outages = new OutageDetector();
   private final Map<String, ActorId> owners = new HashMap<>();
-
-  /// The members that have left gracefully. Written on the event loop.
-  private final Set<ActorId> departed = ConcurrentHashMap.newKeySet();
+  private final DownReports reports = new DownReports();
 
   private final Listener listener;
   private volatile MembershipView membership = MembershipView.UNKNOWN;
@@ -98,12 +91,7 @@ public final class CatalogLoader implements AutoCloseable {
         });
     node.addMembershipListener(
         event -> {
-          if (event instanceof Event.MemberDown(var member, var reason)
-              && reason == Event.DownReason.LEFT) {
-            departed.add(member.actor());
-          } else if (event instanceof Event.MemberUp(var member)) {
-            departed.remove(member.actor());
-          }
+          reports.record(event, System.nanoTime());
           wakeForMembers.run();
         });
     node.catchUp().whenReady(wakeForMembers);
@@ -134,11 +122,10 @@ public final class CatalogLoader implements AutoCloseable {
     try {
       work.run();
     } catch (NodeStoppingException stopping) {
- throw stopping;
- } catch (RuntimeException problem) { // keys may have been lost, so everything is read again
+      throw stopping;
+    } catch (RuntimeException problem) { // keys may have been lost, so everything is read again
       if (failure == null) {
-        LOG.log(
-            Level.ERROR, "cannot read the catalog, will retry reason={0}", problem.toString());
+        LOG.log(Level.ERROR, "cannot read the catalog, will retry reason={0}", problem.toString());
         failure =
             new HealthProblem(
                 Instant.now(), "the discovery catalog cannot be read: " + problem.getMessage());
@@ -203,13 +190,13 @@ public final class CatalogLoader implements AutoCloseable {
       if (actor.equals(node.actor())) {
         continue;
       }
-      if (each.liveness().isActive()) {
+      if (each.liveness().isActive() || reports.isDoubted(actor, System.nanoTime())) {
         active.put(actor, each);
-      } else if (!departed.contains(actor)) {
+      } else if (!reports.hasLeft(actor)) {
         down.add(actor);
       }
     }
-    departed.retainAll(known);
+    reports.retain(known);
     members = active;
     knownActors = known;
     outages.update(active.keySet(), down, score >= FAILING_PROBES_SCORE, System.nanoTime());

@@ -83,7 +83,9 @@ final class ForeignRows {
     }
     NodeView namesake = catalog.node(name);
     if (namesake != null && !namesake.name().equals(name)) {
-      throw new RegistryException(Reason.INVALID, "node " + name + " already exists as " + namesake.name() + "; use that spelling");
+      throw new RegistryException(
+          Reason.INVALID,
+          "node " + name + " already exists as " + namesake.name() + "; use that spelling");
     }
     transact(
         rows -> {

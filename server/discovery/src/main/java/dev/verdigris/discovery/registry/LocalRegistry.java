@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -338,7 +337,8 @@ public final class LocalRegistry implements Registry, AutoCloseable {
 
   /// Keeps one copy of an instance in memory instead of two.
   private void shareWithCatalog(CatalogKey key) {
-    Instance published = key.kind() == CatalogKey.Kind.SERVICE ? catalog.instance(key.node(), key.id()) : null;
+    Instance published =
+        key.kind() == CatalogKey.Kind.SERVICE ? catalog.instance(key.node(), key.id()) : null;
     if (published != null) {
       parts().registrations().replaceIfEqual(published.service());
     }

@@ -99,7 +99,10 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
   void replaceIfEqual(Service service) {
     Registered current = services.get(service.id());
     if (current != null && current.row().service().equals(service)) {
-      services.put(service.id(), new Registered(new ServiceRow(service, current.row().origin()), current.registeredAtMillis()));
+      services.put(
+          service.id(),
+          new Registered(
+              new ServiceRow(service, current.row().origin()), current.registeredAtMillis()));
     }
   }
 
