@@ -1,5 +1,6 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Conflict;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.Expression;
@@ -52,10 +53,14 @@ public final class RaiseGuards {
   }
 
   private static String guarded(String text) {
-    if (!Names.lowerAscii(text).contains("raise")
-        || !(Sql.parse(text) instanceof CreateTrigger trigger)) {
-      return text;
+    try {
+      return Names.lowerAscii(text).contains("raise") && Sql.parse(text) instanceof CreateTrigger trigger ? guarded(text, trigger) : text;
+    } catch (MalformedSqlException _) {
+      return text; // If it rejects a remote row, the merge skips it.
     }
+  }
+
+  private static String guarded(String text, CreateTrigger trigger) {
     var spans = new ArrayList<Span>();
     trigger.walk(
         node -> {

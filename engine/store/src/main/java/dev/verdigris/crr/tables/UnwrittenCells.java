@@ -11,22 +11,11 @@ public final class UnwrittenCells {
     return update(table, column, value, "NOT (" + new TableSql(table).cellIsPresent(column) + ")");
   }
 
-  /// Sets the cells that have no clock or whose written value is NULL, unless they have the value.
+  /// Sets the cells that show 0 or `''` because they have no clock or their written value is NULL.
   public static String refresh(ReplicatedTable table, int column, String value) {
     var tableSql = new TableSql(table);
-    return update(
-        table,
-        column,
-        value,
-        "t."
-            + Names.quoted(table.columns().get(column))
-            + " IS NOT "
-            + value
-            + " AND (NOT ("
-            + tableSql.cellIsPresent(column)
-            + ") OR "
-            + tableSql.value(column)
-            + " IS NULL)");
+    String isMissing = "(NOT (" + tableSql.cellIsPresent(column) + ") OR " + tableSql.value(column) + " IS NULL)";
+    return update(table, column, value, isMissing) + " AND " + Names.quoted(table.columns().get(column)) + " IN (0, '')";
   }
 
   private static String update(ReplicatedTable table, int column, String value, String condition) {

@@ -25,7 +25,7 @@ class InventedValuesTest {
           """
           uuid; abcdef01-2345-4678-89ab-cdef01234567
           date; 2025-05-06
-          date; 1700000000
+          date; 1699920000
           timestamp(3); 2025-05-06 01:02:03
           timestamp with time zone; 2025-05-06 01:02:03
           datetime; 1700000000
