@@ -280,7 +280,7 @@ final class PolledMetrics {
             f -> f.store().reaper().remaining() < 0 ? Double.NaN : f.store().reaper().remaining()),
         gauge(
             "verdigris_conflicts",
-            "Rows with an unresolved `UNIQUE` or foreign key conflict.",
+            "Unresolved constraint violations caused by concurrent writes.",
             MetricsSnapshot::conflicts),
         gauge("corro_db_size", "Size of the database file.", f -> f.io().databaseBytes()),
         gauge(

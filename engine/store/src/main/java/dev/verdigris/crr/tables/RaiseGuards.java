@@ -1,9 +1,9 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Conflict;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
@@ -54,7 +54,10 @@ public final class RaiseGuards {
 
   private static String guarded(String text) {
     try {
-      return Names.lowerAscii(text).contains("raise") && Sql.parse(text) instanceof CreateTrigger trigger ? guarded(text, trigger) : text;
+      return Names.lowerAscii(text).contains("raise")
+              && Sql.parse(text) instanceof CreateTrigger trigger
+          ? guarded(text, trigger)
+          : text;
     } catch (MalformedSqlException _) {
       return text; // If it rejects a remote row, the merge skips it.
     }

@@ -14,8 +14,12 @@ public final class UnwrittenCells {
   /// Sets the cells that show 0 or `''` because they have no clock or their written value is NULL.
   public static String refresh(ReplicatedTable table, int column, String value) {
     var tableSql = new TableSql(table);
-    String isMissing = "(NOT (" + tableSql.cellIsPresent(column) + ") OR " + tableSql.value(column) + " IS NULL)";
-    return update(table, column, value, isMissing) + " AND " + Names.quoted(table.columns().get(column)) + " IN (0, '')";
+    String isMissing =
+        "(NOT (" + tableSql.cellIsPresent(column) + ") OR " + tableSql.value(column) + " IS NULL)";
+    return update(table, column, value, isMissing)
+        + " AND "
+        + Names.quoted(table.columns().get(column))
+        + " IN (0, '')";
   }
 
   private static String update(ReplicatedTable table, int column, String value, String condition) {
