@@ -78,7 +78,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
       return NOT_FOUND;
     }
     if (isRaw) {
-      return Response.raw(entries.getFirst().value().array());
+      return Response.raw(entries.getFirst().value());
     }
     return Response.json(
         out -> {
@@ -93,8 +93,8 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     out.writeNumberProperty("LockIndex", 0);
     out.writeStringProperty("Key", entry.key());
     out.writeName("Flags").writeNumber(Long.toUnsignedString(entry.flags()));
-    if (entry.value().hasRemaining()) {
-      out.writeBinaryProperty("Value", entry.value().array());
+    if (entry.value().length > 0) {
+      out.writeBinaryProperty("Value", entry.value());
     } else {
       out.writeNullProperty("Value");
     }

@@ -48,8 +48,7 @@ public final class KvStore implements AutoCloseable {
   /// A stored key.
   ///
   /// @param flags an unsigned integer
-  public record Entry(
-      String key, ByteBuffer value, long flags, long createIndex, long modifyIndex) {}
+  public record Entry(String key, byte[] value, long flags, long createIndex, long modifyIndex) {}
 
   private final ClientSql store;
   private final LiveQueries live;
@@ -101,7 +100,7 @@ public final class KvStore implements AutoCloseable {
   ///
   /// @return null if their values are larger than `bytesMax` in total
   public @Nullable List<Entry> entries(KeyRange range, long bytesMax) {
-    record Row(String key, ByteBuffer value, long flags) {}
+    record Row(String key, byte[] value, long flags) {}
     var rows = new ArrayList<Row>();
     var bytes = new AtomicLong();
     refreshLock.lock();
@@ -112,7 +111,7 @@ public final class KvStore implements AutoCloseable {
           row -> {
             byte[] value = value(row);
             if (bytes.addAndGet(value.length) <= bytesMax) {
-              rows.add(new Row(key(row), ByteBuffer.wrap(value), row.columnLong(2)));
+              rows.add(new Row(key(row), value, row.columnLong(2)));
             }
           });
       var entries = new ArrayList<Entry>();
