@@ -1,6 +1,7 @@
 """The steps of docs/guides/moving-from-consul.md, on one host that runs both servers."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -40,7 +41,7 @@ def test_host_moves_without_losing_an_instance(own_cluster: Cluster) -> None:
         consul.write("agent/check/pass/service:b")
         await_equal(ports, {"a": 80, "b": 81})
 
-        kv = [tools.conda("consul"), "kv"]
+        kv: list[str | Path] = [tools.conda("consul"), "kv"]
         exported = output([*kv, "export", f"-http-addr={consul.address}"])
         output([*kv, "import", f"-http-addr={node.address}", exported])
         assert node.get("kv/app/port?raw").text == "80"
