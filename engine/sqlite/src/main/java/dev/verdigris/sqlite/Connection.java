@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -382,6 +383,29 @@ public final class Connection implements AutoCloseable {
     try (Arena text = Arena.ofConfined()) {
       MemorySegment utf8 = text.allocateFrom(name, StandardCharsets.UTF_8);
       check(Native.createFunction(requireOpen(), utf8, argumentCount, bits, upcall.stub));
+    }
+  }
+
+  /// Registers or replaces an aggregate function without side effects that accepts any number of
+  /// arguments.
+  public void createAggregate(String name, AggregateFunction function) {
+    AggregateUpcall upcall = AggregateUpcall.of(function, upcallFailures);
+    upcallTargets.add(upcall);
+    try (Arena text = Arena.ofConfined()) {
+      MemorySegment utf8 = text.allocateFrom(name, StandardCharsets.UTF_8);
+      check(Native.createAggregate(requireOpen(), utf8, FunctionFlag.INNOCUOUS.bit, upcall));
+    }
+  }
+
+  /// Registers or replaces a collation.
+  ///
+  /// @param order a total order of all strings; it must not throw
+  public void createCollation(String name, Comparator<String> order) {
+    CollationUpcall upcall = CollationUpcall.of(order);
+    upcallTargets.add(upcall);
+    try (Arena text = Arena.ofConfined()) {
+      MemorySegment utf8 = text.allocateFrom(name, StandardCharsets.UTF_8);
+      check(Native.createCollation(requireOpen(), utf8, upcall.stub));
     }
   }
 

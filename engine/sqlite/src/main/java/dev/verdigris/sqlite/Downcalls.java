@@ -54,6 +54,17 @@ final class Downcalls {
     }
   }
 
+  /// For [NativeSignature#TEN_WORDS]. The last argument is zero.
+  static long tenWords(
+      MemorySegment f, long a, long b, long c, long d, long e, long g, long h, long i, long j) {
+    try {
+      return (long)
+          NativeSignature.TEN_WORDS.prepare().invokeExact(f, a, b, c, d, e, g, h, i, j, 0L);
+    } catch (Throwable t) {
+      throw rethrow(t);
+    }
+  }
+
   /// For [NativeSignature#VARIADIC].
   static long variadic(MemorySegment f, long a, long b, long c, long d) {
     try {

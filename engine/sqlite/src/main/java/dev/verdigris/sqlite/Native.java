@@ -112,6 +112,9 @@ final class Native {
 
   // Functions: their arguments and results.
   private static final MemorySegment CREATE_FUNCTION = link("create_function_v2", 162);
+  private static final MemorySegment CREATE_WINDOW_FUNCTION = link("create_window_function", 239);
+  private static final MemorySegment CREATE_COLLATION = link("create_collation", 43);
+  private static final MemorySegment AGGREGATE_CONTEXT = link("aggregate_context", 0);
   private static final MemorySegment VALUE_TYPE = link("value_type", 113);
   private static final MemorySegment VALUE_LONG = link("value_int64", 107);
   private static final MemorySegment VALUE_DOUBLE = link("value_double", 105);
@@ -428,6 +431,30 @@ final class Native {
             0,
             0,
             0);
+  }
+
+  static int createAggregate(long db, MemorySegment name, int flags, AggregateUpcall callbacks) {
+    return (int)
+        Downcalls.tenWords(
+            CREATE_WINDOW_FUNCTION,
+            db,
+            name.address(),
+            -1,
+            flags | UTF8,
+            0,
+            callbacks.step.address(),
+            callbacks.finish.address(),
+            callbacks.value.address(),
+            callbacks.inverse.address());
+  }
+
+  static int createCollation(long db, MemorySegment name, MemorySegment compare) {
+    return (int) Downcalls.words(CREATE_COLLATION, db, name.address(), UTF8, 0, compare.address());
+  }
+
+  /// Returns the memory of the current group; 0 if it has none and `bytes` is 0.
+  static long aggregateContext(long context, int bytes) {
+    return Downcalls.critical(AGGREGATE_CONTEXT, context, bytes);
   }
 
   static int valueType(long value) {

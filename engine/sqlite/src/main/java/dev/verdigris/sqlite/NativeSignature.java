@@ -28,6 +28,11 @@ enum NativeSignature {
       FunctionDescriptor.of(
           JAVA_LONG, Collections.nCopies(9, JAVA_LONG).toArray(MemoryLayout[]::new))),
 
+  /// Ten words.
+  TEN_WORDS(
+      FunctionDescriptor.of(
+          JAVA_LONG, Collections.nCopies(10, JAVA_LONG).toArray(MemoryLayout[]::new))),
+
   /// Two words, then up to seven variadic arguments. Apple processors pass variadic arguments
   /// differently; elsewhere this is an ordinary call.
   VARIADIC(

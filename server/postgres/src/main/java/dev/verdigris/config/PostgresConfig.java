@@ -1,6 +1,7 @@
 package dev.verdigris.config;
 
 import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.sql.postgres.Dialect;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ public record PostgresConfig(List<Listener> listeners) {
   /// @param connectionsMax the maximum number of authenticated sessions
   /// @param idleTransaction how long a client may leave an open transaction idle
   /// @param messageMaxBytes the largest message that a client may send
+  /// @param dialect the dialect in which sessions start; null if it depends on `db.ddl`
   public record Listener(
       InetSocketAddress bindAddr,
       boolean readonly,
@@ -36,9 +38,32 @@ public record PostgresConfig(List<Listener> listeners) {
       @Nullable Tls tls,
       int connectionsMax,
       Duration idleTransaction,
-      int messageMaxBytes) {
+      int messageMaxBytes,
+      @Nullable Dialect dialect) {
     public Listener {
       databases = List.copyOf(databases);
+    }
+
+    /// Creates a listener whose dialect depends on `db.ddl`.
+    public Listener(
+        InetSocketAddress bindAddr,
+        boolean readonly,
+        boolean trust,
+        List<String> databases,
+        @Nullable Tls tls,
+        int connectionsMax,
+        Duration idleTransaction,
+        int messageMaxBytes) {
+      this(
+          bindAddr,
+          readonly,
+          trust,
+          databases,
+          tls,
+          connectionsMax,
+          idleTransaction,
+          messageMaxBytes,
+          null);
     }
 
     /// Returns whether a client may request a database with this name.

@@ -158,8 +158,8 @@ final class Commands {
         }
         yield Execution.done(tag);
       }
-      case PostgresCommand.Unsupported(String message) ->
-          throw new PgException(SqlStates.NOT_SUPPORTED, message);
+      case PostgresCommand.Unsupported(String message, String sqlState) ->
+          throw new PgException(sqlState, message);
     };
   }
 

@@ -1,8 +1,10 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.postgres.Dialect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The address and settings of one PostgreSQL listener.
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param connectionsMax the maximum number of concurrent authenticated sessions
 /// @param idleTransactionMax how long a client may stay idle in an open transaction
 /// @param messageBytesMax the maximum size of a client message
+/// @param dialect returns the dialect in which a new session starts
 public record ListenerConfig(
     InetSocketAddress bindAddr,
     boolean isReadOnly,
@@ -23,4 +26,27 @@ public record ListenerConfig(
     @Nullable ServerTls tls,
     int connectionsMax,
     Duration idleTransactionMax,
-    int messageBytesMax) {}
+    int messageBytesMax,
+    Supplier<Dialect> dialect) {
+  /// Creates a listener whose sessions start in the `sqlite` dialect.
+  public ListenerConfig(
+      InetSocketAddress bindAddr,
+      boolean isReadOnly,
+      boolean usesTrustAuth,
+      Predicate<String> acceptsDatabase,
+      @Nullable ServerTls tls,
+      int connectionsMax,
+      Duration idleTransactionMax,
+      int messageBytesMax) {
+    this(
+        bindAddr,
+        isReadOnly,
+        usesTrustAuth,
+        acceptsDatabase,
+        tls,
+        connectionsMax,
+        idleTransactionMax,
+        messageBytesMax,
+        () -> Dialect.SQLITE);
+  }
+}

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement with bound parameters, whose rows may be fetched in several batches.
 final class Portal implements AutoCloseable {
-  private final @Nullable PostgresCommand command;
+  private @Nullable PostgresCommand command;
+  private @Nullable Prepared statement;
   private final List<Value> parameters;
   private final Formats formats;
   private final @Nullable List<Column> described;
@@ -52,6 +53,19 @@ final class Portal implements AutoCloseable {
   }
 
   /// Returns the command, or null for an empty query string.
+  /// Binds a prepared statement.
+  Portal(Prepared statement, List<Value> parameters, Formats formats) {
+    this(statement.command(), parameters, formats, statement.columns());
+    this.statement = statement;
+  }
+
+  /// Replaces the command if the schema or a setting has changed since it was prepared.
+  void retranslate(Preparer preparer) {
+    if (statement != null && statement.source() != null) {
+      command = preparer.current(statement, statement.source());
+    }
+  }
+
   @Nullable PostgresCommand command() {
     return command;
   }

@@ -1,15 +1,19 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.sql.postgres.PostgresCommand;
+import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.PostgresSql;
+import dev.verdigris.sql.postgres.TranslationContext;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientReader;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,27 +31,43 @@ final class Preparer {
   private final TableColumnCache tables;
   private final UncommittedTables uncommitted;
   private final SessionCatalogs catalogs;
-  private final Map<String, List<PostgresCommand>> commands = newLruCache();
-  private final Map<String, Prepared> descriptions = newLruCache();
+  private final Variables variables;
+  private final Map<Text, List<PostgresCommand>> commands = newLruCache();
+  private final Map<Description, Prepared> descriptions = newLruCache();
+  private Dialect dialect;
+  private String timeZone;
+
+  /// Counts how often the caches were cleared.
+  private long generation;
+
   private @Nullable Connection uncommittedSchema;
+
+  private record Text(String sql, List<PgType> clientTypes) {}
+
+  /// Different statements can have the same translation but other result names or types.
+  private record Description(String sql, List<TypeHint> parameters, List<Output> outputs) {}
 
   Preparer(
       ClientReader reader,
       TableColumnCache tables,
       UncommittedTables uncommitted,
-      SessionCatalogs catalogs) {
+      SessionCatalogs catalogs,
+      Variables variables) {
+    this.variables = variables;
+    this.dialect = variables.dialect();
+    this.timeZone = variables.timeZone();
     this.reader = reader;
     this.tables = tables;
     this.uncommitted = uncommitted;
     this.catalogs = catalogs;
   }
 
-  private static <T> Map<String, T> newLruCache() {
+  private static <K, T> Map<K, T> newLruCache() {
     return new LinkedHashMap<>(16, 0.75f, true) {
       private static final long serialVersionUID = 1;
 
       @Override
-      protected boolean removeEldestEntry(Map.Entry<String, T> eldest) {
+      protected boolean removeEldestEntry(Map.Entry<K, T> eldest) {
         return size() > TEXTS_MAX;
       }
     };
@@ -59,21 +79,106 @@ final class Preparer {
     uncommittedSchema = uncommitted.connection();
     if (reader.refresh() || uncommittedSchema != before) {
       tables.clear();
-      commands.clear();
-      descriptions.clear();
+      invalidate();
     }
   }
 
+  private void invalidate() {
+    commands.clear();
+    descriptions.clear();
+    generation++;
+  }
+
+  /// Clears the caches if a setting that affects the translation has changed.
+  private void refreshSettings() {
+    if (dialect != variables.dialect() || !timeZone.equals(variables.timeZone())) {
+      dialect = variables.dialect();
+      timeZone = variables.timeZone();
+      invalidate();
+    }
+  }
+
+  private TranslationContext context(List<PgType> clientTypes) {
+    List<String> types =
+        clientTypes.stream()
+            .map(
+                type ->
+                    type == PgType.UNKNOWN
+                        ? ""
+                        : type == PgType.BPCHAR ? type.name() : type.sqlName())
+            .toList();
+    return new TranslationContext(
+        tables, variables.dialect(), variables.timeZone(), types, _ -> List.of());
+  }
+
   /// Parses SQL text into its statements.
-  List<PostgresCommand> parse(String text) {
-    List<PostgresCommand> cached = commands.get(text);
+  ///
+  /// @param clientTypes the parameter types that the client specified
+  List<PostgresCommand> parse(String text, List<PgType> clientTypes) {
+    refreshSettings();
+    var key = new Text(text, clientTypes);
+    List<PostgresCommand> cached = commands.get(key);
     if (cached == null) {
-      cached = PostgresSql.read(text, tables);
+      cached = PostgresSql.translate(text, context(clientTypes));
       if (text.length() <= TEXT_CHARS_MAX) {
-        commands.put(text, cached);
+        commands.put(key, cached);
       }
     }
     return cached;
+  }
+
+  /// Returns the statements of a message in the order of their execution. If one of them can change
+  /// the schema or a setting, each is translated only after the previous one has run.
+  ///
+  /// @param parsed the result of [#parse] for `text`
+  /// @param refresh picks up schema changes
+  Iterator<PostgresCommand> inOrder(String text, List<PostgresCommand> parsed, Runnable refresh) {
+    if (parsed.size() < 2
+        || parsed.stream().limit(parsed.size() - 1).allMatch(Preparer::isQueryOrDml)) {
+      return parsed.iterator();
+    }
+    return PostgresSql.translateLazily(
+        text,
+        () -> {
+          refresh.run();
+          refreshSettings();
+          return context(List.of());
+        });
+  }
+
+  private static boolean isQueryOrDml(PostgresCommand command) {
+    return command instanceof Run run && !Executor.changesSchema(run) && !run.usesCatalogs();
+  }
+
+  /// Adds to a statement what [#current] needs to translate it again.
+  Prepared withSource(Prepared statement, String text) {
+    return statement.command() instanceof Run run && dialect == Dialect.POSTGRES
+        ? new Prepared(
+            run,
+            statement.parameters(),
+            statement.columns(),
+            new StatementSource(text, run, generation))
+        : statement;
+  }
+
+  /// Returns a prepared statement's translation for the current schema and settings.
+  ///
+  /// @throws PgException if its result no longer matches the description that the client has
+  PostgresCommand current(Prepared statement, StatementSource source) {
+    refreshSettings();
+    if (source.generation() != generation) {
+      PostgresCommand command = parse(source.text(), statement.parameters()).getFirst();
+      if (command instanceof Run run
+          && !types(prepare(run, statement.parameters())).equals(types(statement))) {
+        throw new PgException(SqlStates.NOT_SUPPORTED, "cached plan must not change result type");
+      }
+      source.update(command, generation);
+    }
+    return source.command();
+  }
+
+  private static List<PgType> types(Prepared statement) {
+    return statement.columns().stream().map(Column::type).toList();
   }
 
   /// Determines a statement's parameter and result types.
@@ -81,11 +186,12 @@ final class Preparer {
   /// @param clientTypes the parameter types that the client specified; [PgType#UNKNOWN] where the
   ///     server must infer one
   Prepared prepare(Run run, List<PgType> clientTypes) {
-    Prepared description = descriptions.get(run.sql());
+    var key = new Description(run.sql(), run.parameters(), run.outputs());
+    Prepared description = descriptions.get(key);
     if (description == null) {
       description = describe(run);
       if (run.sql().length() <= TEXT_CHARS_MAX) {
-        descriptions.put(run.sql(), description);
+        descriptions.put(key, description);
       }
     }
     if (clientTypes.isEmpty()) {

@@ -15,6 +15,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -58,12 +59,13 @@ final class Session implements SessionState {
             backend.identity().name(),
             hasRole(Role.ADMIN),
             listener.isReadOnly(),
+            listener.dialect().get(),
             client.parameters());
     this.uncommitted = new UncommittedTables(transaction);
     var tables = new TableColumnCache(reader.connection(), uncommitted);
     var catalogs =
         new SessionCatalogs(services, reader.connection(), backend, client.database(), variables);
-    this.preparer = new Preparer(reader, tables, uncommitted, catalogs);
+    this.preparer = new Preparer(reader, tables, uncommitted, catalogs, variables);
     this.executor =
         new Executor(this, reader, tables, transaction, variables, catalogs, services.listener());
     this.commands =
@@ -246,13 +248,14 @@ final class Session implements SessionState {
     skipsToSync = false;
     commands.close("");
     refresh();
-    List<PostgresCommand> statements = preparer.parse(text);
+    List<PostgresCommand> statements = preparer.parse(text, List.of());
     if (statements.isEmpty()) {
       out.begin('I').end();
     }
     boolean isOnlyStatement = statements.size() == 1;
-    for (PostgresCommand statement : statements) {
-      try (var portal = new Portal(statement, List.of(), Formats.TEXT, null)) {
+    Iterator<PostgresCommand> remaining = preparer.inOrder(text, statements, this::refresh);
+    while (remaining.hasNext()) {
+      try (var portal = new Portal(remaining.next(), List.of(), Formats.TEXT, null)) {
         Execution execution = commands.start(portal, isOnlyStatement);
         portal.start(execution);
         if (!execution.columns().isEmpty()) {
@@ -294,7 +297,7 @@ final class Session implements SessionState {
       commands.prepared().remove(name); // dropped even if parsing fails
     }
     refresh();
-    List<PostgresCommand> statements = preparer.parse(text);
+    List<PostgresCommand> statements = preparer.parse(text, clientTypes);
     if (statements.size() > 1) {
       throw new PgException(
           SqlStates.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
@@ -306,7 +309,9 @@ final class Session implements SessionState {
         .prepared()
         .put(
             name,
-            statements.isEmpty() ? Prepared.EMPTY : prepare(statements.getFirst(), clientTypes));
+            statements.isEmpty()
+                ? Prepared.EMPTY
+                : preparer.withSource(prepare(statements.getFirst(), clientTypes), text));
     out.begin('1').end();
   }
 
@@ -320,6 +325,8 @@ final class Session implements SessionState {
           new Prepared(command, List.of(), commands.prepared(name).columns());
       case PostgresCommand.Fetch(String name, long _, boolean move) ->
           new Prepared(command, List.of(), move ? List.of() : commands.cursorColumns(name));
+      case PostgresCommand.Unsupported(String message, String sqlState) ->
+          throw new PgException(sqlState, message);
       default -> new Prepared(command, List.of(), List.of());
     };
   }
@@ -329,7 +336,7 @@ final class Session implements SessionState {
     Prepared statement = commands.prepared(in.string());
     var values = Parameters.read(in, Formats.read(in), statement.parameters());
     Formats formats = Formats.read(in);
-    commands.open(portal, new Portal(statement.command(), values, formats, statement.columns()));
+    commands.open(portal, new Portal(statement, values, formats));
     out.begin('2').end();
   }
 
@@ -364,6 +371,7 @@ final class Session implements SessionState {
     Execution execution = portal.execution();
     if (execution == null) {
       refresh();
+      portal.retranslate(preparer);
       execution = commands.start(portal, in.isNext('S'));
       portal.start(execution);
     }

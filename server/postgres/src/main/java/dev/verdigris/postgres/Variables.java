@@ -1,6 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.catalog.Settings;
+import dev.verdigris.sql.postgres.Dialect;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +22,8 @@ final class Variables {
   /// The prefix of parameters that hold the default for each transaction.
   static final String DEFAULT = "default_";
 
+  private static final String DIALECT = "verdigris.dialect";
+  private static final String TIME_ZONE = "TimeZone";
   private static final String STATEMENT_TIMEOUT = "statement_timeout";
   private static final Pattern TIME = Pattern.compile("(\\d{1,15})\\s*(us|ms|s|min|h|d)?");
 
@@ -70,9 +73,17 @@ final class Variables {
   private Duration statementTimeout = Duration.ZERO;
   private boolean isReadOnly;
   private boolean needsSnapshot;
+  private Dialect dialect = Dialect.SQLITE;
+  private String timeZone = "UTC";
 
   /// @param parameters the parameters of the StartupMessage
-  Variables(String user, boolean isAdmin, boolean isReadOnly, Map<String, String> parameters) {
+  Variables(
+      String user,
+      boolean isAdmin,
+      boolean isReadOnly,
+      Dialect dialect,
+      Map<String, String> parameters) {
+    startupValues.put(DIALECT, dialect.name().toLowerCase(Locale.ROOT));
     fixed.putAll(
         Map.of(
             "server_version",
@@ -227,6 +238,8 @@ final class Variables {
     statementTimeout = parseDuration(String.valueOf(get(STATEMENT_TIMEOUT)));
     isReadOnly = "on".equals(get(READ_ONLY));
     needsSnapshot = LEVELS.indexOf(get(ISOLATION)) >= FIRST_SNAPSHOT_LEVEL;
+    dialect = "postgres".equals(get(DIALECT)) ? Dialect.POSTGRES : Dialect.SQLITE;
+    timeZone = String.valueOf(get(TIME_ZONE));
   }
 
   private static String normalize(String name, String value) {
@@ -234,6 +247,13 @@ final class Variables {
       case STATEMENT_TIMEOUT -> {
         parseDuration(value);
         yield value;
+      }
+      case DIALECT -> {
+        String dialect = value.toLowerCase(Locale.ROOT);
+        if (!dialect.equals("postgres") && !dialect.equals("sqlite")) {
+          throw invalid(name, value, "Available values: postgres, sqlite.");
+        }
+        yield dialect;
       }
       case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
       case READ_ONLY, DEFAULT + READ_ONLY ->
@@ -287,6 +307,15 @@ final class Variables {
     String minSeverity = String.valueOf(get("client_min_messages")).toUpperCase(Locale.ROOT);
     return !minSeverity.equals("ERROR")
         && (!minSeverity.equals("WARNING") || severity.equals(minSeverity));
+  }
+
+  Dialect dialect() {
+    return dialect;
+  }
+
+  /// Returns the time zone in which values are read and written. The `sqlite` dialect uses UTC.
+  String timeZone() {
+    return dialect == Dialect.POSTGRES ? timeZone : "UTC";
   }
 
   /// Returns the statement timeout; zero means no limit.

@@ -84,11 +84,12 @@ final class ExpressionParser {
   private @Nullable Expression operatorAfter(Expression left, int start, int minPrecedence) {
     BinaryOperator operator = binaryOperator(tokens.kind());
     if (operator != null) {
-      if (operator.precedence < minPrecedence) {
+      int precedence = precedence(operator);
+      if (precedence < minPrecedence) {
         return null;
       }
       tokens.consume();
-      return binary(left, operator, expression(operator.precedence + 1), start);
+      return binary(left, operator, expression(precedence + 1), start);
     }
     if (tokens.is(TokenKind.COLLATE) && minPrecedence <= Precedence.COLLATE) {
       tokens.consume();
@@ -97,7 +98,34 @@ final class ExpressionParser {
       }
       return new Expression.Collate(left, tokens.name(), tokens.since(start));
     }
-    return minPrecedence <= Precedence.EQUALITY ? keywordPredicate(left, start) : null;
+    boolean isTest =
+        tokens.is(TokenKind.IS) || tokens.is(TokenKind.ISNULL) || tokens.is(TokenKind.NOTNULL);
+    int precedence = isTest ? Precedence.EQUALITY : patternPrecedence();
+    return minPrecedence <= precedence ? keywordPredicate(left, start) : null;
+  }
+
+  private int precedence(BinaryOperator operator) {
+    if (!tokens.hasPostgresPrecedence()) {
+      return operator.precedence;
+    }
+    return switch (operator.precedence) {
+      case Precedence.EQUALITY -> Precedence.COMPARISON;
+      case Precedence.CONCAT -> Precedence.BITS;
+      default -> operator.precedence;
+    };
+  }
+
+  /// Returns the precedence of `LIKE`, `IN` and `BETWEEN`, which in PostgreSQL is above that of `<`.
+  int patternPrecedence() {
+    return tokens.hasPostgresPrecedence() ? Precedence.COMPARISON + 1 : Precedence.EQUALITY;
+  }
+
+  /// Parses the operand of `IS`. In PostgreSQL, `IS NULL` and `IS TRUE` are postfix operators.
+  private Expression testOperand(boolean isDistinctFrom) {
+    boolean isPostfix = tokens.is(TokenKind.NULL) || tokens.is(0, "true") || tokens.is(0, "false");
+    return isPostfix && !isDistinctFrom && tokens.hasPostgresPrecedence()
+        ? operand()
+        : expression(Precedence.COMPARISON);
   }
 
   private Expression binary(Expression left, BinaryOperator operator, Expression right, int start) {
@@ -134,14 +162,15 @@ final class ExpressionParser {
   private @Nullable Expression keywordPredicate(Expression left, int start) {
     if (tokens.accept(TokenKind.IS)) {
       boolean not = tokens.accept(TokenKind.NOT);
-      if (tokens.accept(TokenKind.DISTINCT)) {
+      boolean isDistinctFrom = tokens.accept(TokenKind.DISTINCT);
+      if (isDistinctFrom) {
         tokens.expect(TokenKind.FROM);
         not = !not;
       }
       return binary(
           left,
           not ? BinaryOperator.IS_NOT : BinaryOperator.IS,
-          expression(Precedence.COMPARISON),
+          testOperand(isDistinctFrom),
           start);
     }
     if (tokens.accept(TokenKind.ISNULL)) {
@@ -172,8 +201,9 @@ final class ExpressionParser {
 
   private Expression like(Expression left, boolean not, Matcher matcher, int start) {
     tokens.consume();
-    Expression pattern = expression(Precedence.COMPARISON);
-    Expression escape = tokens.accept(TokenKind.ESCAPE) ? expression(Precedence.COMPARISON) : null;
+    Expression pattern = expression(patternPrecedence() + 1);
+    Expression escape =
+        tokens.accept(TokenKind.ESCAPE) ? expression(patternPrecedence() + 1) : null;
     return new Expression.Like(left, not, matcher, pattern, escape, tokens.since(start));
   }
 
@@ -185,7 +215,7 @@ final class ExpressionParser {
       expression();
     }
     tokens.expect(TokenKind.AND);
-    Expression high = expression(Precedence.COMPARISON);
+    Expression high = expression(patternPrecedence() + 1);
     return new Expression.Between(left, not, low, high, tokens.since(start));
   }
 
@@ -225,7 +255,10 @@ final class ExpressionParser {
       case NOT -> unary(UnaryOperator.NOT, Precedence.NOT);
       case MINUS -> unary(UnaryOperator.MINUS, Precedence.UNARY);
       case PLUS -> unary(UnaryOperator.PLUS, Precedence.UNARY);
-      case TILDE -> unary(UnaryOperator.BIT_NOT, Precedence.UNARY);
+      case TILDE ->
+          unary(
+              UnaryOperator.BIT_NOT,
+              tokens.hasPostgresPrecedence() ? Precedence.BITS + 1 : Precedence.UNARY);
       case PARAMETER -> parameter();
       case LEFT_PAREN -> parenthesised();
       case CASE -> caseWhen();

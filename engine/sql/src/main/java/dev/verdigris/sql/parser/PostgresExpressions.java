@@ -144,7 +144,7 @@ final class PostgresExpressions {
   /// `position(x IN y)`
   private Expression position(int start) {
     open();
-    Expression part = expressions.expression(Precedence.COMPARISON);
+    Expression part = expressions.expression(expressions.patternPrecedence() + 1);
     tokens.expect(TokenKind.IN);
     return close("position", start, part, expressions.expression());
   }
@@ -237,12 +237,17 @@ final class PostgresExpressions {
       return null;
     }
     String type = PostgresTypes.read(tokens, false);
-    Expression text = Literal.text(PostgresStrings.decode(tokens.consume()));
-    if (type.equalsIgnoreCase("interval")) {
-      PostgresTypes.skipIntervalFields(tokens);
+    String text = PostgresStrings.decode(tokens.consume());
+    String fields = type.equalsIgnoreCase("interval") ? PostgresTypes.intervalFields(tokens) : "";
+    if (!fields.isEmpty() && tokens.hasPostgresPrecedence()) {
+      if (fields.indexOf(' ') < 0 && text.matches("\\s*[+-]?\\d+\\s*")) {
+        text += " " + fields;
+      } else {
+        type += " " + fields;
+      }
     }
     tokens.addLevel();
-    return call("::", start, text, Literal.text(type));
+    return call("::", start, Literal.text(text), Literal.text(type));
   }
 
   // Infix and postfix operators.
@@ -272,7 +277,8 @@ final class PostgresExpressions {
         tokens.consume();
         yield call(".", start, left, Literal.text(tokens.label().folded()));
       }
-      case PARAMETER -> tokens.is(0, "?") ? operator("?", left, start, minPrecedence) : null;
+      case PARAMETER ->
+          tokens.is(0, "?") ? operator(existenceOperator(), left, start, minPrecedence) : null;
       case OPERATOR ->
           tokens.is(0, "^") && minPrecedence <= Precedence.CONCAT
               ? power(left, start)
@@ -291,6 +297,14 @@ final class PostgresExpressions {
       case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
           isQuantifier(1) ? quantified(left, start, minPrecedence) : null;
       default -> keywordOperator(left, start, minPrecedence);
+    };
+  }
+
+  private String existenceOperator() {
+    return switch (tokens.kind(1)) {
+      case PIPE -> "?|";
+      case AMPERSAND -> "?&";
+      default -> "?";
     };
   }
 
@@ -386,7 +400,7 @@ final class PostgresExpressions {
         && minPrecedence <= OTHER_OPERATOR_PRECEDENCE) {
       return qualifiedOperator(left, start);
     }
-    if (minPrecedence > Precedence.EQUALITY) {
+    if (minPrecedence > expressions.patternPrecedence()) {
       return null;
     }
     int not = tokens.is(TokenKind.NOT) ? 1 : 0;
@@ -399,7 +413,9 @@ final class PostgresExpressions {
     if (!operator.isEmpty()) {
       return like(left, start, not == 1, operator);
     }
-    if (tokens.is(0, "is") && (tokens.is(1, "unknown") || tokens.is(2, "unknown"))) {
+    if (minPrecedence <= Precedence.EQUALITY
+        && tokens.is(0, "is")
+        && (tokens.is(1, "unknown") || tokens.is(2, "unknown"))) {
       tokens.consume();
       boolean known = tokens.accept(TokenKind.NOT);
       tokens.consume();
@@ -428,8 +444,14 @@ final class PostgresExpressions {
     if (isQuantifier(0)) {
       return quantified(symbol.toString(), left, start);
     }
-    return call(
-        symbol.toString(), start, left, expressions.expression(OTHER_OPERATOR_PRECEDENCE + 1));
+    Expression right = expressions.expression(OTHER_OPERATOR_PRECEDENCE + 1);
+    String text = symbol.toString().equals("!=") ? "<>" : symbol.toString();
+    for (Expression.BinaryOperator operator : Expression.BinaryOperator.values()) {
+      if (operator.sql.equals(text)) {
+        return new Expression.Binary(left, operator, right, tokens.since(start));
+      }
+    }
+    return call(text, start, left, right);
   }
 
   private Expression like(Expression left, int start, boolean not, String operator) {
@@ -442,9 +464,11 @@ final class PostgresExpressions {
     if (isQuantifier(0)) {
       like = quantified(operator, left, start);
     } else {
-      Expression pattern = expressions.expression(Precedence.COMPARISON);
+      Expression pattern = expressions.expression(expressions.patternPrecedence() + 1);
       Expression escape =
-          tokens.accept(TokenKind.ESCAPE) ? expressions.expression(Precedence.COMPARISON) : null;
+          tokens.accept(TokenKind.ESCAPE)
+              ? expressions.expression(expressions.patternPrecedence() + 1)
+              : null;
       like = call(operator, start, left, pattern, escape);
     }
     if (!not) {

@@ -69,7 +69,10 @@ final class PostgresLexer extends Lexer {
       case '@' -> peek(1) == '>' ? take(2, TokenKind.OPERATOR) : TokenKind.EOF;
       case '<' ->
           peek(1) == '@' && !isWordPart(peek(2)) ? take(2, TokenKind.OPERATOR) : TokenKind.EOF;
-      case '#' -> peek(1) == '>' ? take(peek(2) == '>' ? 3 : 2, TokenKind.OPERATOR) : TokenKind.EOF;
+      case '#' ->
+          peek(1) == '-'
+              ? take(2, TokenKind.OPERATOR)
+              : peek(1) == '>' ? take(peek(2) == '>' ? 3 : 2, TokenKind.OPERATOR) : TokenKind.EOF;
       case '^' -> take(1, TokenKind.OPERATOR);
       default -> TokenKind.EOF;
     };

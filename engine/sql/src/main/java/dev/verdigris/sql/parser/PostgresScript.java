@@ -29,6 +29,11 @@ public final class PostgresScript {
     tokens.skipSemicolons();
   }
 
+  /// Sets whether the following statements use PostgreSQL's operator precedence instead of SQLite's.
+  public void usePostgresPrecedence(boolean on) {
+    tokens.usePostgresPrecedence(on);
+  }
+
   public boolean hasNext() {
     return !tokens.is(TokenKind.EOF);
   }

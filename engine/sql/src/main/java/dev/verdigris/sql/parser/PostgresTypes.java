@@ -59,15 +59,14 @@ final class PostgresTypes {
     return tokens.kind(words) == TokenKind.TEXT ? words : 0;
   }
 
-  /// Skips an interval's field restriction, such as `HOUR TO MINUTE`.
-  static void skipIntervalFields(Tokens tokens) {
-    if (INTERVAL_FIELDS.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
-      tokens.consume();
-      if (tokens.is(TokenKind.TO)) {
-        tokens.consume();
-        tokens.consume();
-      }
+  /// Parses an interval's field restriction, such as `HOUR TO MINUTE`. Returns an empty string if
+  /// there is none.
+  static String intervalFields(Tokens tokens) {
+    if (!INTERVAL_FIELDS.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
+      return "";
     }
+    String first = tokens.consume();
+    return tokens.accept(TokenKind.TO) ? first + " to " + tokens.consume() : first;
   }
 
   /// Parses a type and returns it with single spaces, without its schema, and with `[]` appended if

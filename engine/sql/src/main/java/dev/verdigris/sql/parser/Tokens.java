@@ -31,6 +31,7 @@ final class Tokens {
   private @Nullable MalformedSqlException deferredError;
   private boolean numbered;
   private boolean postgresOnly;
+  private boolean hasPostgresPrecedence;
 
   Tokens(String sql) {
     this(sql, false);
@@ -52,6 +53,15 @@ final class Tokens {
 
   boolean isPostgres() {
     return postgres;
+  }
+
+  /// Returns whether text that is valid in both dialects is grouped as PostgreSQL groups it.
+  boolean hasPostgresPrecedence() {
+    return hasPostgresPrecedence;
+  }
+
+  void usePostgresPrecedence(boolean on) {
+    hasPostgresPrecedence = on;
   }
 
   TokenKind kind() {

@@ -17,25 +17,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Parses `COPY`.
 ///
 /// Sources: postgresql.org/docs/current/sql-copy.html.
 final class CopyStatements {
   private final PostgresScript script;
-  private final @Nullable Schema schema;
+  private final TranslationContext context;
 
-  CopyStatements(PostgresScript script, @Nullable Schema schema) {
+  CopyStatements(PostgresScript script, TranslationContext context) {
     this.script = script;
-    this.schema = schema;
+    this.context = context;
   }
 
   PostgresCommand copy() {
     script.skip(1);
     if (script.accept("(")) {
       Run query =
-          PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), schema);
+          PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), context);
       script.expect(")");
       script.expect("TO");
       requireStandardStream("STDOUT");
@@ -58,7 +57,7 @@ final class CopyStatements {
     }
     return in
         ? new CopyIn(table, columns, target(table, columns), options)
-        : new CopyOut(PostgresSql.run(rows(table, columns), true, schema), options);
+        : new CopyOut(PostgresSql.run(rows(table, columns), true, context), options);
   }
 
   private void requireStandardStream(String word) {

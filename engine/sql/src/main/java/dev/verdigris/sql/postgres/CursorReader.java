@@ -19,11 +19,11 @@ final class CursorReader {
       Set.of("PRIOR", "BACKWARD", "FIRST", "LAST", "ABSOLUTE", "RELATIVE");
 
   private final PostgresScript script;
-  private final @Nullable Schema schema;
+  private final TranslationContext context;
 
-  CursorReader(PostgresScript script, @Nullable Schema schema) {
+  CursorReader(PostgresScript script, TranslationContext context) {
     this.script = script;
-    this.schema = schema;
+    this.context = context;
   }
 
   /// @return null, without consuming any token, if the next statement is of another kind
@@ -41,7 +41,7 @@ final class CursorReader {
 
   /// Parses and translates a statement that is embedded in another.
   private Run embeddedCommand() {
-    return PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), schema);
+    return PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), context);
   }
 
   private PostgresCommand prepare() {
@@ -55,13 +55,18 @@ final class CursorReader {
       script.expect(")");
     }
     script.expect("AS");
-    return new Prepare(name, types, embeddedCommand());
+    Run statement =
+        PostgresSql.run(
+            script.embeddedCommand(),
+            script.usedPostgresOnlySyntax(),
+            context.withParameterTypes(types));
+    return new Prepare(name, types, statement);
   }
 
   private PostgresCommand execute() {
     script.skip(1);
     String name = script.name();
-    return new Execute(name, !script.is("(") ? null : PostgresSql.run(script.row(), true, schema));
+    return new Execute(name, !script.is("(") ? null : PostgresSql.run(script.row(), true, context));
   }
 
   private PostgresCommand declare() {

@@ -25,14 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// Translates `INSERT`, `UPDATE` and `DELETE` statements.
 final class DmlTranslator {
   private final Translator translator;
-  private final Types types;
-  private final Literals literals;
+
   private List<Output> outputs = List.of();
 
   DmlTranslator(Translator translator) {
     this.translator = translator;
-    this.types = translator.types;
-    this.literals = new Literals(translator);
   }
 
   /// Returns the columns of the `RETURNING` clause; empty if there is none.
@@ -59,10 +56,11 @@ final class DmlTranslator {
   }
 
   private @Nullable Expression optional(@Nullable Expression expression) {
-    return expression == null ? null : translator.expression(expression);
+    return expression == null ? null : translator.condition(expression);
   }
 
-  private List<ResultColumn> returning(List<ResultColumn> written, Source.Table table) {
+  private List<ResultColumn> returning(List<ResultColumn> clause, Source.Table table) {
+    List<ResultColumn> written = translator.returned(clause);
     List<ResultColumn> translated =
         written.stream()
             .map(
@@ -86,13 +84,11 @@ final class DmlTranslator {
     With with = with(insert.with());
     translator.enter(new Scope(translator.scope()));
     Insert plain = withoutDefaults(insert);
-    Select rows = plain.rows() == null ? null : translator.select(plain.rows());
+    Select rows =
+        plain.rows() == null
+            ? null
+            : translator.insertedRows(plain.rows(), types(insert.table(), targets(plain)));
     var table = (Source.Table) translator.source(insert.table());
-    List<String> targets = targets(plain);
-    if (rows != null) {
-      rows = rows.withCore(coerce(rows.core(), insert.table(), targets));
-      rows.arms().forEach(arm -> coerce(arm.core(), insert.table(), targets));
-    }
     if (rows != null && !insert.upserts().isEmpty()) {
       rows = disambiguateUpsert(rows);
     }
@@ -177,31 +173,10 @@ final class DmlTranslator {
     return columns == null ? List.of() : columns.stream().map(KnownColumn::addCte).toList();
   }
 
-  private Select.Core coerce(Select.Core rows, Source.Table table, List<String> targets) {
-    if (!(rows instanceof Select.Values values)) {
-      coerce(Translator.values(rows), table, targets);
-      return rows;
-    }
-    return new Select.Values(
-        values.tuples().stream()
-            .map(tuple -> new Select.Tuple(coerce(tuple.values(), table, targets), tuple.span()))
-            .toList(),
-        values.span());
-  }
-
-  /// Coerces the values to the types of their target columns, and infers the types of parameters.
-  private List<Expression> coerce(List<Expression> row, Source.Table table, List<String> targets) {
-    var coerced = new ArrayList<>(row);
-    for (int i = 0; i < Math.min(row.size(), targets.size()); i++) {
-      TypeHint type = type(table, targets.get(i));
-      types.expect(row.get(i), type);
-      coerced.set(i, literals.coerce(row.get(i), type));
-    }
-    return coerced;
-  }
-
-  private static TypeHint type(Source.Table table, String column) {
-    return new TypeHint.OfColumn(table.name().text(), column);
+  private static List<TypeHint> types(Source.Table table, List<String> columns) {
+    return columns.stream()
+        .<TypeHint>map(column -> new TypeHint.OfColumn(table.name().text(), column))
+        .toList();
   }
 
   /// Adds a `WHERE` clause if needed. Without one, SQLite parses the `ON` of `ON CONFLICT` as a
@@ -234,9 +209,19 @@ final class DmlTranslator {
               .map(column -> new OrderTerm(new Column(null, null, Name.of(column))))
               .toList();
     } else {
-      target = target.stream().map(translator::orderTerm).toList();
+      target =
+          target.stream()
+              .map(
+                  term ->
+                      new OrderTerm(
+                          translator.indexExpression(term.expression()),
+                          term.descending(),
+                          term.nulls(),
+                          term.span()))
+              .toList();
     }
-    Expression targetWhere = optional(upsert.targetWhere());
+    Expression targetWhere =
+        upsert.targetWhere() == null ? null : translator.indexExpression(upsert.targetWhere());
     translator
         .scope()
         .add(
@@ -255,12 +240,8 @@ final class DmlTranslator {
     return assignments.stream()
         .map(
             assignment -> {
-              Expression value = translator.expression(assignment.value());
               List<String> columns = assignment.columns().stream().map(Name::text).toList();
-              Expression coerced =
-                  value instanceof Expression.Row row
-                      ? new Expression.Row(coerce(row.values(), table, columns), row.span())
-                      : coerce(List.of(value), table, columns).getFirst();
+              Expression coerced = translator.assignment(assignment.value(), types(table, columns));
               return new Update.Assignment(assignment.columns(), coerced, assignment.span());
             })
         .toList();

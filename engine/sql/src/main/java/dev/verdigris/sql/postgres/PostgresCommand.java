@@ -130,7 +130,11 @@ public sealed interface PostgresCommand {
   }
 
   /// An unsupported statement. The message tells the user what to do instead.
-  record Unsupported(String message) implements PostgresCommand {}
+  record Unsupported(String message, String sqlState) implements PostgresCommand {
+    public Unsupported(String message) {
+      this(message, UnsupportedSqlException.NOT_SUPPORTED);
+    }
+  }
 
   /// A result column.
   ///

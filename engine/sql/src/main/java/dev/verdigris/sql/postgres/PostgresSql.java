@@ -15,8 +15,10 @@ import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.Unsupported;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Parses SQL from PostgreSQL clients and translates it for SQLite.
@@ -25,34 +27,60 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresSql {
   private PostgresSql() {}
 
-  /// Parses any number of statements. Returns none if the input has only whitespace and comments.
+  /// Parses statements in the `sqlite` dialect.
   ///
   /// @param schema the database schema, or null, in which case fewer types are inferred
   /// @throws MalformedSqlException if a statement cannot be parsed
   public static List<PostgresCommand> read(String text, @Nullable Schema schema) {
-    var script = new PostgresScript(text);
+    return translate(text, TranslationContext.sqlite(schema));
+  }
+
+  /// Parses any number of statements. Returns none if the input has only whitespace and comments.
+  ///
+  /// @throws MalformedSqlException if a statement cannot be parsed
+  public static List<PostgresCommand> translate(String text, TranslationContext context) {
     var commands = new ArrayList<PostgresCommand>();
-    while (script.hasNext()) {
-      PostgresCommand command = withoutTree(script, schema);
-      commands.add(command == null ? withTree(script, schema) : command);
-    }
+    translateLazily(text, () -> context).forEachRemaining(commands::add);
     return commands;
+  }
+
+  /// Translates each statement when it is requested, so that it can depend on the effects of the
+  /// statements before it.
+  ///
+  /// @param contexts is called once for each statement
+  public static Iterator<PostgresCommand> translateLazily(
+      String text, Supplier<TranslationContext> contexts) {
+    var script = new PostgresScript(text);
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return script.hasNext();
+      }
+
+      @Override
+      public PostgresCommand next() {
+        TranslationContext context = contexts.get();
+        script.usePostgresPrecedence(context.dialect() == Dialect.POSTGRES);
+        PostgresCommand command = withoutTree(script, context);
+        return command == null ? withTree(script, context) : command;
+      }
+    };
   }
 
   /// @return null, without consuming any token, if the next statement is one that SQLite executes
   private static @Nullable PostgresCommand withoutTree(
-      PostgresScript script, @Nullable Schema schema) {
+      PostgresScript script, TranslationContext context) {
     PostgresCommand command;
     try {
       command = new SessionReader(script).command();
-      command = command == null ? new CursorReader(script, schema).command() : command;
+      command = command == null ? new CursorReader(script, context).command() : command;
       command = command == null ? new OtherStatements(script).command() : command;
       if (command == null && script.is("COPY")) {
-        command = new CopyStatements(script, schema).copy();
+        command = new CopyStatements(script, context).copy();
       }
     } catch (UnsupportedSqlException e) {
       script.rest();
-      command = new Unsupported(String.valueOf(e.getMessage()));
+      command = new Unsupported(String.valueOf(e.getMessage()), e.sqlState());
     }
     if (command != null) {
       script.end();
@@ -60,24 +88,24 @@ public final class PostgresSql {
     return command;
   }
 
-  private static PostgresCommand withTree(PostgresScript script, @Nullable Schema schema) {
+  private static PostgresCommand withTree(PostgresScript script, TranslationContext context) {
     Command command = script.command();
     try {
-      return run(command, script.usedPostgresOnlySyntax(), schema);
+      return run(command, script.usedPostgresOnlySyntax(), context);
     } catch (UnsupportedSqlException e) {
-      return new Unsupported(String.valueOf(e.getMessage()));
+      return new Unsupported(String.valueOf(e.getMessage()), e.sqlState());
     }
   }
 
   /// @param postgresOnly whether SQLite cannot parse the original text
   /// @throws UnsupportedSqlException if the statement has no SQLite equivalent
-  static Run run(Command command, boolean postgresOnly, @Nullable Schema schema) {
+  static Run run(Command command, boolean postgresOnly, TranslationContext context) {
     boolean isQueryOrDml =
         switch (command) {
           case Select _, Insert _, Update _, Delete _, Command.Explain _ -> true;
           default -> false;
         };
-    var translator = new Translator(schema, () -> columns(command));
+    var translator = new Translator(context, () -> columns(command));
     var dml = new DmlTranslator(translator);
     Command translated =
         isQueryOrDml
@@ -86,7 +114,10 @@ public final class PostgresSql {
     List<Output> outputs =
         translated instanceof Select select ? translator.outputs(select) : dml.outputs();
     boolean changed =
-        postgresOnly || translator.hasChanged() || !isQueryOrDml && !translated.equals(command);
+        postgresOnly
+            || translator.hasChanged()
+            || isQueryOrDml && context.dialect() == Dialect.POSTGRES
+            || !isQueryOrDml && !translated.equals(command);
     String sql = changed ? DdlTranslator.withoutSchema(translated).sql() : originalText(command);
     int offset = command.span().start();
     return new Run(

@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Translates PostgreSQL queries into equivalent SQLite queries and infers types along the way.
 ///
 /// A query that means the same in both dialects is not [changed][#hasChanged].
-final class Translator extends Rewriter {
+class Translator extends Rewriter {
   final Types types;
 
+  private final TranslationContext context;
   private final @Nullable Schema schema;
   private final Supplier<Set<String>> columnNameFinder;
   private @Nullable Set<String> referencedColumns;
@@ -42,8 +43,9 @@ final class Translator extends Rewriter {
   private boolean usesCatalogs;
 
   /// @param columnNameFinder returns the folded names of all columns that the statement references
-  Translator(@Nullable Schema schema, Supplier<Set<String>> columnNameFinder) {
-    this.schema = schema;
+  Translator(TranslationContext context, Supplier<Set<String>> columnNameFinder) {
+    this.context = context;
+    this.schema = context.schema();
     this.columnNameFinder = columnNameFinder;
     this.types = new Types(schema);
     this.expressions = new Expressions(this);
@@ -113,6 +115,71 @@ final class Translator extends Rewriter {
 
   @Nullable Schema schema() {
     return schema;
+  }
+
+  TranslationContext context() {
+    return context;
+  }
+
+  // Clauses of INSERT, UPDATE and DELETE.
+
+  /// Converts a translated value to the form that a column stores, and infers parameter types.
+  Expression assign(Expression value, TypeHint column) {
+    types.expect(value, column);
+    return new Literals(this).coerce(value, column);
+  }
+
+  /// Translates a query whose rows are stored in columns of the given types.
+  ///
+  /// @param targets may be shorter than the rows, if the table is unknown
+  Select insertedRows(Select written, List<TypeHint> targets) {
+    Select rows = select(written);
+    rows.arms().forEach(arm -> assigned(arm.core(), targets));
+    return rows.withCore(assigned(rows.core(), targets));
+  }
+
+  private Select.Core assigned(Select.Core rows, List<TypeHint> targets) {
+    if (!(rows instanceof Select.Values values)) {
+      assigned(values(rows), targets);
+      return rows;
+    }
+    return new Select.Values(
+        values.tuples().stream()
+            .map(tuple -> new Select.Tuple(assigned(tuple.values(), targets), tuple.span()))
+            .toList(),
+        values.span());
+  }
+
+  /// Applies [#assign] to each value of a translated row.
+  List<Expression> assigned(List<Expression> row, List<TypeHint> targets) {
+    var assigned = new ArrayList<>(row);
+    for (int i = 0; i < Math.min(row.size(), targets.size()); i++) {
+      assigned.set(i, assign(row.get(i), targets.get(i)));
+    }
+    return assigned;
+  }
+
+  /// Translates the right side of `SET column = value` or `SET (a, b) = row`.
+  Expression assignment(Expression written, List<TypeHint> targets) {
+    Expression value = expression(written);
+    return value instanceof Expression.Row row
+        ? new Expression.Row(assigned(row.values(), targets), row.span())
+        : assign(value, targets.getFirst());
+  }
+
+  /// Translates a `WHERE` clause.
+  Expression condition(Expression written) {
+    return expression(written);
+  }
+
+  /// Translates an expression that must match the stored definition of an index.
+  Expression indexExpression(Expression written) {
+    return expression(written);
+  }
+
+  /// Returns the columns of a `RETURNING` clause in the form in which they are translated.
+  List<ResultColumn> returned(List<ResultColumn> written) {
+    return written;
   }
 
   // Queries.

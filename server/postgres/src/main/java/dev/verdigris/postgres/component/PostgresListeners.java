@@ -15,6 +15,8 @@ import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.postgres.ListenerConfig;
 import dev.verdigris.postgres.PostgresServer;
 import dev.verdigris.postgres.ServerTls;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.sql.postgres.Dialect;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -23,6 +25,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +38,15 @@ final class PostgresListeners implements AutoCloseable {
   private record WatchedCertificate(Tls files, ServerTls tls, FileWatcher changes) {}
 
   private final PostgresServer server;
+  private final Supplier<Dialect> defaultDialect;
   private volatile List<WatchedCertificate> certificates;
   private @Nullable Thread thread;
 
-  private PostgresListeners(PostgresServer server, List<WatchedCertificate> certificates) {
+  private PostgresListeners(
+      PostgresServer server,
+      Supplier<Dialect> defaultDialect,
+      List<WatchedCertificate> certificates) {
+    this.defaultDialect = defaultDialect;
     this.server = server;
     this.certificates = certificates;
   }
@@ -46,15 +55,17 @@ final class PostgresListeners implements AutoCloseable {
   static PostgresListeners start(PostgresConfig config, ComponentContext context)
       throws IOException, TlsException {
     var certificates = new ArrayList<WatchedCertificate>();
+    Supplier<Dialect> defaultDialect =
+        () -> context.node().schema().ddl() == Ddl.CLUSTER ? Dialect.POSTGRES : Dialect.SQLITE;
     var server =
         PostgresServer.start(
-            listenerConfigs(config, certificates),
+            listenerConfigs(config, defaultDialect, certificates),
             context.node().store(),
             context.identities(),
             context.spillDirectory(),
             new ObserverAdapter(context.clientObserver()));
     LOG.log(Level.INFO, "serving the PostgreSQL protocol addresses={0}", server.addresses());
-    var listeners = new PostgresListeners(server, List.copyOf(certificates));
+    var listeners = new PostgresListeners(server, defaultDialect, List.copyOf(certificates));
     listeners.watch();
     return listeners;
   }
@@ -69,7 +80,7 @@ final class PostgresListeners implements AutoCloseable {
 
     try {
       var next = new ArrayList<WatchedCertificate>();
-      server.reconfigure(listenerConfigs(config, next));
+      server.reconfigure(listenerConfigs(config, defaultDialect, next));
       certificates = List.copyOf(next);
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
@@ -81,7 +92,10 @@ final class PostgresListeners implements AutoCloseable {
 
   /// @param certificates receives the certificates of all listeners
   private static List<ListenerConfig> listenerConfigs(
-      PostgresConfig config, List<WatchedCertificate> certificates) throws TlsException {
+      PostgresConfig config,
+      Supplier<Dialect> defaultDialect,
+      List<WatchedCertificate> certificates)
+      throws TlsException {
     var configs = new ArrayList<ListenerConfig>();
     for (PostgresConfig.Listener listener : config.listeners()) {
       WatchedCertificate tls = listener.tls() == null ? null : loadCertificate(listener.tls());
@@ -97,7 +111,8 @@ final class PostgresListeners implements AutoCloseable {
               tls == null ? null : tls.tls(),
               listener.connectionsMax(),
               listener.idleTransaction(),
-              listener.messageMaxBytes()));
+              listener.messageMaxBytes(),
+              () -> Objects.requireNonNullElseGet(listener.dialect(), defaultDialect)));
     }
     return configs;
   }

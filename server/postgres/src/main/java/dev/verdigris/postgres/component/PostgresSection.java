@@ -11,6 +11,7 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Listener;
 import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.sql.postgres.Dialect;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
   private static final Key<Long> MESSAGE_MAX =
       key("message_max_mb", Types.number(1, 1_024)).orElse((long) PostgresConfig.MESSAGE_MAX_MIB);
 
+  private static final Key<Dialect> DIALECT = key("dialect", Types.choice(Dialect.class));
   private static final Key<Path> CERT_FILE = key("tls.cert_file", Types.PATH);
   private static final Key<Path> KEY_FILE = key("tls.key_file", Types.PATH);
   private static final Key<String> KEY_PASSWORD = key("tls.key_password", Types.TEXT).secret();
@@ -72,6 +74,7 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
         CONNECTIONS_MAX,
         IDLE_TRANSACTION,
         MESSAGE_MAX,
+        DIALECT,
         CERT_FILE,
         KEY_FILE,
         KEY_PASSWORD,
@@ -151,7 +154,8 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
         tls(values, name),
         Math.toIntExact(values.get(CONNECTIONS_MAX, name)),
         values.get(IDLE_TRANSACTION, name),
-        Math.toIntExact(values.get(MESSAGE_MAX, name) * BYTES_PER_MIB));
+        Math.toIntExact(values.get(MESSAGE_MAX, name) * BYTES_PER_MIB),
+        values.find(DIALECT, name).orElse(null));
   }
 
   private static PostgresConfig.@Nullable Tls tls(Values values, String name) {
