@@ -148,12 +148,13 @@ final class RangeScanner {
 
   private Statement bind(String query, KeyRange range) {
     Statement statement = sql.get(query);
-    int next = 1;
-    for (PackedKey bound : Arrays.asList(range.after(), range.until())) {
-      if (bound != null) {
-        KeyBinder.of(statement, next).bind(bound);
-        next += key.length;
-      }
+    PackedKey after = range.after();
+    PackedKey until = range.until();
+    if (after != null) {
+      KeyBinder.bind(statement, after);
+    }
+    if (until != null) {
+      KeyBinder.of(statement, after == null ? 1 : 1 + key.length).bind(until);
     }
     return statement;
   }
