@@ -20,7 +20,7 @@ public final class ProductSandbox implements AutoCloseable {
   private boolean closed;
 
   /// Creates a sandbox that caches downloaded executables in the persistent directory `programs`.
-  ProductSandbox(Path programs, Consumer<String> progress) throws IOException {
+  public ProductSandbox(Path programs, Consumer<String> progress) throws IOException {
     this.tempDirectory = TempDirectory.create();
     this.programs = programs.toAbsolutePath();
     this.progress = progress;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// elsewhere the values are zero.
 ///
 /// Sources: proc_pid_stat(5), proc_pid_smaps(5), proc_pid_status(5).
-final class ResourceUsage {
+public final class ResourceUsage {
   /// Indexes into the `stat` fields after the program name, which can contain any character but
   /// ends with `)`. They locate the user and system time of the process and of its exited children.
   private static final int OWN_TIMES = 11;
@@ -25,7 +25,7 @@ final class ResourceUsage {
   private ResourceUsage() {}
 
   /// Returns the cumulative CPU time.
-  static double cpuSeconds(Collection<ServerProcess> servers) {
+  public static double cpuSeconds(Collection<ServerProcess> servers) {
     double seconds = 0;
     for (ServerProcess server : servers) {
       for (Path process : processes(server)) {
@@ -57,7 +57,7 @@ final class ResourceUsage {
   }
 
   /// Returns the resident memory. Memory shared by the processes of one server is counted once.
-  static long memoryBytes(Collection<ServerProcess> servers) {
+  public static long memoryBytes(Collection<ServerProcess> servers) {
     long bytes = 0;
     for (ServerProcess server : servers) {
       long files = 0;

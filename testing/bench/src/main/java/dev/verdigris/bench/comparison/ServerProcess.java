@@ -66,6 +66,13 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
+  /// Kills the process with SIGKILL and waits for it to exit.
+  public synchronized void crash() throws InterruptedException {
+    if (process != null) {
+      process.destroyForcibly().waitFor();
+    }
+  }
+
   private static void kill(Process process) {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();

@@ -1,0 +1,88 @@
+package dev.verdigris.bench.discovery;
+
+import dev.verdigris.bench.comparison.ResourceUsage;
+import dev.verdigris.bench.comparison.ServerProcess;
+import dev.verdigris.cli.nodes.Polling;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+
+/// A Verdigris node or a Consul agent, with its ports on loopback.
+///
+/// @param http the port of the Consul API
+/// @param own the port of Verdigris's own API, or of Consul's RPC server
+/// @param metrics the port of Verdigris's metrics
+record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
+  static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /// A condition that may fail while an agent starts.
+  interface Condition {
+    boolean isMet() throws IOException;
+  }
+
+  String get(String path) throws IOException {
+    try (var connection = new HttpConnection(http)) {
+      return connection.call("GET", path, "");
+    }
+  }
+
+  void put(String path, String body) throws IOException {
+    try (var connection = new HttpConnection(http)) {
+      connection.call("PUT", path, body);
+    }
+  }
+
+  void register(String definition) throws IOException {
+    put("/v1/agent/service/register", definition);
+  }
+
+  /// Waits until this agent lists all instances of a service as passing.
+  void awaitListed(Service service) throws InterruptedException {
+    await("list " + service, () -> service.isListedIn(get(service.healthPath())));
+  }
+
+  /// @param goal what the agent should do, phrased to follow "did not"
+  /// @throws IllegalStateException if the agent exits or the wait times out
+  void await(String goal, Condition condition) throws InterruptedException {
+    boolean isMet =
+        Polling.until(
+            () -> {
+              process.requireRunning();
+              try {
+                return condition.isMet();
+              } catch (IOException _) {
+                return false;
+              }
+            },
+            POLL_INTERVAL,
+            TIMEOUT);
+    if (!isMet) {
+      throw process.failed("did not " + goal + " within " + TIMEOUT.toSeconds() + " s");
+    }
+  }
+
+  /// Returns a metric of a Verdigris node.
+  double metric(String name) throws IOException {
+    try (var connection = new HttpConnection(metrics)) {
+      return connection
+          .call("GET", "/metrics", "")
+          .lines()
+          .filter(line -> line.startsWith(name + " "))
+          .map(line -> Double.parseDouble(line.substring(name.length())))
+          .findFirst()
+          .orElseThrow(() -> new IOException("the node has no metric " + name));
+    }
+  }
+
+  double cpuSeconds() {
+    return ResourceUsage.cpuSeconds(List.of(process));
+  }
+
+  double memoryMebibytes() {
+    return ResourceUsage.memoryBytes(List.of(process)) / (1024.0 * 1024);
+  }
+}

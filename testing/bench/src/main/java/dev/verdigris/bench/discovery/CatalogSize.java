@@ -1,0 +1,103 @@
+package dev.verdigris.bench.discovery;
+
+import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.client.Statement;
+import dev.verdigris.client.VerdigrisClient;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/// Compares lookups in a large and a small catalog of Verdigris, and measures a node's memory.
+///
+/// The rows are written with SQL on one node and looked up on a second one, which thus receives them
+/// as it would from a fleet. Lookups cycle through all services, so the large catalog also has the
+/// larger working set.
+final class CatalogSize {
+  private static final int SMALL = 1_000;
+  private static final int LARGE = 100_000;
+  private static final int INSTANCES_PER_SERVICE = 10;
+  private static final int INSTANCES_PER_HOST = 100;
+  private static final int HOSTS_PER_TRANSACTION = 10;
+  private static final double SLOWDOWN_MAX = 1.5;
+  private static final double MEBIBYTES_MAX = 400;
+
+  /// Yields the instance numbers `i` from `?1` up to `?2`.
+  private static final String NUMBERS =
+      "WITH RECURSIVE n(i) AS (VALUES (?1) UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ?2) ";
+
+  /// In these statements, `?3` is the number of hosts. The IDs and addresses are those of [Service].
+  private static final List<String> INSERTS =
+      List.of(
+          """
+          INSERT INTO discovery_nodes (name, id, address, datacenter)
+          SELECT 'host-' || i, printf('00000000-0000-0000-0000-%012d', i), '127.0.0.1', 'dc1'
+          FROM n WHERE i < ?3
+          """,
+          """
+          INSERT INTO discovery_services (node, id, name, tags, address, port, meta)
+          SELECT 'host-' || (i % ?3), printf('instance-app-%d-%d', i / 10, i % 10), 'app-' || (i / 10),
+            '["v1","primary"]', printf('127.%d.%d.%d', 1 + (i >> 16), (i >> 8) & 255, i & 255), 8080,
+            '{"version":"1.4.2"}'
+          FROM n
+          """,
+          """
+          INSERT INTO discovery_checks (node, id, name, service_id, type, status, output)
+          SELECT 'host-' || (i % ?3), printf('service:instance-app-%d-%d', i / 10, i % 10),
+            printf('Service ''app-%d'' check', i / 10), printf('instance-app-%d-%d', i / 10, i % 10),
+            'http', 'passing', printf('HTTP GET http://127.%d.%d.%d:8080/health: 200 OK',
+              1 + (i >> 16), (i >> 8) & 255, i & 255)
+          FROM n
+          """);
+
+  private CatalogSize() {}
+
+  static List<Row> measure(DiscoverySettings settings, ProductSandbox sandbox)
+      throws IOException, InterruptedException {
+    int hosts = settings.scaled(LARGE / INSTANCES_PER_HOST);
+    Cluster small = Cluster.startVerdigris(sandbox, "small", 2);
+    Cluster large = Cluster.startVerdigris(sandbox, "large", 2);
+    Lookups inSmall = load(small, SMALL / INSTANCES_PER_HOST);
+    Lookups inLarge = load(large, hosts);
+    Turns<Lookups.Sample> dns = Turns.afterWarmUp(settings, inLarge::dns, inSmall::dns);
+    Turns<Lookups.Sample> http = Turns.afterWarmUp(settings, inLarge::http, inSmall::http);
+    String size = String.format(Locale.ROOT, "%,d instances: ", hosts * INSTANCES_PER_HOST);
+    Row.Target target = Row.Target.ratioAtLeast(1 / SLOWDOWN_MAX);
+    var rows = new ArrayList<>(Lookups.rows(dns, size + "DNS queries", target));
+    rows.addAll(Lookups.rows(http, size + "HTTP lookups", target));
+    rows.add(
+        new Row(
+            size + "resident memory, MiB",
+            List.of(large.agents().getLast().memoryMebibytes()),
+            List.of(small.agents().getLast().memoryMebibytes()),
+            Row.Target.valueAtMost(MEBIBYTES_MAX)));
+    return rows;
+  }
+
+  private static Lookups load(Cluster cluster, int hosts) throws InterruptedException {
+    int instances = hosts * INSTANCES_PER_HOST;
+    int batch = HOSTS_PER_TRANSACTION * INSTANCES_PER_HOST;
+    var writer =
+        new VerdigrisClient(URI.create("http://127.0.0.1:" + cluster.agents().getFirst().own()), null);
+    Agent reader = cluster.agents().getLast();
+    List<Service> services =
+        IntStream.range(0, instances / INSTANCES_PER_SERVICE)
+            .mapToObj(i -> new Service("app-" + i, i * INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE))
+            .toList();
+    for (int first = 0; first < instances; first += batch) {
+      int end = Math.min(instances, first + batch);
+      var statements = new ArrayList<Statement>();
+      for (String insert : INSERTS) {
+        statements.add(Statement.of(NUMBERS + insert, first, end, hosts));
+      }
+      writer.transact(statements, null);
+    }
+    reader.await(
+        "receive " + instances + " instances",
+        () -> reader.metric("verdigris_discovery_instances") == instances);
+    reader.awaitListed(services.getLast());
+    return new Lookups(reader, services);
+  }
+}

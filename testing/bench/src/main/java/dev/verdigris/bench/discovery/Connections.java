@@ -1,0 +1,32 @@
+package dev.verdigris.bench.discovery;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// HTTP connections to one port, which are closed together.
+final class Connections implements AutoCloseable {
+  private final int port;
+  private final List<HttpConnection> opened = new ArrayList<>();
+
+  Connections(int port) {
+    this.port = port;
+  }
+
+  HttpConnection open() throws IOException {
+    var connection = new HttpConnection(port);
+    opened.add(connection);
+    return connection;
+  }
+
+  HttpConnection get(int number) {
+    return opened.get(number);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (HttpConnection connection : opened) {
+      connection.close();
+    }
+  }
+}

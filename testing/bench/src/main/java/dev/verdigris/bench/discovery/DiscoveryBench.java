@@ -1,0 +1,147 @@
+package dev.verdigris.bench.discovery;
+
+import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.bench.engine.Machine;
+import dev.verdigris.bench.engine.ReportHeader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the selected workloads. The two three-node clusters are started when first needed, and the
+/// one that is not being measured stays idle.
+public final class DiscoveryBench {
+  private final DiscoverySettings settings;
+  private final ProductSandbox sandbox;
+  private @Nullable Cluster verdigris;
+  private @Nullable Cluster consul;
+  private String consulVersion = "Consul";
+
+  private DiscoveryBench(DiscoverySettings settings, ProductSandbox sandbox) {
+    this.settings = settings;
+    this.sandbox = sandbox;
+  }
+
+  /// Runs the benchmark. A workload that fails is reported, and the others still run.
+  public static DiscoveryReport run(DiscoverySettings settings, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Instant start = Instant.now();
+    Machine machine = Machine.current();
+    var results = new ArrayList<DiscoveryReport.Result>();
+    try (var sandbox = new ProductSandbox(cacheDirectory(), progress)) {
+      var cleanUp = new Thread(sandbox::close, "clean-up");
+      Runtime.getRuntime().addShutdownHook(cleanUp);
+      var bench = new DiscoveryBench(settings, sandbox);
+      for (Workload workload : Workload.values()) {
+        if (settings.workloads().contains(workload)) {
+          progress.accept(
+              Duration.between(start, Instant.now()).toSeconds() + " s: " + workload.label());
+          results.add(bench.attempt(workload));
+          results.getLast().rows().forEach(row -> progress.accept(DiscoveryReport.line(row)));
+        }
+      }
+    }
+    var header =
+        new ReportHeader("discovery", machine, start, Duration.between(start, Instant.now()));
+    return new DiscoveryReport(header, settings, results);
+  }
+
+  private static Path cacheDirectory() {
+    Map<String, String> environment = System.getenv();
+    String caches =
+        environment.getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
+    return Path.of(
+        environment.getOrDefault("VERDIGRIS_DISCOVERY_CACHE", caches + "/verdigris-discovery"));
+  }
+
+  private DiscoveryReport.Result attempt(Workload workload) throws InterruptedException {
+    try {
+      List<Row> rows = measure(workload);
+      return new DiscoveryReport.Result(workload, baseline(workload), rows, null);
+    } catch (IOException | RuntimeException failure) {
+      sandbox.reportProgress(workload.label() + " failed: " + failure);
+      return new DiscoveryReport.Result(workload, baseline(workload), List.of(), failure.toString());
+    }
+  }
+
+  private String baseline(Workload workload) {
+    return switch (workload) {
+      case DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS -> consulVersion;
+      case WATCHERS -> "without watchers";
+      case CATALOG_SIZE -> "1,000 instances";
+    };
+  }
+
+  private List<Row> measure(Workload workload) throws IOException, InterruptedException {
+    return switch (workload) {
+      case DNS -> dns();
+      case HEALTH_3 -> health(3);
+      case HEALTH_100 -> health(100);
+      case PROPAGATION -> Propagation.compare(settings, verdigris(), consul());
+      case WATCHERS -> IdleWatchers.measure(settings, verdigris());
+      case FAILOVER -> Failover.compare(settings, verdigris(), consul());
+      case CHECKS -> CheckCost.compare(settings, verdigris(), consul());
+      case CATALOG_SIZE -> {
+        stopClusters();
+        yield CatalogSize.measure(settings, sandbox);
+      }
+    };
+  }
+
+  private List<Row> dns() throws IOException, InterruptedException {
+    var service = new Service("resolved", 0, 3);
+    Lookups subject = lookups(verdigris(), service);
+    Lookups baseline = lookups(consul(), service);
+    return Lookups.rows(
+        Turns.afterWarmUp(settings, subject::dns, baseline::dns),
+        "DNS queries",
+        Row.Target.ratioAtLeast(3));
+  }
+
+  private List<Row> health(int instances) throws IOException, InterruptedException {
+    var service = new Service("listed-" + instances, 0, instances);
+    Lookups subject = lookups(verdigris(), service);
+    Lookups baseline = lookups(consul(), service);
+    return Lookups.rows(
+        Turns.afterWarmUp(settings, subject::http, baseline::http),
+        "HTTP lookups of " + instances + " instances",
+        Row.Target.ratioAtLeast(5));
+  }
+
+  private static Lookups lookups(Cluster cluster, Service service)
+      throws IOException, InterruptedException {
+    cluster.register(service);
+    return new Lookups(cluster.leaderFirst().getFirst(), List.of(service));
+  }
+
+  private Cluster verdigris() throws IOException, InterruptedException {
+    if (verdigris == null) {
+      verdigris = Cluster.startVerdigris(sandbox, "node", 3);
+    }
+    return verdigris;
+  }
+
+  private Cluster consul() throws IOException, InterruptedException {
+    if (consul == null) {
+      Path program = settings.consul() == null ? Cluster.installConsul(sandbox) : settings.consul();
+      consulVersion =
+          sandbox.run(new ProcessBuilder(program.toString(), "version")).split("\n", 2)[0];
+      consul = Cluster.startConsul(sandbox, program);
+    }
+    return consul;
+  }
+
+  private void stopClusters() throws InterruptedException {
+    if (verdigris != null) {
+      verdigris.kill();
+    }
+    if (consul != null) {
+      consul.kill();
+    }
+  }
+}

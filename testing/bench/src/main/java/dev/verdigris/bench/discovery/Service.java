@@ -1,0 +1,66 @@
+package dev.verdigris.bench.discovery;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// A generated service. Its instances have consecutive loopback addresses, which nothing contacts.
+///
+/// @param first the number of its first instance, which determines the address
+record Service(String name, int first, int instances) {
+  private static final int FIRST_ADDRESS = 0x7f010000;
+  private static final Pattern INSTANCE_ID = Pattern.compile("\"ID\":\"(instance-[^\"]*)\"");
+
+  String id(int instance) {
+    return "instance-" + name + "-" + instance;
+  }
+
+  int address(int instance) {
+    return FIRST_ADDRESS + first + instance;
+  }
+
+  String addressText(int instance) {
+    int address = address(instance);
+    return "127." + (address >> 16 & 0xff) + "." + (address >> 8 & 0xff) + "." + (address & 0xff);
+  }
+
+  /// Returns the registration of an instance with a TTL check that passes for the whole run.
+  String definition(int instance) {
+    return definition(instance, "\"TTL\":\"1h\",\"Status\":\"passing\"");
+  }
+
+  /// @param check the JSON properties of the check
+  String definition(int instance, String check) {
+    return """
+    {"Name":"%s","ID":"%s","Address":"%s","Port":8080,"Tags":["v1","primary"],\
+    "Meta":{"version":"1.4.2"},"Check":{%s}}\
+    """
+        .formatted(name, id(instance), addressText(instance), check);
+  }
+
+  String healthPath() {
+    return "/v1/health/service/" + name + "?passing&stale";
+  }
+
+  /// Returns the request that sets the status of an instance's TTL check.
+  byte[] statusRequest(int instance, boolean isPassing) {
+    String path = "/v1/agent/check/" + (isPassing ? "pass" : "fail") + "/service:" + id(instance);
+    return HttpConnection.request("PUT", path, "");
+  }
+
+  /// Returns whether a response of the health endpoint lists exactly this service's instances.
+  boolean isListedIn(String json) {
+    List<String> listed =
+        INSTANCE_ID.matcher(json).results().map(each -> each.group(1)).sorted().toList();
+    return listed.equals(IntStream.range(0, instances).mapToObj(this::id).sorted().toList());
+  }
+
+  /// Returns whether sorted addresses are exactly those of this service's instances.
+  boolean hasAddresses(int[] addresses) {
+    boolean isEqual = addresses.length == instances;
+    for (int i = 0; isEqual && i < instances; i++) {
+      isEqual = addresses[i] == address(i);
+    }
+    return isEqual;
+  }
+}
