@@ -57,20 +57,24 @@ public final class Demo {
         .collect(Collectors.joining("\n"));
   }
 
-  /// Runs all phases and prints the report.
+  /// Starts the nodes, shows service discovery, runs the replication phases and prints their report.
   ///
   /// @param startNanos the [System#nanoTime] at which the demo started
   /// @return whether all nodes converged
   public boolean run(long startNanos, PrintWriter out) throws IOException, InterruptedException {
+    Progress.Step starting = progress.step("starting " + NODES + " nodes", 0);
+    cluster.setDiscovery(LocalCluster.Discovery.RANDOM_PORTS);
+    cluster.start();
+    starting.finish();
+    DiscoveryDemo.run(cluster, out);
+    out.println("\nReplication: the catalog is SQL tables, and yours replicate the same way.\n");
+    out.flush();
     Report report = runPhases(startNanos);
     report.print(out);
     return report.hasConverged();
   }
 
   private Report runPhases(long startNanos) throws IOException, InterruptedException {
-    Progress.Step starting = progress.step("starting " + NODES + " nodes", 0);
-    cluster.start();
-    starting.finish();
     List<NodeProcess> nodes = cluster.nodes();
     try (var live = new LiveView(nodes.getLast())) {
       progress.setStatus(live::toString);

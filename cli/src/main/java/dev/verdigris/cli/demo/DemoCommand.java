@@ -11,6 +11,7 @@ import dev.verdigris.client.ClientException;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -21,11 +22,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Demonstrates replication on a local cluster. It succeeds only if all nodes converge.
+/// Demonstrates service discovery and replication on a local cluster. It succeeds only if every node
+/// reports each failure in DNS and all nodes converge.
 @Command(
     name = "demo",
     description =
-        "Replicate sample data between three local nodes, kill one, and watch it catch up.")
+        "Show service discovery and replication on three local nodes, while services and nodes fail.")
 public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--input",
@@ -62,11 +64,11 @@ public final class DemoCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     try {
       return demo.run(start, spec.commandLine().getOut());
-    } catch (ClientException | NodeFailedException failure) {
+    } catch (ClientException | NodeFailedException | IOException | UncheckedIOException failure) {
       if (cluster.isClosed()) {
         return false; // The nodes stopped because this process is shutting down.
       }
-      if (failure instanceof ClientException) {
+      if (!(failure instanceof NodeFailedException)) {
         cluster.nodes().forEach(NodeProcess::requireRunning);
       }
       throw failure;
@@ -87,6 +89,8 @@ public final class DemoCommand implements Callable<Integer> {
             %s query "SELECT * FROM probe WHERE id = -1"
             %s query --watch "SELECT writer, count(*) FROM probe GROUP BY writer"
             %s cluster members
+            %s service register --name web --port 9000
+            dig @127.0.0.1 -p %s web.service.consul SRV
         To stop them and delete their data:
             %s
         """
@@ -98,6 +102,8 @@ public final class DemoCommand implements Callable<Integer> {
                 last,
                 last,
                 first,
+                first,
+                cluster.nodes().getLast().dns().getPort(),
                 cluster.stopCommand()));
     out.flush();
   }

@@ -101,6 +101,12 @@ public final class DevclusterCommand implements Callable<Integer> {
               + "). Without it, tables created with DDL are replicated to all nodes.")
   private @Nullable Path schemaDirectory;
 
+  @Option(
+      names = "--discovery",
+      description =
+          "Enable service discovery. If the ports are free, the nodes serve DNS on 8600, 8601 and so on, and the Consul API on 8500, 8501 and so on.")
+  private boolean discovery;
+
   @Spec private CommandSpec spec;
 
   DevclusterCommand() {}
@@ -135,6 +141,9 @@ public final class DevclusterCommand implements Callable<Integer> {
                 state == null ? null : ClusterDirectory.persistent(state), topology,
                 schema == null ? null : schema.toAbsolutePath(), effectiveSeed);
         var runner = new DevclusterRunner(cluster, topology, console)) {
+      if (discovery) {
+        cluster.setDiscovery(LocalCluster.Discovery.DEFAULT_PORTS);
+      }
       runUntilStopped(runner, schema != null);
     }
     return ExitCode.OK;

@@ -6,6 +6,7 @@ import dev.verdigris.cli.nodes.NodeFiles;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.nodes.Topology;
+import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.client.ClientException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -135,8 +136,35 @@ public final class DevclusterRunner implements AutoCloseable {
                     !topology.isDirect()),
                 console.program(),
                 shellQuote(files.config())));
+    if (cluster.hasDiscovery()) {
+      text.append(discoverySummary(first, width));
+    }
     console.out().print(text);
     console.out().flush();
+  }
+
+  /// @param linked the nodes of one cluster, for the example
+  private String discoverySummary(List<NodeProcess> linked, int width) {
+    var text = new StringBuilder("Service discovery is enabled:\n");
+    for (NodeProcess node : cluster.nodes()) {
+      text.append(
+          "    %s%s  DNS %s  Consul API %s\n"
+              .formatted(
+                  node.name(),
+                  " ".repeat(width - node.name().length()),
+                  AddressText.of(node.dns()),
+                  node.consulApi()));
+    }
+    return text
+        + """
+        Register a service and look it up:
+            %s service register --name web --port 9000 --config %s
+            dig @127.0.0.1 -p %s web.service.consul SRV
+        """
+            .formatted(
+                console.program(),
+                shellQuote(linked.getFirst().files().config()),
+                linked.getLast().dns().getPort());
   }
 
   /// Quotes a path for a shell if necessary.

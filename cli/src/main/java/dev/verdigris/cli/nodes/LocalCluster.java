@@ -39,6 +39,14 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration JOIN_POLL_INTERVAL = Duration.ofMillis(50);
   private static final int TOKEN_BYTES = 16;
 
+  /// Whether the nodes provide service discovery, and on which ports.
+  public enum Discovery {
+    OFF,
+    RANDOM_PORTS,
+    /// The first node prefers the default ports, and each further node the next ones.
+    DEFAULT_PORTS
+  }
+
   private final ClusterDirectory directory;
   private final Topology topology;
   private final SharedSettings settings;
@@ -46,6 +54,7 @@ public final class LocalCluster implements AutoCloseable {
   private final long seed;
   private final Thread cleanUp = new Thread(this::close, "clean-up");
   private @Nullable LossyUdpProxy proxy;
+  private Discovery discovery = Discovery.OFF;
   private boolean kept;
   private volatile boolean closed;
 
@@ -153,6 +162,15 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /// Configures service discovery. Call this before starting the nodes.
+  public void setDiscovery(Discovery mode) {
+    discovery = mode;
+  }
+
+  public boolean hasDiscovery() {
+    return discovery != Discovery.OFF;
+  }
+
   /// Starts all nodes and waits until they have discovered each other.
   ///
   /// @throws NodeFailedException if a node fails to start
@@ -178,7 +196,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private void launch(int count) throws IOException, InterruptedException {
     List<Ports> ports =
-        Ports.free(nodes.stream().map(node -> NodeConfigFile.previousPorts(node.files())).toList());
+        Ports.free(nodes.stream().map(this::preferredPorts).toList());
     for (int i = 0; i < nodes.size(); i++) {
       nodes.get(i).setAddresses(routeThroughProxy(nodes.get(i), ports.get(i)), settings.token());
     }
@@ -195,6 +213,13 @@ public final class LocalCluster implements AutoCloseable {
         awaitReady(node);
       }
     }
+  }
+
+  private Ports preferredPorts(NodeProcess node) {
+    Ports previous = NodeConfigFile.previousPorts(node.files());
+    return discovery == Discovery.DEFAULT_PORTS
+        ? previous.withDefaultDiscovery(nodes.indexOf(node))
+        : previous;
   }
 
   private synchronized void startUnlessClosed(NodeProcess node) throws IOException {
@@ -252,7 +277,8 @@ public final class LocalCluster implements AutoCloseable {
             .filter(other -> other != node && bootstrapPeers.contains(other.name()))
             .map(NodeProcess::ports)
             .toList();
-    NodeConfigFile.write(node.files(), node.ports(), peers, settings);
+    String discoveryName = hasDiscovery() ? node.name().replace(" ", "") : null;
+    NodeConfigFile.write(node.files(), node.ports(), peers, settings, discoveryName);
   }
 
   /// Waits until all of `members` have discovered each other.

@@ -36,7 +36,7 @@ final class NodeConfigFile {
           config.api().bindAddrs().getFirst().getPort(),
           gossip,
           port(config.gossip().clientAddr()),
-          advertised == gossip ? 0 : advertised);
+          advertised == gossip ? 0 : advertised, 0, 0);
     } catch (ConfigException _) {
       return Ports.ANY; // The file is about to be overwritten.
     }
@@ -47,7 +47,8 @@ final class NodeConfigFile {
   }
 
   /// @param peers the bootstrap peers
-  static void write(NodeFiles files, Ports ports, List<Ports> peers, SharedSettings settings)
+  /// @param discoveryName the node's name in the service catalog; null to disable discovery
+  static void write(NodeFiles files, Ports ports, List<Ports> peers, SharedSettings settings, @Nullable String discoveryName)
       throws IOException {
     String text =
         """
@@ -102,7 +103,19 @@ final class NodeConfigFile {
     Files.createFile(
         files.config(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(files.config(), text);
+    Files.writeString(
+        files.config(), discoveryName == null ? text : text + discovery(discoveryName, ports));
+  }
+
+  private static String discovery(String name, Ports ports) {
+    return """
+
+    [discovery]
+    node_name = %s
+    dns_addr = %s
+    consul_api_addr = %s
+    """
+        .formatted(quote(name), address(ports.dns()), address(ports.consulApi()));
   }
 
   /// Returns a quoted path relative to the node's directory, so that the cluster directory can be

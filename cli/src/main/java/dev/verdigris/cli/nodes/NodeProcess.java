@@ -8,6 +8,7 @@ import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -161,6 +162,16 @@ public final class NodeProcess {
   /// Returns the address of the HTTP API.
   public URI api() {
     return URI.create("http://" + Ports.HOST + ":" + ports().api());
+  }
+
+  /// Returns the address of the DNS server, which runs if the cluster has service discovery.
+  public InetSocketAddress dns() {
+    return new InetSocketAddress(Ports.HOST, ports().dns());
+  }
+
+  /// Returns the address of the Consul API, which runs if the cluster has service discovery.
+  public URI consulApi() {
+    return URI.create("http://" + Ports.HOST + ":" + ports().consulApi());
   }
 
   /// Returns a client for the HTTP API.

@@ -19,11 +19,16 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param source the UDP source port for outgoing connections; 0 for any
 /// @param advertised the UDP port that peers connect to, which equals `gossip` unless there is a
 ///     proxy
-public record Ports(int api, int gossip, int source, int advertised) {
+/// @param dns the UDP and TCP port for DNS, if service discovery is enabled
+/// @param consulApi the TCP port of the Consul API, if service discovery is enabled
+public record Ports(int api, int gossip, int source, int advertised, int dns, int consulApi) {
   static final String HOST = "127.0.0.1";
 
   /// Means that no port has been selected yet.
-  static final Ports ANY = new Ports(0, 0, 0, 0);
+  static final Ports ANY = new Ports(0, 0, 0, 0, 0, 0);
+
+  private static final int DEFAULT_DNS = 8600;
+  private static final int DEFAULT_CONSUL_API = 8500;
 
   private static final int PORT_MIN = 10_000;
 
@@ -34,13 +39,19 @@ public record Ports(int api, int gossip, int source, int advertised) {
 
   /// Returns these ports for a node that has no proxy in front of it.
   Ports withoutProxy() {
-    return new Ports(api, gossip, source, gossip);
+    return new Ports(api, gossip, source, gossip, dns, consulApi);
   }
 
   /// Returns these ports without a fixed source port, which lets the node use several sockets. Use
   /// this when no proxy needs to identify the sender.
   Ports withAnySourcePort() {
-    return new Ports(api, gossip, 0, advertised);
+    return new Ports(api, gossip, 0, advertised, dns, consulApi);
+  }
+
+  /// Returns these ports with the default ports of service discovery, increased by `offset`.
+  Ports withDefaultDiscovery(int offset) {
+    return new Ports(
+        api, gossip, source, advertised, DEFAULT_DNS + offset, DEFAULT_CONSUL_API + offset);
   }
 
   /// Finds distinct free ports for the given number of nodes. The ports are not reserved, so
@@ -56,6 +67,11 @@ public record Ports(int api, int gossip, int source, int advertised) {
     Binding tcp = port -> new ServerSocket(port, 1, loopback);
     Binding udp = port -> new DatagramSocket(new InetSocketAddress(loopback, port));
     var sockets = new ArrayList<Closeable>();
+    Binding both =
+        port -> {
+          sockets.add(tcp.bind(port));
+          return udp.bind(port);
+        };
     try {
       var ports = new ArrayList<Ports>();
       for (Ports preferredPorts : previous) {
@@ -64,7 +80,9 @@ public record Ports(int api, int gossip, int source, int advertised) {
                 bindFreePort(sockets, preferredPorts.api(), tcp),
                 bindFreePort(sockets, preferredPorts.gossip(), udp),
                 bindFreePort(sockets, preferredPorts.source(), udp),
-                bindFreePort(sockets, preferredPorts.advertised(), udp)));
+                bindFreePort(sockets, preferredPorts.advertised(), udp),
+ bindFreePort(sockets, preferredPorts.dns(), both),
+ bindFreePort(sockets, preferredPorts.consulApi(), tcp)));
       }
       return ports;
     } finally {

@@ -20,7 +20,7 @@ class DemoTest {
   @TempDir private Path directory;
 
   @Test
-  void nodesConvergeAfterKillAndFilesAreDeleted()
+  void dnsFollowsFailuresAndNodesConvergeAfterKill()
       throws IOException, TlsException, InterruptedException {
     Path input =
         Files.writeString(
@@ -45,6 +45,14 @@ class DemoTest {
         .contains("All nodes converged.", "node 2 killed", "10,000 of them in one transaction");
     assertThat(out.toString())
         .containsPattern("live on node 3 +[0-9,]+ changes, then node 1: \\d+, node 2: \\d+,");
+    String time = " +[0-9.]+ m?s";
+    assertThat(out.toString())
+        .containsPattern("three instances start +web-1 web-2 web-3" + time.repeat(3))
+        .containsPattern("web-1 fails +web-2 web-3" + time.repeat(3))
+        .containsPattern("web-1 recovers +web-1 web-2 web-3" + time.repeat(3))
+        .containsPattern("node 2 is killed +web-1 +web-3" + time + " +down" + time)
+        .containsPattern("node 2 restarts +web-1 web-2 web-3" + time.repeat(3))
+        .containsSubsequence("Service discovery", "Replication", "All nodes converged.");
     assertThat(data).doesNotExist();
   }
 }

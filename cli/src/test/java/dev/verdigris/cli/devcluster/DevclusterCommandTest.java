@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.nodes.Polling;
+import dev.verdigris.cli.nodes.ServiceResolver;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,6 +110,21 @@ class DevclusterCommandTest {
       assertThat(state).isDirectory();
       run.stop();
       assertThat(state).doesNotExist();
+    }
+  }
+
+  @Test
+  void discoveryOptionServesRegisteredInstanceInDns() throws IOException, InterruptedException {
+    try (var run = new CommandProcess(Map.of(), "devcluster", "--nodes", "1", "--discovery")) {
+      run.await("web.service.consul SRV");
+      String[] register = run.find("(service register .*)").split(" ", -1);
+      assertThat(cli.execute(register)).as(cli.err()).isZero();
+      var dns = new InetSocketAddress("127.0.0.1", Integer.parseInt(run.find("dig \\S+ -p (\\d+)")));
+      try (var resolver = new ServiceResolver(dns, "web")) {
+        assertThat(Polling.until(() -> resolver.ports().contains(9000), POLL_INTERVAL, TIMEOUT))
+            .isTrue();
+      }
+      run.stop();
     }
   }
 

@@ -1,0 +1,188 @@
+package dev.verdigris.cli.demo;
+
+import dev.verdigris.cli.nodes.LocalCluster;
+import dev.verdigris.cli.nodes.NodeProcess;
+import dev.verdigris.cli.nodes.ServiceResolver;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/// Runs one HTTP service for each node, lets a service and a node fail, and prints how soon each
+/// node's DNS answer changes.
+final class DiscoveryDemo implements AutoCloseable {
+  private static final String SERVICE = "web";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final String ROW = "  %-24s%-20s%9s%9s%9s%n";
+
+  /// What a node returned after an event.
+  ///
+  /// @param nanos the [System#nanoTime] of the first lookup that showed the event
+  private record Answer(Set<Integer> ports, long nanos) {}
+
+  private final LocalCluster cluster;
+  private final PrintWriter out;
+  private final List<WebService> services = new ArrayList<>();
+
+  private DiscoveryDemo(LocalCluster cluster, PrintWriter out) {
+    this.cluster = cluster;
+    this.out = out;
+  }
+
+  /// Runs on a started cluster with service discovery, and leaves all nodes running.
+  static void run(LocalCluster cluster, PrintWriter out) throws IOException, InterruptedException {
+    try (var demo = new DiscoveryDemo(cluster, out)) {
+      demo.run();
+    }
+  }
+
+  private void run() throws IOException, InterruptedException {
+    List<NodeProcess> nodes = cluster.nodes();
+    out.println("\nService discovery: each node checks one HTTP service every second.\n");
+    out.printf("  %-24s%-20s%27s%n", "", SERVICE + ".service.consul", "DNS changed after");
+    out.printf(ROW, "", "leads to", nodes.get(0).name(), nodes.get(1).name(), nodes.get(2).name());
+    out.flush();
+    for (NodeProcess node : nodes) {
+      var service = new WebService(SERVICE + "-" + (services.size() + 1));
+      services.add(service);
+      register(node, service);
+    }
+    show(
+        "three instances start",
+        services,
+        () -> services.stream().mapToLong(WebService::firstCheckNanos).max().orElseThrow());
+
+    WebService failing = services.getFirst();
+    failing.setHealthy(false);
+    show(failing.name() + " fails", without(failing), failing::firstCheckNanos);
+    failing.setHealthy(true);
+    show(failing.name() + " recovers", services, failing::firstCheckNanos);
+
+    NodeProcess victim = nodes.get(1);
+    long killed = System.nanoTime();
+    victim.kill();
+    show(victim.name() + " is killed", without(services.get(1)), () -> killed);
+    long restarted = System.nanoTime();
+    victim.start();
+    show(victim.name() + " restarts", services, () -> restarted);
+    out.println("\n  Times count from the health check, the kill or the start of the process.");
+    victim.awaitReady();
+    for (NodeProcess node : nodes) {
+      put(node, "deregister/" + SERVICE, "");
+    }
+  }
+
+  private List<WebService> without(WebService absent) {
+    return services.stream().filter(service -> service != absent).toList();
+  }
+
+  /// Waits until every running node resolves exactly `expected`, calls the instances and prints a row.
+  ///
+  /// @param startNanos returns when the event began, once the nodes have reported it
+  private void show(String event, List<WebService> expected, LongSupplier startNanos)
+      throws IOException, InterruptedException {
+    Set<Integer> ports = expected.stream().map(WebService::port).collect(Collectors.toSet());
+    List<NodeProcess> running = cluster.nodes().stream().filter(NodeProcess::isRunning).toList();
+    var lookups = new ArrayList<Callable<Answer>>();
+    running.forEach(node -> lookups.add(() -> awaitAnswer(node, ports, event)));
+    List<Answer> answers = Tasks.runAll(lookups);
+    var cells = new ArrayList<>(List.of(event, call(answers.getLast().ports())));
+    for (NodeProcess node : cluster.nodes()) {
+      int index = running.indexOf(node);
+      cells.add(index < 0 ? "down" : time(answers.get(index).nanos() - startNanos.getAsLong()));
+    }
+    out.printf(ROW, cells.toArray());
+    out.flush();
+  }
+
+  private static Answer awaitAnswer(NodeProcess node, Set<Integer> expected, String event)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    try (var resolver = new ServiceResolver(node.dns(), SERVICE)) {
+      while (true) {
+        var answer = new Answer(resolver.ports(), System.nanoTime());
+        if (answer.ports().equals(expected)) {
+          return answer;
+        }
+        node.requireRunning();
+        if (answer.nanos() - deadline > 0) {
+          throw node.failed(
+              "returns the ports %s instead of %s, %s s after the event \"%s\""
+                  .formatted(answer.ports(), expected, TIMEOUT.toSeconds(), event));
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+    }
+  }
+
+  /// Sends a request to each port, and returns the names in the responses, in fixed columns.
+  private String call(Set<Integer> ports) throws IOException {
+    var names = new HashSet<String>();
+    for (int port : ports) {
+      try (InputStream body = open(URI.create("http://127.0.0.1:" + port)).getInputStream()) {
+        names.add(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+      }
+    }
+    return services.stream()
+        .map(WebService::name)
+        .map(name -> names.contains(name) ? name : " ".repeat(name.length()))
+        .collect(Collectors.joining(" "));
+  }
+
+  private void register(NodeProcess node, WebService service) throws IOException {
+    put(
+        node,
+        "register",
+        """
+        {"Name": "%1$s", "Port": %2$s,
+         "Check": {"HTTP": "http://127.0.0.1:%2$s/health", "Interval": "1s"}}
+        """
+            .formatted(SERVICE, service.port()));
+  }
+
+  private void put(NodeProcess node, String action, String body) throws IOException {
+    HttpURLConnection request = open(node.consulApi().resolve("/v1/agent/service/" + action));
+    request.setRequestMethod("PUT");
+    request.setRequestProperty("X-Consul-Token", cluster.token());
+    request.setDoOutput(true);
+    try (OutputStream stream = request.getOutputStream()) {
+      stream.write(body.getBytes(StandardCharsets.UTF_8));
+    }
+    int status = request.getResponseCode();
+    request.disconnect();
+    if (status != HttpURLConnection.HTTP_OK) {
+      throw node.failed("rejected " + request.getURL().getPath() + " with status " + status);
+    }
+  }
+
+  private static HttpURLConnection open(URI uri) throws IOException {
+    var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    connection.setReadTimeout((int) TIMEOUT.toMillis());
+    return connection;
+  }
+
+  private static String time(long nanos) {
+    return nanos < 1e9
+        ? String.format(Locale.ROOT, "%.0f ms", nanos / 1e6)
+        : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+  }
+
+  @Override
+  public void close() {
+    services.forEach(WebService::close);
+  }
+}

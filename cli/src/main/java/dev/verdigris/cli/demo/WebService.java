@@ -1,0 +1,66 @@
+package dev.verdigris.cli.demo;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An HTTP server on loopback that returns its name at `/` and its health at `/health`. Thread-safe.
+final class WebService implements AutoCloseable {
+  private static final int OK = 200;
+  private static final int UNAVAILABLE = 503;
+
+  private final String name;
+  private final HttpServer server;
+  private boolean isHealthy = true;
+  private @Nullable Long firstCheckNanos;
+
+  WebService(String name) throws IOException {
+    this.name = name;
+    server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.createContext("/", this::respond);
+    server.start();
+  }
+
+  String name() {
+    return name;
+  }
+
+  int port() {
+    return server.getAddress().getPort();
+  }
+
+  synchronized void setHealthy(boolean healthy) {
+    isHealthy = healthy;
+    firstCheckNanos = null;
+  }
+
+  /// Returns the [System#nanoTime] of the first health check that found the current state.
+  synchronized long firstCheckNanos() {
+    return Objects.requireNonNull(firstCheckNanos, "no health check has found the current state");
+  }
+
+  private void respond(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      byte[] body = name.getBytes(StandardCharsets.UTF_8);
+      exchange.sendResponseHeaders(status(exchange.getRequestURI().getPath()), body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  private synchronized int status(String path) {
+    if (path.equals("/health") && firstCheckNanos == null) {
+      firstCheckNanos = System.nanoTime();
+    }
+    return isHealthy ? OK : UNAVAILABLE;
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
