@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "demo",
     description =
-        "Show service discovery and replication on three local nodes, while services and nodes fail.")
+        "Show service discovery and replication on three local nodes, while services and nodes"
+            + " fail.")
 public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--input",

@@ -104,7 +104,8 @@ public final class DevclusterCommand implements Callable<Integer> {
   @Option(
       names = "--discovery",
       description =
-          "Enable service discovery. If the ports are free, the nodes serve DNS on 8600, 8601 and so on, and the Consul API on 8500, 8501 and so on.")
+          "Enable service discovery. If the ports are free, the nodes serve DNS on 8600, 8601 and"
+              + " so on, and the Consul API on 8500, 8501 and so on.")
   private boolean discovery;
 
   @Spec private CommandSpec spec;

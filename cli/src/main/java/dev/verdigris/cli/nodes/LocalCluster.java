@@ -195,8 +195,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private void launch(int count) throws IOException, InterruptedException {
-    List<Ports> ports =
-        Ports.free(nodes.stream().map(this::preferredPorts).toList());
+    List<Ports> ports = Ports.free(nodes.stream().map(this::preferredPorts).toList());
     for (int i = 0; i < nodes.size(); i++) {
       nodes.get(i).setAddresses(routeThroughProxy(nodes.get(i), ports.get(i)), settings.token());
     }

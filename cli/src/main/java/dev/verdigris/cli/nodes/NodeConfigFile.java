@@ -36,7 +36,9 @@ final class NodeConfigFile {
           config.api().bindAddrs().getFirst().getPort(),
           gossip,
           port(config.gossip().clientAddr()),
-          advertised == gossip ? 0 : advertised, 0, 0);
+          advertised == gossip ? 0 : advertised,
+          0,
+          0);
     } catch (ConfigException _) {
       return Ports.ANY; // The file is about to be overwritten.
     }
@@ -48,7 +50,12 @@ final class NodeConfigFile {
 
   /// @param peers the bootstrap peers
   /// @param discoveryName the node's name in the service catalog; null to disable discovery
-  static void write(NodeFiles files, Ports ports, List<Ports> peers, SharedSettings settings, @Nullable String discoveryName)
+  static void write(
+      NodeFiles files,
+      Ports ports,
+      List<Ports> peers,
+      SharedSettings settings,
+      @Nullable String discoveryName)
       throws IOException {
     String text =
         """

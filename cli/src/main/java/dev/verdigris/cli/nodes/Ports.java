@@ -81,8 +81,8 @@ public record Ports(int api, int gossip, int source, int advertised, int dns, in
                 bindFreePort(sockets, preferredPorts.gossip(), udp),
                 bindFreePort(sockets, preferredPorts.source(), udp),
                 bindFreePort(sockets, preferredPorts.advertised(), udp),
- bindFreePort(sockets, preferredPorts.dns(), both),
- bindFreePort(sockets, preferredPorts.consulApi(), tcp)));
+                bindFreePort(sockets, preferredPorts.dns(), both),
+                bindFreePort(sockets, preferredPorts.consulApi(), tcp)));
       }
       return ports;
     } finally {

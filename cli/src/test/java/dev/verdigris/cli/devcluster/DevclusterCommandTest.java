@@ -119,7 +119,8 @@ class DevclusterCommandTest {
       run.await("web.service.consul SRV");
       String[] register = run.find("(service register .*)").split(" ", -1);
       assertThat(cli.execute(register)).as(cli.err()).isZero();
-      var dns = new InetSocketAddress("127.0.0.1", Integer.parseInt(run.find("dig \\S+ -p (\\d+)")));
+      var dns =
+          new InetSocketAddress("127.0.0.1", Integer.parseInt(run.find("dig \\S+ -p (\\d+)")));
       try (var resolver = new ServiceResolver(dns, "web")) {
         assertThat(Polling.until(() -> resolver.ports().contains(9000), POLL_INTERVAL, TIMEOUT))
             .isTrue();

@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "discovery",
     description =
-        "Run Verdigris and Consul in turns: DNS and HTTP lookups, status changes, node failure and health checks. Also measure Verdigris with many watchers and a large catalog.",
+        "Run Verdigris and Consul in turns: DNS and HTTP lookups, status changes, node failure and"
+            + " health checks. Also measure Verdigris with many watchers and a large catalog.",
     mixinStandardHelpOptions = true)
 final class DiscoveryCommand implements Callable<Integer> {
   @Option(
@@ -46,7 +47,8 @@ final class DiscoveryCommand implements Callable<Integer> {
       paramLabel = "FACTOR",
       defaultValue = "1",
       description =
-          "Scale factor for durations, instances, watchers and checks, from 0.01 to 1. The targets apply at 1, the default.")
+          "Scale factor for durations, instances, watchers and checks, from 0.01 to 1. The targets"
+              + " apply at 1, the default.")
   private double scale;
 
   @Option(

@@ -80,11 +80,13 @@ final class CatalogSize {
     int instances = hosts * INSTANCES_PER_HOST;
     int batch = HOSTS_PER_TRANSACTION * INSTANCES_PER_HOST;
     var writer =
-        new VerdigrisClient(URI.create("http://127.0.0.1:" + cluster.agents().getFirst().own()), null);
+        new VerdigrisClient(
+            URI.create("http://127.0.0.1:" + cluster.agents().getFirst().own()), null);
     Agent reader = cluster.agents().getLast();
     List<Service> services =
         IntStream.range(0, instances / INSTANCES_PER_SERVICE)
-            .mapToObj(i -> new Service("app-" + i, i * INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE))
+            .mapToObj(
+                i -> new Service("app-" + i, i * INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE))
             .toList();
     for (int first = 0; first < instances; first += batch) {
       int end = Math.min(instances, first + batch);

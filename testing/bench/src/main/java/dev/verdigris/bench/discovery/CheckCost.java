@@ -24,7 +24,8 @@ final class CheckCost implements AutoCloseable {
 
   private record Sample(double cpuSeconds, long probes, long nanos) {
     Sample since(Sample before) {
-      return new Sample(cpuSeconds - before.cpuSeconds, probes - before.probes, nanos - before.nanos);
+      return new Sample(
+          cpuSeconds - before.cpuSeconds, probes - before.probes, nanos - before.nanos);
     }
   }
 

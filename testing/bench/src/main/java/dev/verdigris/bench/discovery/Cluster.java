@@ -119,7 +119,8 @@ record Cluster(List<Agent> agents) {
                 "consul=" + CONSUL_VERSION));
       } catch (IOException failure) {
         throw new IOException(
-            "cannot install Consul; install micromamba or specify --consul: " + failure.getMessage(),
+            "cannot install Consul; install micromamba or specify --consul: "
+                + failure.getMessage(),
             failure);
       }
     }
@@ -129,7 +130,8 @@ record Cluster(List<Agent> agents) {
   /// @param ports two consecutive elements for each agent
   private static Agent agent(ServerProcess process, List<Ports> ports, int number) {
     Ports own = ports.get(2 * number);
-    return new Agent(process, own.consulApi(), own.dns(), own.api(), ports.get(2 * number + 1).api());
+    return new Agent(
+        process, own.consulApi(), own.dns(), own.api(), ports.get(2 * number + 1).api());
   }
 
   /// Returns a port that is free for both UDP and TCP, as Consul's gossip requires.
@@ -158,7 +160,8 @@ record Cluster(List<Agent> agents) {
     for (Agent agent : agents) {
       agent.await(
           "find its peers",
-          () -> agent.get("/v1/health/state/passing").split("serfHealth", -1).length > agents.size());
+          () ->
+              agent.get("/v1/health/state/passing").split("serfHealth", -1).length > agents.size());
     }
   }
 

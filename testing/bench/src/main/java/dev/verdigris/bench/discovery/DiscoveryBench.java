@@ -65,7 +65,8 @@ public final class DiscoveryBench {
       return new DiscoveryReport.Result(workload, baseline(workload), rows, null);
     } catch (IOException | RuntimeException failure) {
       sandbox.reportProgress(workload.label() + " failed: " + failure);
-      return new DiscoveryReport.Result(workload, baseline(workload), List.of(), failure.toString());
+      return new DiscoveryReport.Result(
+          workload, baseline(workload), List.of(), failure.toString());
     }
   }
 

@@ -38,7 +38,8 @@ final class IdleWatchers {
     return List.of(
         turns.row(name, Sample::perSecond, Row.Target.ratioAtLeast(0.9)),
         turns.row("  server CPU each, us", Sample::cpuMicros, null),
-        new Row("  wake-ups in all rounds", List.of(wakeUps), List.of(), Row.Target.valueAtMost(0)));
+        new Row(
+            "  wake-ups in all rounds", List.of(wakeUps), List.of(), Row.Target.valueAtMost(0)));
   }
 
   private void register(int watchedServices) throws IOException, InterruptedException {
