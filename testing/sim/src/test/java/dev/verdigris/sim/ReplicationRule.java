@@ -119,7 +119,8 @@ enum ReplicationRule {
   /// Creates a rule whose bug alters the changes that one node merges, so that its rows or tables
   /// diverge.
   ReplicationRule(UnaryOperator<List<Change>> merged) {
-    this("have the same versions but|as absent instead", () -> merging(merged));
+    this(
+        "have the same versions but|as absent instead|raised a false alarm", () -> merging(merged));
   }
 
   BugInjection broken() {
