@@ -53,6 +53,7 @@ final class ConvergenceCheck {
     do {
       runUntilConverged(startNanos + max.toNanos());
       world.run(TRAILING_RUN_TIME);
+      finishPeriodicWrites();
       after = divergence();
     } while (after != null
         && world.schedule.elapsedNanos() - startNanos < FAULT_AFTEREFFECTS_MAX.toNanos());
@@ -60,6 +61,16 @@ final class ConvergenceCheck {
     LazyAssert.check(
         divergence == null, () -> "the cluster diverged after converging: " + divergence);
     check();
+  }
+
+  /// Lets a periodic job end that has just begun, such as the scan for orphaned rows.
+  private void finishPeriodicWrites() {
+    long endNanos = world.schedule.elapsedNanos() + POLL.toNanos();
+    while (world.schedule.elapsedNanos() < endNanos
+        && world.hosts.stream()
+            .anyMatch(host -> host.process() != null && host.process().isWriting())) {
+      world.run(Duration.ofMillis(1));
+    }
   }
 
   /// Runs until all nodes have the same versions, without checking their rows.

@@ -145,7 +145,7 @@ public final class Chaos {
     round++;
     injector.takeImages(nodes);
     ChaosNode victim = randomNode();
-ChaosNode altered = null;
+    ChaosNode altered = null;
     for (Fault fault : drawFaults()) {
       if (!fault.destroysData() && clients.isEmpty()) {
         nodes.forEach(node -> startClient(node, true));
@@ -155,11 +155,11 @@ ChaosNode altered = null;
       }
       // Faults often strike the same node, which tests a fault during the recovery from another.
       victim = random.nextBoolean() ? victim : randomNode();
-// A clone would copy an altered value and tie the vote, which only an operator can resolve.
-while (fault == Fault.CLONE && victim.equals(altered)) {
-victim = randomNode();
-}
-altered = fault == Fault.ALTERED_BYTES ? victim : altered;
+      // A clone would copy an altered value and tie the vote, which only an operator can resolve.
+      while (fault == Fault.CLONE && victim.equals(altered)) {
+        victim = randomNode();
+      }
+      altered = fault == Fault.ALTERED_BYTES ? victim : altered;
       progress.accept("round " + round + ": " + fault + " on " + victim.name());
       injector.inject(fault, victim, spare);
       injected.merge(fault, 1, Integer::sum);
