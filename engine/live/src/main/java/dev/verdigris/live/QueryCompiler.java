@@ -85,6 +85,7 @@ final class QueryCompiler implements Authorizer {
   }
 
   private Compiled compileInSnapshot(String sql) {
+    requireUnprotected(sql);
     tablesRead.clear();
     rejection = null;
     byte[] columns;
@@ -156,6 +157,7 @@ final class QueryCompiler implements Authorizer {
   private SortedSet<String> tables() {
     var tables = new TreeSet<String>();
     for (String name : tablesRead) {
+      requireUnprotected(name);
       // The query may spell the name in a different case than the schema.
       String table =
           name.equalsIgnoreCase(SqlNames.CONFLICTS)
@@ -195,6 +197,13 @@ final class QueryCompiler implements Authorizer {
   /// SQLite reports its schema table under the legacy name.
   private static String displayName(String table) {
     return table.equals("sqlite_master") ? "sqlite_schema" : table;
+  }
+
+  private static void requireUnprotected(String sql) {
+    String reason = SqlNames.checkProtected(sql);
+    if (reason != null) {
+      throw notAQuery(reason);
+    }
   }
 
   private static SubscriptionRejectedException notAQuery(String message) {

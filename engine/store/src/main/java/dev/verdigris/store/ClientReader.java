@@ -31,4 +31,9 @@ public interface ClientReader extends AutoCloseable {
 
   @Override
   void close();
+
+  /// Rejects later statements of this session that use a table for which `policy` has no grant.
+  ///
+  /// @param policy null allows all tables, which is the default
+  void restrictTables(@Nullable TablePolicy policy);
 }

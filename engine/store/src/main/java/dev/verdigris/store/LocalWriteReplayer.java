@@ -5,6 +5,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
+import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
@@ -14,6 +15,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.replica.WriteSession;
 import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,7 +44,24 @@ public final class LocalWriteReplayer {
   private final boolean hasUnsharedRemoteWrites;
 
   /// A statement and its parameter values, in order.
-  private record Write(String sql, List<SqlValue> values) {}
+  private record Write(String table, String sql, List<SqlValue> values) {
+    void run(LocalSession session) {
+      if (table.equals(ProtectedTable.NAME)) {
+        ((WriteSession) session).writeProtected(connection -> run(connection.prepare(sql)));
+      } else {
+        run(session.prepare(sql));
+      }
+    }
+
+    private void run(Statement statement) {
+      try (statement) {
+        for (int i = 0; i < values.size(); i++) {
+          SqlValues.bind(statement, i + 1, values.get(i));
+        }
+        statement.run();
+      }
+    }
+  }
 
   /// The result of a replay.
   ///
@@ -115,14 +134,7 @@ public final class LocalWriteReplayer {
           session -> {
             session.disableForeignKeys(); // Child rows may come before their parents.
             session.disableChecks(); // The writes were acknowledged, and meet newer rows here.
-            for (Write write : writes) {
-              try (Statement statement = session.prepare(write.sql())) {
-                for (int i = 0; i < write.values().size(); i++) {
-                  SqlValues.bind(statement, i + 1, write.values().get(i));
-                }
-                statement.run();
-              }
-            }
+            writes.forEach(write -> write.run(session));
             return true;
           });
       return new Outcome(
@@ -145,7 +157,8 @@ public final class LocalWriteReplayer {
   /// @param target the names in the new database, where tables and columns may have been renamed
   private void forEach(Identities target, Consumer<Write> action) {
     for (ReplicatedTable table : tables.all()) {
-      if (table.isPresent() && !Names.isInternal(table.name())) {
+      if (table.isPresent()
+          && (!Names.isInternal(table.name()) || table.name().equals(ProtectedTable.NAME))) {
         forEach(table, target.translate(table), action);
       }
     }
@@ -211,7 +224,7 @@ public final class LocalWriteReplayer {
   private static Write delete(ReplicatedTable table, Map<String, SqlValue> key, long causalLength) {
     var values = new ArrayList<SqlValue>();
     String where = where(table, key, causalLength, values);
-    return new Write("DELETE FROM " + Names.quoted(table.name()) + where, values);
+    return new Write(table.name(), "DELETE FROM " + Names.quoted(table.name()) + where, values);
   }
 
   private static Write update(
@@ -222,6 +235,7 @@ public final class LocalWriteReplayer {
     var values = new ArrayList<>(row.values());
     String where = where(table, key, causalLength, values);
     return new Write(
+        table.name(),
         "UPDATE "
             + Names.quoted(table.name())
             + " SET "
@@ -240,6 +254,7 @@ public final class LocalWriteReplayer {
     var all = new LinkedHashMap<>(key);
     all.putAll(row); // The original key text is a column with the key's name.
     return new Write(
+        table.name(),
         "INSERT INTO "
             + Names.quoted(table.name())
             + "("

@@ -24,4 +24,9 @@ public interface QuerySession {
 
   /// Returns why the last denied statement was denied, or null if none was.
   @Nullable String denialReason();
+
+  /// Rejects later statements of this session that use a table for which `policy` has no grant.
+  ///
+  /// @param policy null allows all tables, which is the default
+  void restrictTables(@Nullable TablePolicy policy);
 }

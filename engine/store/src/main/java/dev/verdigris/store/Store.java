@@ -84,6 +84,7 @@ public final class Store
   private final Writer writer;
   private final ClusterWrites clusterWrites;
   private final ReadService reads;
+  private final ProtectedRecords protectedRecords;
   private final Checkpointer checkpointer;
   private final LogPruningTask pruning;
   private final TombstoneGcTask tombstoneGc;
@@ -107,6 +108,8 @@ public final class Store
         new Writer(replica, groupCommit, config.localJobsMax(), commits, disk, listener::stopped);
     this.clusterWrites = new ClusterWrites(writer, commits, disk);
     this.reads = new ReadService(file, config, transactions::schemaGeneration, corruption::report);
+    this.protectedRecords = new ProtectedRecords(this, reads);
+    transactions.onProtectedChange(protectedRecords::notifyListeners);
     replica.connection().onCorruption(corruption::report);
     this.checkpointer = new Checkpointer(file, wal, reads.monitoredReaders(), writer, disk);
     this.pruning = new LogPruningTask(file, writer, replica.storage()::logGrowth);
@@ -369,7 +372,13 @@ public final class Store
 
   /// See [dev.verdigris.store.replica.SchemaManager#setOutdatedMembers].
   public void setOutdatedMembers(Supplier<List<String>> source) {
+    protectedRecords.setOutdatedMembers(source);
     writer.runLocal(replica -> replica.schema().setOutdatedMembers(source));
+  }
+
+  /// Returns the replicated records that SQL clients cannot access.
+  public ProtectedRecords protectedRecords() {
+    return protectedRecords;
   }
 
   @Override

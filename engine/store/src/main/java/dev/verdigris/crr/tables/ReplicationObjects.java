@@ -219,7 +219,11 @@ public final class ReplicationObjects {
 
   /// Recreates the compatibility views for the current schema.
   public void createViews() {
-    ChangesView.create(sql.connection(), List.copyOf(tables.present()));
+    ChangesView.create(
+        sql.connection(),
+        tables.present().stream()
+            .filter(table -> !table.name().equals(ProtectedTable.NAME))
+            .toList());
   }
 
   public void dropViews() {

@@ -7,6 +7,7 @@ import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.sqlite.Authorizer;
+import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.EnumSet;
 import java.util.List;
@@ -99,6 +100,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
   private boolean needsClocks;
   private boolean changesSchema;
   private boolean statementIsDdl;
+  private boolean changesProtected;
   private @Nullable String schemaLockReason;
   private Supplier<List<String>> outdatedMembers = List::of;
   private Ddl ddlMode = Ddl.LOCAL;
@@ -106,6 +108,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
   private @Nullable String insertTarget;
   private @Nullable String denialReason;
   private @Nullable String notice;
+  private @Nullable TableUsage recording;
+  private @Nullable ClientStatements statements;
 
   /// @param replicated the tables whose definitions are protected; null on a read-only connection
   public ClientSqlAuthorizer(@Nullable Tables replicated) {
@@ -194,9 +198,58 @@ public final class ClientSqlAuthorizer implements Authorizer {
     return SqliteException.denied(rejection.problem(), rejection);
   }
 
+  /// Like [#deny(SchemaException)], for a statement that the client is not permitted to run.
+  public SqliteException deny(String reason) {
+    denialReason = reason;
+    return SqliteException.denied(reason, null);
+  }
+
+  /// Returns the checks for client statements on `connection`, on which this is the authorizer.
+  public ClientStatements statements(Connection connection) {
+    if (statements == null) {
+      statements = new ClientStatements(connection, this);
+    }
+    return statements;
+  }
+
+  /// Runs the node's own SQL in the middle of a client's session.
+  <T> T runUnchecked(Supplier<T> work) {
+    boolean wasEnabled = enabled;
+    enabled = false;
+    try {
+      return work.get();
+    } finally {
+      enabled = wasEnabled;
+    }
+  }
+
+  /// Reports the actions of the statement that `compile` compiles and discards.
+  void recordInto(TableUsage usage, Runnable compile) {
+    String previousInsertTarget = insertTarget;
+    recording = usage;
+    try {
+      compile.run();
+    } finally {
+      recording = null;
+      insertTarget = previousInsertTarget;
+    }
+  }
+
   /// Records that a client statement has changed the definition of replicated tables.
   public void recordSchemaChange() {
     changesSchema = true;
+  }
+
+  /// Records that the current transaction may change protected records.
+  public void recordProtectedChange() {
+    changesProtected = true;
+  }
+
+  /// Returns whether [#recordProtectedChange] was called since the last call.
+  public boolean takeProtectedChange() {
+    boolean changes = changesProtected;
+    changesProtected = false;
+    return changes;
   }
 
   /// Sets the notice that the client receives for its statement.
@@ -267,6 +320,9 @@ public final class ClientSqlAuthorizer implements Authorizer {
     }
     String reason = enabled ? checkAction(action, first, second, triggerOrView) : null;
     if (reason == null) {
+      if (recording != null) {
+        recording.record(action, first, triggerOrView);
+      }
       needsClocks |= enabled && needsClocks(action, first, triggerOrView);
       if (enabled && action != Action.READ && SCHEMA_TABLE.equals(first)) {
         statementIsDdl = true;
@@ -396,7 +452,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
           DROP_TEMP_INDEX ->
           firstOf(checkName(first), firstOf(checkName(second), checkTableDefinition(second)));
       case OTHER -> "the statement uses an operation that this version does not support";
-      case READ, SELECT, RECURSIVE, REINDEX, ANALYZE -> null;
+      case READ -> ProtectedNames.checkRead(first, second);
+      case SELECT, RECURSIVE, REINDEX, ANALYZE -> null;
     };
   }
 

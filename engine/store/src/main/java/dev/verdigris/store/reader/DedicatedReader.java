@@ -5,6 +5,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientReader;
 import dev.verdigris.store.ReaderActivity;
+import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -22,6 +23,7 @@ final class DedicatedReader implements ClientReader {
   private final LongSupplier schemaGeneration;
   private final Runnable onClose;
   private long knownGeneration = -1;
+  private @Nullable TablePolicy policy;
 
   DedicatedReader(
       ReaderFactory factory,
@@ -59,6 +61,7 @@ final class DedicatedReader implements ClientReader {
     activity.recordSql(sql);
     authorizer.enable();
     try {
+      authorizer.statements(connection).check(sql, policy);
       return connection.cached(sql);
     } finally {
       authorizer.disable();
@@ -69,6 +72,7 @@ final class DedicatedReader implements ClientReader {
   public Statement describe(String sql) {
     authorizer.enableForDescribe();
     try {
+      authorizer.statements(connection).check(sql, policy);
       return connection.prepare(sql);
     } finally {
       authorizer.disable();
@@ -89,5 +93,10 @@ final class DedicatedReader implements ClientReader {
   public void close() {
     onClose.run();
     connection.close();
+  }
+
+  @Override
+  public void restrictTables(@Nullable TablePolicy newPolicy) {
+    policy = newPolicy;
   }
 }

@@ -2,6 +2,8 @@ package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.tables.ProtectedTable;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.store.RemoteResult;
@@ -32,16 +34,36 @@ public final class ChangeMerger {
 
   /// Like [#apply(List)], and stores `epochs` in the same transaction.
   public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
+    if (!ProtectedTable.isPresent(engine.tables()) && hasProtectedRecords(batch)) {
+      // The table is empty, so this creates no version.
+      schema.createProtectedTable();
+    }
     return applyConsequences(merge(batch, epochs));
   }
 
   /// Applies the cluster schema changes and foreign key actions that follow from committed rows.
   RemoteResult applyConsequences(RemoteResult committed) {
     RemoteResult result = committed;
+    if (ProtectedTable.isInShadowStorage(engine.tables())) { // after a repair
+      result = result.and(schema.createProtectedTable());
+    }
     if (schema.isClusterSchemaChangedBy(result.touched().tables())) {
       result = result.and(schema.applyClusterSchema(false));
     }
     return result.and(orphans.resolveLocallyWritten());
+  }
+
+  private static boolean hasProtectedRecords(List<Changeset> batch) {
+    for (Changeset changeset : batch) {
+      if (changeset instanceof Changeset.Full full) {
+        for (Change change : full.changes()) {
+          if (change.table().equals(ProtectedTable.NAME)) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   private RemoteResult merge(List<Changeset> batch, List<Epoch> epochs) {

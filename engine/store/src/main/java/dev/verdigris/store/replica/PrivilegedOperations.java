@@ -2,7 +2,9 @@ package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.keys.KeyGenerator;
+import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.schema.PostgresSteps;
+import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.function.Consumer;
@@ -112,6 +114,24 @@ final class PrivilegedOperations {
     } finally {
       authorizer.resume(); // Keeps the denial reason, if there is one.
     }
+  }
+
+  /// See [WriteSession#writeProtected].
+  void writeProtected(Consumer<Connection> work) {
+    runUnrestricted(
+        () -> {
+          Connection connection = engine.sql().connection();
+          if (!ProtectedTable.isPresent(engine.tables())) {
+            authorizer.recordSchemaChange();
+            engine.writeClocksImmediately();
+            SchemaManager.createProtectedTable(engine);
+            engine.refresh();
+            engine.reconcileTriggers();
+            connection.clearStatementCache();
+          }
+          authorizer.recordProtectedChange();
+          work.accept(connection);
+        });
   }
 
   /// Returns a no-op statement, to substitute for one that has already been run.

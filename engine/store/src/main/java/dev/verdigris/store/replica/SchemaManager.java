@@ -2,6 +2,7 @@ package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.Ddl;
@@ -80,6 +81,30 @@ public final class SchemaManager {
 
   private ClusterSchema clusterSchema() {
     return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null, List.of());
+  }
+
+  /// Creates the table of protected records, so that its rows are not kept in shadow storage,
+  /// which clients can read.
+  SchemaResult createProtectedTable() {
+    return changeTables(
+        () -> {
+          authorizer.recordProtectedChange();
+          createProtectedTable(engine);
+          return SchemaChange.Outcome.of(List.of(), List.of());
+        });
+  }
+
+  static void createProtectedTable(Engine engine) {
+    engine.sql().connection().exec(ProtectedTable.CREATE);
+    engine.alterations().replicate(ProtectedTable.NAME);
+    engine.alterations().finish();
+  }
+
+  /// Moves protected records out of shadow storage, where version 0.1.0 has put them.
+  public SchemaResult adoptProtectedRecords() {
+    return ProtectedTable.isInShadowStorage(engine.tables())
+        ? createProtectedTable()
+        : SchemaResult.NOTHING;
   }
 
   /// Starts to replicate a local table. Its existing rows become a new local version.

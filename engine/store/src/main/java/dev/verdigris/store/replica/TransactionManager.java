@@ -3,6 +3,7 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
@@ -41,6 +42,7 @@ public final class TransactionManager {
   private @Nullable FeedQueue feed;
   private boolean includesChanges;
   private boolean hasUncommittedSchemaChange;
+  private Runnable protectedListener = () -> {};
 
   TransactionManager(
       Connection connection,
@@ -104,6 +106,11 @@ public final class TransactionManager {
     return started;
   }
 
+  /// Sets the action that runs after a commit that may have changed protected records.
+  public void onProtectedChange(Runnable listener) {
+    protectedListener = listener;
+  }
+
   /// Returns the listener of the current change feed, or null if there is no feed.
   @Nullable FeedListener feedListener() {
     return feed == null ? null : feed.listener();
@@ -122,6 +129,9 @@ public final class TransactionManager {
     if (hasUncommittedSchemaChange) {
       hasUncommittedSchemaChange = false;
       schemaGeneration.incrementAndGet();
+    }
+    if (authorizer.takeProtectedChange()) {
+      protectedListener.run();
     }
   }
 
@@ -249,6 +259,9 @@ public final class TransactionManager {
 
   /// Adds the rows that a merge has changed to the change feed.
   void recordMergedRows(Engine.ApplyResult merged) {
+    if (merged.touched().tables().contains(ProtectedTable.NAME)) {
+      authorizer.recordProtectedChange();
+    }
     if (feed != null) {
       merged.touched().forEachPage(feed::touch);
     }

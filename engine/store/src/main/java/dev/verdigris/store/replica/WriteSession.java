@@ -7,9 +7,11 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.GeneratedKey;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The [LocalSession] of one client transaction. Every statement passes through the authorizer.
@@ -17,6 +19,7 @@ public final class WriteSession implements LocalSession {
   private final Connection connection;
   private final ClientSqlAuthorizer authorizer;
   private final PrivilegedOperations privileged;
+  private @Nullable TablePolicy policy;
 
   WriteSession(
       Connection connection, ClientSqlAuthorizer authorizer, PrivilegedOperations privileged) {
@@ -33,7 +36,7 @@ public final class WriteSession implements LocalSession {
   @Override
   public @Nullable Statement prepareFirst(String sql) {
     beginStatement();
-    Statement statement = connection.prepareFirst(sql);
+    Statement statement = authorizer.statements(connection).prepareFirst(sql, policy);
     if (statement != null) {
       statement = withGeneratedKeys(statement);
     }
@@ -46,6 +49,7 @@ public final class WriteSession implements LocalSession {
   @Override
   public Statement prepare(String sql) {
     beginStatement();
+    authorizer.statements(connection).check(sql, policy);
     if (!LocalSession.changesRows(sql) && tryRunInternally(sql)) {
       return privileged.noOpStatement();
     }
@@ -137,6 +141,17 @@ public final class WriteSession implements LocalSession {
   @Override
   public void disableChecks() {
     privileged.disableChecks();
+  }
+
+  @Override
+  public void restrictTables(@Nullable TablePolicy newPolicy) {
+    policy = newPolicy;
+  }
+
+  /// Runs `work` without the authorizer, after creating the table of protected records.
+  public void writeProtected(Consumer<Connection> work) {
+    beginStatement();
+    privileged.writeProtected(work);
   }
 
   /// See [KeyGenerator#startRecording].

@@ -94,6 +94,7 @@ public final class ClusterWrites {
     return writer.callLocal(
         deadline,
         replica -> {
+          reportClusterSchemaChange(replica.schema().adoptProtectedRecords());
           SchemaResult result = replica.schema().setDdlMode(mode);
           reportClusterSchemaChange(result);
           return result;
