@@ -13,8 +13,7 @@ import java.util.stream.IntStream;
 /// Compares lookups in a large and a small catalog of Verdigris, and measures a node's memory.
 ///
 /// The rows are written with SQL on one node and looked up on a second one, which thus receives them
-/// as it would from a fleet. Lookups cycle through all services, so the large catalog also has the
-/// larger working set.
+/// as it would from a fleet. Lookups cycle through all services, so the large catalog also has the larger working set. HTTP is measured again with the same services in both, whose responses fit in the cache.
 final class CatalogSize {
   private static final int SMALL = 1_000;
   private static final int LARGE = 100_000;
@@ -56,17 +55,23 @@ final class CatalogSize {
 
   static List<Row> measure(DiscoverySettings settings, ProductSandbox sandbox)
       throws IOException, InterruptedException {
-    int hosts = settings.scaled(LARGE / INSTANCES_PER_HOST);
+    int hosts = Math.max(SMALL, settings.scaled(LARGE)) / INSTANCES_PER_HOST;
     Cluster small = Cluster.startVerdigris(sandbox, "small", 2);
     Cluster large = Cluster.startVerdigris(sandbox, "large", 2);
-    Lookups inSmall = load(small, SMALL / INSTANCES_PER_HOST);
-    Lookups inLarge = load(large, hosts);
-    Turns<Lookups.Sample> dns = Turns.afterWarmUp(settings, inLarge::dns, inSmall::dns);
-    Turns<Lookups.Sample> http = Turns.afterWarmUp(settings, inLarge::http, inSmall::http);
+    List<Service> few = load(small, SMALL / INSTANCES_PER_HOST);
+    List<Service> all = load(large, hosts);
+    var baseline = new Lookups(small.agents().getLast(), few);
+    var ofFew = new Lookups(large.agents().getLast(), few);
+    var ofAll = new Lookups(large.agents().getLast(), all);
     String size = String.format(Locale.ROOT, "%,d instances: ", hosts * INSTANCES_PER_HOST);
     Row.Target target = Row.Target.ratioAtLeast(1 / SLOWDOWN_MAX);
-    var rows = new ArrayList<>(Lookups.rows(dns, size + "DNS queries", target));
-    rows.addAll(Lookups.rows(http, size + "HTTP lookups", target));
+    var rows = new ArrayList<Row>();
+    rows.addAll(
+        Lookups.rows(Turns.afterWarmUp(settings, ofAll::dns, baseline::dns), size + "DNS, all services", target));
+    rows.addAll(
+        Lookups.rows(Turns.afterWarmUp(settings, ofAll::http, baseline::http), size + "HTTP, all services", target));
+    rows.addAll(
+        Lookups.rows(Turns.measure(settings, ofFew::http, baseline::http), size + "HTTP, 100 services", target));
     rows.add(
         new Row(
             size + "resident memory, MiB",
@@ -76,7 +81,7 @@ final class CatalogSize {
     return rows;
   }
 
-  private static Lookups load(Cluster cluster, int hosts) throws InterruptedException {
+  private static List<Service> load(Cluster cluster, int hosts) throws InterruptedException {
     int instances = hosts * INSTANCES_PER_HOST;
     int batch = HOSTS_PER_TRANSACTION * INSTANCES_PER_HOST;
     var writer =
@@ -100,6 +105,6 @@ final class CatalogSize {
         "receive " + instances + " instances",
         () -> reader.metric("verdigris_discovery_instances") == instances);
     reader.awaitListed(services.getLast());
-    return new Lookups(reader, services);
+    return services;
   }
 }

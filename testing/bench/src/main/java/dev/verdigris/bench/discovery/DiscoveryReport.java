@@ -16,7 +16,7 @@ public final class DiscoveryReport {
   /// @param failure why there are no rows; null if the workload completed
   record Result(Workload workload, String baseline, List<Row> rows, @Nullable String failure) {}
 
-  private static final String LINE = "%-44s %26s %24s %20s  %s";
+  private static final String LINE = "%-46s %26s %24s %20s  %s";
 
   private final ReportHeader header;
   private final DiscoverySettings settings;

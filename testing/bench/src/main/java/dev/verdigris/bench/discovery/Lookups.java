@@ -94,7 +94,7 @@ final class Lookups {
   /// Compares two agents' throughput and CPU time.
   static List<Row> rows(Turns<Sample> turns, String requests, Row.Target target) {
     return List.of(
-        turns.row(requests + " per second", Sample::perSecond, target),
+        turns.row(requests + ", per s", Sample::perSecond, target),
         turns.row("  server CPU each, us", Sample::cpuMicros, null));
   }
 }
