@@ -18,7 +18,10 @@ import org.xbill.DNS.Type;
 /// that a query does not take time in proportion to its size. Not thread-safe.
 final class ServiceAnswers {
   /// The records of a service up to this size are built for each query.
-  static final int UNCACHED_INSTANCES_MAX = 4;
+  static final int UNCACHED_INSTANCES_MAX = 16;
+
+  /// The same for SRV records, whose target names are slower to build.
+  private static final int UNCACHED_SRV_INSTANCES_MAX = 4;
 
   /// Beyond this many cached records and tags, the least recently used services are evicted.
   static final int CACHE_WEIGHT_MAX = 100_000;
@@ -69,7 +72,9 @@ final class ServiceAnswers {
       weight -= cached.weight;
       cached = null;
     }
-    if (service.instances().size() <= UNCACHED_INSTANCES_MAX) {
+    int uncachedMax =
+        selection.type() == Type.SRV ? UNCACHED_SRV_INSTANCES_MAX : UNCACHED_INSTANCES_MAX;
+    if (service.instances().size() <= uncachedMax) {
       return answer(service, selection, instances(service, selection));
     }
     if (cached == null) {

@@ -214,9 +214,9 @@ class CatalogZoneTest {
     dns.register("a", Service.of("big0", "big", "10.2.0.0", 80, "V1.2"));
     dns.setStatus("a", "big1", Status.CRITICAL);
 
-    assertThat(dns.lookup("big.service.consul", "A"))
-        .contains("10.2.0.0")
-        .doesNotContain("10.1.0.0", "10.1.0.1");
+    assertThat(dns.lookup("big.service.consul", "A").split("; ", -1))
+        .contains("A 10.2.0.0")
+        .doesNotContain("A 10.1.0.0", "A 10.1.0.1");
     assertThat(dns.lookup("v1.2.big.service.consul", "A")).isEqualTo("A 10.2.0.0");
     assertThat(dns.lookup("2.big.service.consul", "A")).isEqualTo("NODATA");
   }

@@ -23,32 +23,37 @@ final class CatalogSize {
   private static final double SLOWDOWN_MAX = 1.5;
   private static final double MEBIBYTES_MAX = 400;
 
-  /// Yields the instance numbers `i` from `?1` up to `?2`.
-  private static final String NUMBERS =
-      "WITH RECURSIVE n(i) AS (VALUES (?1) UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ?2) ";
+  /// Yields the instances from `?1` up to `?2`, host by host, for `?3` services. The IDs and
+  /// addresses are those of [Service].
+  private static final String INSTANCES =
+      """
+      WITH RECURSIVE n(i) AS (VALUES (?1) UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ?2),
+      numbered AS (SELECT i / 100 AS host, i % ?3 AS app, i % ?3 * 10 + i / ?3 AS k FROM n),
+      instances AS (
+        SELECT host, 'app-' || app AS service, printf('instance-app-%d-%d', app, k % 10) AS id,
+          printf('127.%d.%d.%d', 1 + (k >> 16), (k >> 8) & 255, k & 255) AS address
+        FROM numbered)
+      """;
 
-  /// In these statements, `?3` is the number of hosts. The IDs and addresses are those of [Service].
   private static final List<String> INSERTS =
       List.of(
           """
           INSERT INTO discovery_nodes (name, id, address, datacenter)
-          SELECT 'host-' || i, printf('00000000-0000-0000-0000-%012d', i), '127.0.0.1', 'dc1'
-          FROM n WHERE i < ?3
+          SELECT DISTINCT 'host-' || host, printf('00000000-0000-0000-0000-%012d', host),
+            '127.0.0.1', 'dc1'
+          FROM instances
           """,
           """
           INSERT INTO discovery_services (node, id, name, tags, address, port, meta)
-          SELECT 'host-' || (i % ?3), printf('instance-app-%d-%d', i / 10, i % 10), 'app-' || (i / 10),
-            '["v1","primary"]', printf('127.%d.%d.%d', 1 + (i >> 16), (i >> 8) & 255, i & 255), 8080,
+          SELECT 'host-' || host, id, service, '["v1","primary"]', address, 8080,
             '{"version":"1.4.2"}'
-          FROM n
+          FROM instances
           """,
           """
           INSERT INTO discovery_checks (node, id, name, service_id, type, status, output)
-          SELECT 'host-' || (i % ?3), printf('service:instance-app-%d-%d', i / 10, i % 10),
-            printf('Service ''app-%d'' check', i / 10), printf('instance-app-%d-%d', i / 10, i % 10),
-            'http', 'passing', printf('HTTP GET http://127.%d.%d.%d:8080/health: 200 OK',
-              1 + (i >> 16), (i >> 8) & 255, i & 255)
-          FROM n
+          SELECT 'host-' || host, 'service:' || id, printf('Service %Q check', service), id, 'http',
+            'passing', printf('HTTP GET http://%s:8080/health: 200 OK', address)
+          FROM instances
           """);
 
   private CatalogSize() {}
@@ -60,6 +65,7 @@ final class CatalogSize {
     Cluster large = Cluster.startVerdigris(sandbox, "large", 2);
     List<Service> few = load(small, SMALL / INSTANCES_PER_HOST);
     List<Service> all = load(large, hosts);
+    double afterLoad = large.agents().getLast().memoryMebibytes();
     var baseline = new Lookups(small.agents().getLast(), few);
     var ofFew = new Lookups(large.agents().getLast(), few);
     var ofAll = new Lookups(large.agents().getLast(), all);
@@ -67,17 +73,27 @@ final class CatalogSize {
     Row.Target target = Row.Target.ratioAtLeast(1 / SLOWDOWN_MAX);
     var rows = new ArrayList<Row>();
     rows.addAll(
-        Lookups.rows(Turns.afterWarmUp(settings, ofAll::dns, baseline::dns), size + "DNS, all services", target));
+        Lookups.rows(
+            Turns.afterWarmUp(settings, ofAll::dns, baseline::dns),
+            size + "DNS, all services",
+            target));
     rows.addAll(
-        Lookups.rows(Turns.afterWarmUp(settings, ofAll::http, baseline::http), size + "HTTP, all services", target));
+        Lookups.rows(
+            Turns.afterWarmUp(settings, ofAll::http, baseline::http),
+            size + "HTTP, all services",
+            target));
     rows.addAll(
-        Lookups.rows(Turns.measure(settings, ofFew::http, baseline::http), size + "HTTP, 100 services", target));
+        Lookups.rows(
+            Turns.measure(settings, ofFew::http, baseline::http),
+            size + "HTTP, 100 services",
+            target));
     rows.add(
         new Row(
             size + "resident memory, MiB",
             List.of(large.agents().getLast().memoryMebibytes()),
             List.of(small.agents().getLast().memoryMebibytes()),
             Row.Target.valueAtMost(MEBIBYTES_MAX)));
+    rows.add(new Row("  directly after receiving them, MiB", List.of(afterLoad), List.of(), null));
     return rows;
   }
 
@@ -97,7 +113,7 @@ final class CatalogSize {
       int end = Math.min(instances, first + batch);
       var statements = new ArrayList<Statement>();
       for (String insert : INSERTS) {
-        statements.add(Statement.of(NUMBERS + insert, first, end, hosts));
+        statements.add(Statement.of(INSTANCES + insert, first, end, services.size()));
       }
       writer.transact(statements, null);
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
 
 /// Reads the parameters that many endpoints share, and builds their replies.
 final class CatalogReader {
+  /// The most tags, checks and metadata entries in a small response: about 25 typical instances.
+  private static final int SMALL_VALUES_MAX = 200;
+
   private final Catalog catalog;
 
   CatalogReader(Catalog catalog) {
@@ -101,8 +105,10 @@ final class CatalogReader {
     boolean isNearestFirst = isNearestFirst(request);
     return read(
         request,
-        topic,
+        () -> catalog.index(topic),
+        listener -> catalog.watch(topic, listener),
         !isNearestFirst,
+        () -> selector.filter() == null && isSmall(topic),
         () -> {
           Stream<T> selected = elements.apply(selector.start());
           if (isNearestFirst) {
@@ -117,6 +123,24 @@ final class CatalogReader {
           }
           return Response.json(JsonType.listOf(type), selected.toList());
         });
+  }
+
+  /// Returns whether a topic is a service whose JSON has few strings of variable length.
+  private boolean isSmall(Topic topic) {
+    if (!(topic instanceof Topic.OfService(String name))) {
+      return false;
+    }
+    int values = 0;
+    for (Instance each : catalog.service(name).instances()) {
+      // The instance and each of its checks list the tags.
+      int copies = 1 + each.checks().size();
+      values += copies * (1 + each.service().tags().size()) + each.host().checks().size();
+      values += each.service().meta().size() + each.node().meta().size();
+      if (values > SMALL_VALUES_MAX) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isNearestFirst(Request request) {
@@ -150,11 +174,21 @@ final class CatalogReader {
       Function<Runnable, Catalog.Watch> watch,
       boolean isCacheable,
       Supplier<Response> render) {
+    return read(request, index, watch, isCacheable, () -> false, render);
+  }
+
+  private Reply read(
+      Request request,
+      LongSupplier index,
+      Function<Runnable, Catalog.Watch> watch,
+      boolean isCacheable,
+      BooleanSupplier isSmall,
+      Supplier<Response> render) {
     requireReady();
     acceptLocalRead(request);
     long known = request.unsigned("index");
     Duration timeout = request.timeout();
-    var read = new Reply.Read(index, isCacheable, render);
+    var read = new Reply.Read(index, isCacheable, isSmall, render);
     // An index that this node has not issued comes from Consul, another node or a clock that was
     // wrong. Waiting for it would hide changes, so the client gets a valid index at once.
     return known <= 0 || known > catalog.lastIndex()

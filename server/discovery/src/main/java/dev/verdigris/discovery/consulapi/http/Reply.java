@@ -13,13 +13,24 @@ public sealed interface Reply permits Response, Reply.Write, Reply.Read, Reply.B
   /// Runs on a virtual thread.
   record Write(Supplier<Response> action) implements Reply {}
 
-  /// Runs on a worker thread, unless the response is cached.
+  /// Runs on a worker thread, unless the response is cached or small.
   ///
   /// @param index returns the index of the data, which the response reports and under which it is
   ///     cached; null if the data has none. Called on an event loop
   /// @param isCacheable false if the response can change although the index does not
-  record Read(@Nullable LongSupplier index, boolean isCacheable, Supplier<Response> render)
+  /// @param isSmall returns whether rendering now costs less than switching threads, in which case
+  ///     the event loop does it
+  record Read(
+      @Nullable LongSupplier index,
+      boolean isCacheable,
+      BooleanSupplier isSmall,
+      Supplier<Response> render)
       implements Reply {
+    /// A read that may be large.
+    public Read(@Nullable LongSupplier index, boolean isCacheable, Supplier<Response> render) {
+      this(index, isCacheable, () -> false, render);
+    }
+
     /// A read without an index.
     public Read(Supplier<Response> render) {
       this(null, false, render);

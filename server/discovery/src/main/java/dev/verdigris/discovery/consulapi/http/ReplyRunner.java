@@ -2,6 +2,7 @@ package dev.verdigris.discovery.consulapi.http;
 
 import dev.verdigris.component.Component;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Runs reads and writes off the event loops. Its futures always complete with a response.
+/// Runs writes and large reads off the event loops. Its futures always complete with a response.
 /// Thread-safe.
 final class ReplyRunner implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(ReplyRunner.class);
@@ -59,9 +60,14 @@ final class ReplyRunner implements AutoCloseable {
                 .withHeader("X-Consul-Index", Long.toString(index))
                 .withHeader("X-Consul-KnownLeader", "true")
                 .withHeader("X-Consul-LastContact", "0");
-    return read.isCacheable()
-        ? cache.get(cacheKey, index, () -> run(readers, indexed))
-        : run(readers, indexed);
+    // A small response is rendered on this thread, but only after the cache's lock is released.
+    var deferred = new ArrayList<Runnable>();
+    Supplier<CompletableFuture<Response>> start =
+        () -> run(read.isSmall().getAsBoolean() ? deferred::add : readers, indexed);
+    CompletableFuture<Response> response =
+        read.isCacheable() ? cache.get(cacheKey, index, start) : start.get();
+    deferred.forEach(Runnable::run);
+    return response;
   }
 
   CompletableFuture<Response> write(Reply.Write write) {

@@ -10,6 +10,9 @@ final class ResponseCache {
   /// The estimated size of an entry without its key and body.
   private static final int ENTRY_BYTES = 512;
 
+  /// The number of slots for keys that were not admitted.
+  private static final int CANDIDATES_MAX = 1024;
+
   private static final class Entry {
     final long index;
     final CompletableFuture<Response> response;
@@ -23,6 +26,10 @@ final class ResponseCache {
 
   private final long bytesMax;
   private final LinkedHashMap<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+  /// The hash codes of recent keys that were not admitted. A collision overwrites the older one.
+  private final int[] candidates = new int[CANDIDATES_MAX];
+
   private long bytes;
 
   /// @param bytesMax above this size, the least recently used responses are evicted
@@ -32,7 +39,7 @@ final class ResponseCache {
 
   /// Returns a response that is at least as new as `index`.
   ///
-  /// @param render starts the rendering on another thread
+  /// @param render schedules the rendering, and must not wait for it
   synchronized CompletableFuture<Response> get(
       String key, long index, Supplier<CompletableFuture<Response>> render) {
     Entry cached = entries.get(key);
@@ -42,17 +49,19 @@ final class ResponseCache {
     var entry = new Entry(index, render.get());
     entries.put(key, entry);
     bytes -= cached == null ? 0 : cached.bytes;
-    var _ = entry.response.thenAccept(response -> account(key, entry, response));
+    var _ = entry.response.thenAccept(response -> account(key, entry, cached == null, response));
     return entry.response;
   }
 
-  private synchronized void account(String key, Entry entry, Response response) {
+  private synchronized void account(String key, Entry entry, boolean isNewKey, Response response) {
     if (!entry.equals(entries.get(key))) {
       return;
     }
     long size = ENTRY_BYTES + key.length() + (long) response.body().length;
     boolean isError = response.status() != 200 && response.status() != 404;
-    if (isError || size > bytesMax / 2) {
+    if (isError
+        || size > bytesMax / 2
+        || (isNewKey && bytes + size > bytesMax && !isRepeated(key))) {
       entries.remove(key);
       return;
     }
@@ -61,5 +70,16 @@ final class ResponseCache {
     while (bytes > bytesMax) {
       bytes -= entries.pollFirstEntry().getValue().bytes;
     }
+  }
+
+  /// Records a request and returns whether it was also made recently. A full cache admits only such
+  /// keys. Otherwise a client that reads every service would evict the popular responses, and fill
+  /// the old generation of the heap with responses that are never used again.
+  private boolean isRepeated(String key) {
+    int hash = key.hashCode();
+    int slot = Math.floorMod(hash, CANDIDATES_MAX);
+    boolean isRepeated = candidates[slot] == hash;
+    candidates[slot] = hash;
+    return isRepeated;
   }
 }

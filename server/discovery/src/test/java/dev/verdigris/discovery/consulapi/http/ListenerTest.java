@@ -50,6 +50,7 @@ class ListenerTest {
                 "echo/", request -> Response.text(200, request.argument() + request.values("v"))),
             Route.get("large", _ -> new Reply.Read(() -> Response.raw(new byte[LARGE_BYTES]))),
             Route.get("watch", _ -> watch()),
+            Route.get("thread", request -> threadName(request.flag("small"))),
             new Route("PUT", "store", Permission.WRITE, this::store),
             Route.put("register", this::store));
     started.add(
@@ -63,6 +64,14 @@ class ListenerTest {
           writes.add(new String(request.body(), StandardCharsets.UTF_8));
           return Response.OK;
         });
+  }
+
+  private Reply threadName(boolean isSmall) {
+    return new Reply.Read(
+        index::get,
+        true,
+        () -> isSmall,
+        () -> Response.text(200, Thread.currentThread().getName()));
   }
 
   private Reply watch() {
@@ -116,6 +125,13 @@ class ListenerTest {
     assertThat(response.body()).contains(text);
     assertThat(response.headers()).containsEntry("X-Content-Type-Options", "nosniff");
     assertThat(writes).isEmpty();
+  }
+
+  @Test
+  void rendersOnlySmallResponsesOnTheEventLoop() throws IOException {
+    TestConnection client = start(DEFAULT).connect();
+    assertThat(client.send("GET", "thread?small").receive().body()).matches("consul-api-[0-9-]+");
+    assertThat(client.send("GET", "thread").receive().body()).startsWith("consul-api-reader");
   }
 
   @Test

@@ -25,10 +25,18 @@ class ResponseCacheTest {
 
   @Test
   void evictsTheLeastRecentlyUsedResponse() {
-    for (String key : List.of("a", "b", "a", "c", "a", "b")) {
+    for (String key : List.of("a", "b", "a", "c", "c", "c", "a", "b")) {
       get(key, 1, 200, 10_000);
     }
-    assertThat(rendered).containsExactly("a", "b", "c", "b");
+    assertThat(rendered).containsExactly("a", "b", "c", "c", "b");
+  }
+
+  @Test
+  void responsesThatAreReadOnceEvictNothing() {
+    for (String key : List.of("a", "b", "c", "d", "e", "a", "b")) {
+      get(key, 1, 200, 10_000);
+    }
+    assertThat(rendered).containsExactly("a", "b", "c", "d", "e");
   }
 
   @Test
