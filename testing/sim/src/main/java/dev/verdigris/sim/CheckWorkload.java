@@ -20,29 +20,37 @@ final class CheckWorkload {
 
   private CheckWorkload() {}
 
-  /// Returns a transaction for a partitioned node.
+  /// Returns a transaction for a partitioned node. In each partition, the nodes move the two ends of
+  /// a new stay past each other, which no later transaction corrects.
   ///
+  /// @param partition the number of the partition, from 1
   /// @param entry an unused key of [Workload#JOURNAL]
-  static List<Sql> transaction(RandomGenerator random, int entry) {
+  static List<Sql> transaction(RandomGenerator random, int partition, int node, int entry) {
     int id = random.nextInt(STAYS);
-    int day = 1 + random.nextInt(DAYS);
+    int day = 1 + random.nextInt(DAYS / 2);
     String doc = "{\"guest\": " + entry + "}";
-    Sql change =
-        switch (random.nextInt(12)) {
-          case 0, 1, 2 -> Sql.of("UPDATE stay SET lo = ?1 WHERE ?1 <= hi", day);
-          case 3, 4, 5 -> Sql.of("UPDATE stay SET hi = ?1 WHERE ?1 >= lo", day);
-          case 6 -> Sql.of("UPDATE stay SET doc = ?, extra = 'not JSON' WHERE id = ?", doc, id);
-          case 7 -> Sql.of("DELETE FROM stay WHERE id = ?", id);
-          case 8 -> Sql.of("CREATE INDEX IF NOT EXISTS by_extra ON stay(extra ->> 'guest')");
-          case 9 -> Sql.of("ALTER TABLE stay DROP CONSTRAINT IF EXISTS short");
+    Sql other =
+        switch (random.nextInt(7)) {
+          case 0, 1 -> Sql.of("UPDATE stay SET doc = ?, extra = 'not JSON' WHERE id = ?", doc, id);
+          case 2 -> Sql.of("DELETE FROM stay WHERE id = ?", id);
+          case 3 -> Sql.of("CREATE INDEX IF NOT EXISTS by_extra ON stay(extra ->> 'guest')");
+          case 4 -> Sql.of("ALTER TABLE stay DROP CONSTRAINT IF EXISTS short");
           default ->
-              Sql.of("ALTER TABLE stay ADD CONSTRAINT short CHECK (hi - lo <> " + day % 4 + ")");
+              Sql.of(
+                  "ALTER TABLE stay ADD CONSTRAINT short CHECK (hi <> "
+                      + (day % (DAYS / 2) + 1)
+                      + ")");
         };
+    String insert = "INSERT OR IGNORE INTO stay (id, lo, hi, doc) VALUES (?, 1, ?, ?)";
     return List.of(
         Sql.of(Workload.JOURNAL),
         Sql.of(STAY),
         Sql.of("INSERT INTO journal (id, entry) VALUES (?, 'stay')", entry),
-        Sql.of("INSERT OR IGNORE INTO stay (id, lo, hi, doc) VALUES (?, 1, ?, ?)", id, DAYS, doc),
-        change);
+        Sql.of(insert, id, DAYS, doc),
+        Sql.of(insert, -partition, DAYS, doc),
+        node % 2 == 0
+            ? Sql.of("UPDATE stay SET lo = ? WHERE id = ?", DAYS - day, -partition)
+            : Sql.of("UPDATE stay SET hi = ? WHERE id = ?", day, -partition),
+        other);
   }
 }

@@ -133,6 +133,7 @@ final class Workload {
   private final RandomGenerator random;
   private List<ConflictKind> conflictKinds = List.of();
   private int lots;
+  private int partitions;
   private int values;
   private String email = "";
   private int owner;
@@ -181,6 +182,7 @@ final class Workload {
   /// the same tables or write the same values.
   List<List<Sql>> duringPartition(int nodes) {
     conflictKinds = conflictKinds.isEmpty() ? conflictKinds(random) : conflictKinds;
+    partitions++;
     int count = nodes + random.nextInt(nodes);
     var transactions = new ArrayList<List<Sql>>();
     ConflictKind conflictKind = conflictKinds.get(random.nextInt(conflictKinds.size()));
@@ -193,7 +195,9 @@ final class Workload {
                 // The node that deletes an owner does not recreate it.
                 case FOREIGN_KEYS -> transactions.size() % nodes == 0 ? owner() : addPet();
                 case DEFINITIONS -> definitions(transactions.isEmpty());
-                case CHECKS -> CheckWorkload.transaction(random, values++);
+                case CHECKS ->
+                    CheckWorkload.transaction(
+                        random, partitions, transactions.size() % nodes, values++);
               });
     }
     return transactions;
