@@ -1,14 +1,21 @@
 package dev.verdigris.sql.postgres;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One overload of a function or operator.
 ///
 /// @param parameters may include the polymorphic types [SqlType#ANY], [SqlType#ANY_ELEMENT] and
 ///     [SqlType#ANY_ARRAY]
 /// @param isVariadic whether the last parameter accepts any number of arguments, including none
+/// @param sqlFunction the SQL function that implements it; null if a [CallSpec] selects the implementation
 public record Signature(
-    String name, List<SqlType> parameters, boolean isVariadic, SqlType result, Form form) {
+    String name,
+    List<SqlType> parameters,
+    boolean isVariadic,
+    SqlType result,
+    Form form,
+    @Nullable String sqlFunction) {
   public Signature {
     parameters = List.copyOf(parameters);
   }

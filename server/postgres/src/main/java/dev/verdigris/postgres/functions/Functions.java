@@ -16,6 +16,7 @@ public final class Functions {
     JsonbFunctions.add(functions);
     DateTimeFunctions.add(functions);
     Formats.add(functions);
+    TypedFunctions.register(connection);
     connection.createTableFunction("pg_rows", new Rows());
   }
 }

@@ -1,0 +1,195 @@
+package dev.verdigris.postgres.functions;
+
+import dev.verdigris.postgres.types.TextValues;
+import dev.verdigris.sql.postgres.CallSpec;
+import dev.verdigris.sql.postgres.FunctionCatalog;
+import dev.verdigris.sql.postgres.SqlType;
+import dev.verdigris.sqlite.AggregateFunction;
+import dev.verdigris.sqlite.Arguments;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.FunctionFlag;
+import dev.verdigris.sqlite.FunctionResult;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The functions and operators of the `postgres` dialect. The translator selects an overload from
+/// the [#catalog], and the SQL functions of [CallSpec] run it.
+///
+/// An instance serves one connection.
+public final class TypedFunctions {
+  /// The number of distinct calls that a connection caches. At the limit, the cache is cleared.
+  private static final int CACHED_CALLS_MAX = 4_096;
+
+  /// The number of rows that a `DISTINCT` or window aggregate keeps. More fail the statement.
+  private static final int RETAINED_ROWS_MAX = 2_000_000;
+
+  private static final FunctionTable TABLE = createTable();
+
+  private final Map<String, Call> calls = new HashMap<>();
+
+  private record Call(CallSpec spec, ZoneId zone, FunctionTable.Implementation implementation) {
+    Operands operands(Arguments arguments) {
+      var values = new ArrayList<@Nullable Object>(arguments.count() - 1);
+      for (int i = 1; i < arguments.count(); i++) {
+        values.add(TypedValues.decode(TypedValues.read(arguments, i), spec.arguments().get(i - 1)));
+      }
+      return new Operands(spec, zone, values);
+    }
+
+    void put(Supplier<@Nullable Object> computation, FunctionResult result) {
+      try {
+        Casts.put(TypedValues.encode(computation.get(), spec.result()), result);
+      } catch (ArithmeticException | DateTimeException _) {
+        throw TypedValues.outOfRange(spec.result());
+      }
+    }
+  }
+
+  private TypedFunctions() {}
+
+  private static FunctionTable createTable() {
+    var table = new FunctionTable();
+    Conversions.addTo(table);
+    Comparisons.addTo(table);
+    Arithmetic.addTo(table);
+    TypedStrings.addTo(table);
+    TemporalArithmetic.addTo(table);
+    TemporalFields.addTo(table);
+    TypedArrays.addTo(table);
+    JsonOperators.addTo(table);
+    JsonBuilders.addTo(table);
+    Aggregates.addTo(table);
+    return table;
+  }
+
+  public static FunctionCatalog catalog() {
+    return TABLE;
+  }
+
+  static void register(Connection connection) {
+    var functions = new TypedFunctions();
+    connection.createFunction(
+        CallSpec.SCALAR,
+        -1,
+        EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.DIRECTONLY),
+        functions::scalar);
+    connection.createAggregate(
+        CallSpec.AGGREGATE, first -> new Group(functions.call(first), false, false));
+    connection.createAggregate(
+        CallSpec.DISTINCT_AGGREGATE, first -> new Group(functions.call(first), true, false));
+    connection.createAggregate(
+        CallSpec.WINDOW_AGGREGATE, first -> new Group(functions.call(first), false, true));
+    for (SqlType type : CallSpec.COLLATED_TYPES) {
+      connection.createCollation(CallSpec.collation(type), ValueOrder.collation(type));
+    }
+  }
+
+  private Call call(Arguments arguments) {
+    String text = Registrar.string(arguments, 0);
+    Call call = calls.get(text);
+    if (call == null) {
+      CallSpec spec = CallSpec.parse(text);
+      call = new Call(spec, TimeZones.ofSetting(spec.timeZone()), TABLE.implementation(spec));
+      if (calls.size() == CACHED_CALLS_MAX) {
+        calls.clear();
+      }
+      calls.put(text, call);
+    }
+    return call;
+  }
+
+  private void scalar(Arguments arguments, FunctionResult result) {
+    Call call = call(arguments);
+    if (!(call.implementation instanceof FunctionTable.Scalar(boolean isStrict, var body))) {
+      throw new IllegalArgumentException(call.spec.name() + " is not a scalar function");
+    }
+    Operands operands = call.operands(arguments);
+    if (!isStrict || !operands.hasNull()) {
+      call.put(() -> body.apply(operands), result);
+    }
+  }
+
+  /// The state of an aggregate. When rows leave a window frame, it folds the others again, because
+  /// subtraction would give other scales and rounding errors.
+  private static final class Group implements AggregateFunction.State {
+    private final Call call;
+    private final FunctionTable.Aggregate aggregate;
+    private final @Nullable Set<Operands> seen;
+    private final @Nullable Deque<Operands> frame;
+    private FunctionTable.Accumulator accumulator;
+    private boolean isOutdated;
+
+    Group(Call call, boolean isDistinct, boolean isWindow) {
+      if (!(call.implementation instanceof FunctionTable.Aggregate implementation)) {
+        throw new IllegalArgumentException(call.spec.name() + " is not an aggregate function");
+      }
+      this.call = call;
+      this.aggregate = implementation;
+      this.accumulator = implementation.accumulators().get();
+      this.seen = isDistinct ? new TreeSet<>(Group::compare) : null;
+      this.frame = isWindow ? new ArrayDeque<>() : null;
+    }
+
+    private static int compare(Operands left, Operands right) {
+      int order = 0;
+      for (int i = 0; order == 0 && i < left.count(); i++) {
+        order = ValueOrder.compare(left.nullable(i), right.nullable(i), left.type(i));
+      }
+      return order;
+    }
+
+    @Override
+    public void add(Arguments arguments) {
+      if (aggregate.isStrict() && arguments.isNull(1)) {
+        return;
+      }
+      Operands row = call.operands(arguments);
+      if (seen != null && !seen.add(row)) {
+        return;
+      }
+      if (frame != null) {
+        frame.addLast(row);
+      }
+      if ((seen == null ? 0 : seen.size()) + (frame == null ? 0 : frame.size())
+          > RETAINED_ROWS_MAX) {
+        throw TextValues.error(
+            "54000",
+            call.spec.name()
+                + " with DISTINCT or OVER is limited to "
+                + RETAINED_ROWS_MAX
+                + " rows; aggregate a subquery instead");
+      }
+      if (!isOutdated) {
+        accumulator.add(row);
+      }
+    }
+
+    @Override
+    public void remove(Arguments arguments) {
+      if (frame != null && !(aggregate.isStrict() && arguments.isNull(1))) {
+        frame.removeFirst();
+        isOutdated = true;
+      }
+    }
+
+    @Override
+    public void value(FunctionResult result) {
+      if (isOutdated && frame != null) {
+        accumulator = aggregate.accumulators().get();
+        frame.forEach(accumulator::add);
+        isOutdated = false;
+      }
+      call.put(accumulator::value, result);
+    }
+  }
+}
