@@ -23,6 +23,9 @@ final class CloseCode {
   /// This node has reached its limit of bidirectional streams.
   static final int TOO_MANY_STREAMS = 4;
 
+  /// This node no longer accepts the peer's certificate.
+  static final int CERTIFICATE_REJECTED = 5;
+
   private static final int TLS_ALERTS = 0x100;
 
   private CloseCode() {}

@@ -87,6 +87,9 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
       ctx.close();
       return;
     }
+    if (closeIfUntrusted(quic)) {
+      return;
+    }
     from = address;
     established = true;
     quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
@@ -132,6 +135,32 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
                 + established
                 + " reason="
                 + cause);
+  }
+
+  /// Applies the current CAs and revocation lists. A connection that is still in its handshake is
+  /// checked when it becomes active.
+  void revalidate() {
+    if (established && channel != null) {
+      closeIfUntrusted(channel);
+    }
+  }
+
+  private boolean closeIfUntrusted(QuicChannel quic) {
+    String objection = context.trust().policy().objectionToClient(quic);
+    if (objection == null) {
+      return false;
+    }
+    from = null; // nothing more is delivered
+    failureLogged = true;
+    SocketAddress sender = quic.remoteSocketAddress();
+    CloseCode.closeNow(quic, CloseCode.CERTIFICATE_REJECTED, "certificate rejected");
+    context.log().warn(LoggingTrustManager.REJECTED + "from=" + sender + " reason=" + objection);
+    return true;
+  }
+
+  /// Returns whether data from this connection may still be delivered.
+  boolean isTrusted() {
+    return from != null;
   }
 
   /// Sets up a stream that the peer opened.

@@ -52,6 +52,20 @@ final class InboundConnections {
     }
   }
 
+  /// Closes, on their event loops, the connections that the current policy does not accept.
+  void revalidate() {
+    for (QuicChannel each : connections) {
+      each.eventLoop()
+          .execute(
+              () -> {
+                InboundConnection handler = each.pipeline().get(InboundConnection.class);
+                if (handler != null) {
+                  handler.revalidate();
+                }
+              });
+    }
+  }
+
   boolean hasOpenBiStreams() {
     return openBiStreams.get() > 0;
   }

@@ -1,5 +1,9 @@
 package dev.verdigris.net;
 
+import dev.verdigris.net.tls.CertificateNames;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsIdentity;
@@ -15,26 +19,28 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// Validates remote certificates against the trusted CAs and logs why one is rejected, because TLS
 /// reports no reason to either side. Thread-safe.
 public final class LoggingTrustManager extends X509ExtendedTrustManager {
-  private static final String REJECTED = "transport.certificate-refused ";
+  static final String REJECTED = "transport.certificate-refused ";
 
   private final X509ExtendedTrustManager delegate;
   private final ThrottledLog log;
+  private final Consumer<InetSocketAddress> onRejectedServer;
 
-  private LoggingTrustManager(X509ExtendedTrustManager delegate, ThrottledLog log) {
+  private LoggingTrustManager(X509ExtendedTrustManager delegate, ThrottledLog log, Consumer<InetSocketAddress> onRejectedServer) {
+    this.onRejectedServer = onRejectedServer;
     this.delegate = delegate;
     this.log = log;
   }
 
   /// Creates a trust manager for the certificates of peers.
-  LoggingTrustManager(TlsIdentity identity, ThrottledLog log) {
-    this(CertificateValidator.trustManager(identity.authorities(), identity.revocations()), log);
+  LoggingTrustManager(TlsIdentity identity, TransportContext context) {
+    this(CertificateValidator.trustManager(identity.authorities(), identity.revocations()), context.log(), context.trust()::recordRejected);
   }
 
   /// Creates a trust manager for the certificates of TCP clients.
   public static LoggingTrustManager ofClients(
       List<X509Certificate> authorities, Revocations revocations) {
     return new LoggingTrustManager(
-        CertificateValidator.trustManager(authorities, revocations), new ThrottledLog());
+        CertificateValidator.trustManager(authorities, revocations), new ThrottledLog(), _ -> {});
   }
 
   private interface Check {
@@ -64,8 +70,23 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
       throws CertificateException {
     SSLSession session = engine.getHandshakeSession();
     String peer = session.getPeerHost() + ":" + session.getPeerPort();
+    InetAddress host = InetAddress.ofLiteral(session.getPeerHost());
+    CertificateNames names = CertificateNames.of(chain[0]);
     checkAndLog(
-        chain, REJECTED + "to=" + peer, () -> delegate.checkServerTrusted(chain, type, engine));
+        chain,
+        REJECTED + "to=" + peer,
+        () -> {
+          try {
+            if (names.addresses().contains(host) || names.dnsNames().isEmpty()) {
+              delegate.checkServerTrusted(chain, type, engine);
+            } else { // a DNS query blocks, so OutboundConnection checks the names before it sends
+              delegate.checkServerTrusted(chain, type);
+            }
+          } catch (CertificateException rejection) {
+            onRejectedServer.accept(new InetSocketAddress(host, session.getPeerPort()));
+            throw rejection;
+          }
+        });
   }
 
   @Override

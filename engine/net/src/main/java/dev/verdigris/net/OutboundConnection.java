@@ -1,5 +1,6 @@
 package dev.verdigris.net;
 
+import java.util.Optional;
 import dev.verdigris.net.Unreachable.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -167,10 +168,46 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   }
 
   void onGreeting() {
-    if (!established && !ended) {
+    if (!established && !ended && channel != null) {
+      verifyPeer(channel);
+    }
+  }
+
+  /// Applies the current CAs and revocation lists. A connection that is not established yet is
+  /// checked when the greeting arrives.
+  void revalidate() {
+    if (established && !ended && channel != null) {
+      verifyPeer(channel);
+    }
+  }
+
+  private void verifyPeer(QuicChannel quic) {
+    PeerPolicy policy = context.trust().policy();
+    var objection = policy.objectionToServer(quic, peer.address().getAddress());
+    if (objection.isDone()) {
+      onVerified(quic, policy, objection.join());
+    } else {
+      objection.thenAcceptAsync(found -> onVerified(quic, policy, found), quic.eventLoop());
+    }
+  }
+
+  private void onVerified(QuicChannel quic, PeerPolicy policy, Optional<String> objection) {
+    if (ended) {
+      return;
+    }
+    if (policy != context.trust().policy()) {
+      verifyPeer(quic);
+    } else if (objection.isPresent()) {
+      context.trust().recordRejected(peer.address());
+      context
+          .log()
+          .warn(LoggingTrustManager.REJECTED + "to=" + peer.address() + " reason=" + objection.get());
+      fail(new Unreachable(Reason.BAD_CERTIFICATE, objection.get()));
+    } else if (!established) {
       established = true;
+      context.trust().recordAccepted(peer.address());
       stopTimer();
-      peer.onEstablished(this, channel != null && TlsContexts.acceptsCompression(channel));
+      peer.onEstablished(this, TlsContexts.acceptsCompression(quic));
       sample();
     }
   }

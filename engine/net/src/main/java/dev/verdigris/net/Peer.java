@@ -1,5 +1,7 @@
 package dev.verdigris.net;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import dev.verdigris.net.Unreachable.Reason;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -119,6 +121,15 @@ final class Peer {
             dial();
           }
         });
+  }
+
+  /// Thread-safe. Closes the connections that the current policy does not accept.
+  void revalidate() {
+    loop.execute(
+        () ->
+            Stream.of(connection, predecessor)
+                .filter(Objects::nonNull)
+                .forEach(OutboundConnection::revalidate));
   }
 
   /// Thread-safe. Retires this peer and returns true if nothing is queued, nothing was sent for

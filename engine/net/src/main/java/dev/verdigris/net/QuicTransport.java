@@ -1,5 +1,6 @@
 package dev.verdigris.net;
 
+import java.net.InetAddress;
 import dev.verdigris.net.tls.TlsIdentity;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -81,9 +82,27 @@ public final class QuicTransport implements AutoCloseable {
     return PreparedTransport.prepare(config, identity, handler).listen();
   }
 
-  /// Uses other certificates for future handshakes. Established connections stay open.
+  /// Uses other certificates for future handshakes, and closes the established connections whose
+  /// peers the new CAs and revocation lists would reject. The others stay open.
   public void setIdentity(TlsIdentity identity) {
     tls.setIdentity(identity);
+    if (!closed) {
+      inbound.revalidate();
+      peers.values().forEach(Peer::revalidate);
+    }
+  }
+
+  /// Returns whether this node rejected the certificate at `address`, and has not accepted one
+  /// there since.
+  public boolean hasRejectedCertificateOf(InetSocketAddress address) {
+    return context.trust().isRejected(address);
+  }
+
+  /// Returns whether inbound connections are unauthenticated, and [#hasRejectedCertificateOf] is
+  /// true for some port of `host`.
+  public boolean mayAdmitRejectedPeerFrom(InetAddress host) {
+    return !context.trust().policy().requiresClientCertificates()
+        && context.trust().hasRejectedPeerAt(host);
   }
 
   /// Enables or disables compressed frames. Each connection negotiates this in its handshake, so

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// Always presents this node's only certificate, whichever key types and issuers the peer requests.
 /// The peer can then log why it rejects the certificate, which it cannot if none is presented.
 /// Thread-safe.
-final class SingleCertKeyManager extends X509ExtendedKeyManager {
+public final class SingleCertKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
   private final Credentials credentials;
 
-  SingleCertKeyManager(Credentials credentials) {
+  public SingleCertKeyManager(Credentials credentials) {
     this.credentials = credentials;
   }
 

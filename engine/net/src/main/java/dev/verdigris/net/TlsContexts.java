@@ -34,7 +34,7 @@ final class TlsContexts {
     "rsa_pkcs1_sha512"
   };
 
-  private record Pair(QuicSslContext server, QuicSslContext client) {}
+  private record Pair(QuicSslContext server, QuicSslContext client, PeerPolicy policy) {}
 
   private final TransportContext context;
   private TlsIdentity identity; // guarded by this, like the next field
@@ -61,7 +61,7 @@ final class TlsContexts {
   }
 
   QuicSslEngine newServerEngine(QuicChannel channel) {
-    return contexts.server().newEngine(channel.alloc());
+    return contextsFor(channel).server().newEngine(channel.alloc());
   }
 
   /// Creates a client engine with the remote address, without which the address in the certificate
@@ -70,12 +70,18 @@ final class TlsContexts {
     InetSocketAddress remote = channel.attr(OutboundConnection.REMOTE).get();
     String host = remote.getAddress().getHostAddress();
     int scope = host.indexOf('%');
-    return contexts
+    return contextsFor(channel)
         .client()
         .newEngine(
             ByteBufAllocator.DEFAULT,
             scope < 0 ? host : host.substring(0, scope),
             remote.getPort());
+  }
+
+  private Pair contextsFor(QuicChannel channel) {
+    Pair current = contexts;
+    channel.attr(PeerPolicy.OF_HANDSHAKE).set(current.policy());
+    return current;
   }
 
   /// Returns whether both ends of a connection accept compressed frames. Valid after the handshake.
@@ -92,7 +98,9 @@ final class TlsContexts {
   }
 
   private Pair contexts() {
-    return new Pair(server(), client());
+    var pair = new Pair(server(), client(), new PeerPolicy(identity));
+    context.trust().setPolicy(pair.policy());
+    return pair;
   }
 
   private QuicSslContext server() {
@@ -105,7 +113,7 @@ final class TlsContexts {
     if (identity.requiresClientCertificates()) {
       builder
           .clientAuth(ClientAuth.REQUIRE)
-          .trustManager(new LoggingTrustManager(identity, context.log()));
+          .trustManager(new LoggingTrustManager(identity, context));
     } else { // no certificate is requested; this avoids loading all of the JDK's CAs
       builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
@@ -120,7 +128,7 @@ final class TlsContexts {
             .earlyData(false);
     if (identity.authenticatesPeers()) {
       builder
-          .trustManager(new LoggingTrustManager(identity, context.log()))
+          .trustManager(new LoggingTrustManager(identity, context))
           .endpointIdentificationAlgorithm("HTTPS"); // the certificate must contain the address
     } else {
       builder.trustManager(InsecureTrustManagerFactory.INSTANCE);

@@ -7,6 +7,7 @@ final class TransportContext {
   private final TransportHandler handler;
   private final Counters counters;
   private final ThrottledLog log;
+  private final PeerTrust trust;
   private volatile TransportConfig config;
 
   TransportContext(
@@ -15,6 +16,11 @@ final class TransportContext {
     this.handler = handler;
     this.counters = counters;
     this.log = log;
+    this.trust = new PeerTrust(config.limits().peers());
+  }
+
+  PeerTrust trust() {
+    return trust;
   }
 
   TransportConfig config() {

@@ -33,7 +33,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     var quicFrame = (QuicStreamFrame) message;
     try {
-      if (!done) {
+      if (!done && connection.isTrusted()) {
         frames.read(quicFrame.content(), this::deliver);
         if (quicFrame.hasFin()) {
           finish();

@@ -5,6 +5,7 @@ import static dev.verdigris.net.Recorder.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.net.tls.TlsIdentity;
 import io.netty.handler.codec.quic.QuicStreamType;
 import java.io.IOException;
 import java.time.Duration;
@@ -182,12 +183,13 @@ class LongLivedConnectionTest {
   }
 
   @Test
-  void keepsOldConnectionWhileThePeerRejectsNewOnes() throws Exception {
+  void keepsOldConnectionWhileNewHandshakesFail() throws Exception {
     var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     var sender = startShortLived();
     send(sender, receiver, 1);
     await().untilAsserted(() -> assertThat(receiverEvents.frameCount).hasValue(1));
-    receiver.setIdentity(Nodes.mutual(Nodes.newAuthority()));
+    receiver.setIdentity(
+        new TlsIdentity(Nodes.mutual(Nodes.newAuthority()).server(), Nodes.MUTUAL_TLS.authorities(), Nodes.MUTUAL_TLS.client()));
 
     send(sender, receiver, STREAMS_PER_CONNECTION);
     await().until(() -> sender.stats().dialsFailed() > 0);

@@ -25,6 +25,7 @@ public final class PeerLink implements TransportHandler {
 
   private final Inbox inbox;
   private final PeerRestartDetector restartDetector = new PeerRestartDetector();
+  private final RejectedPeerFilter rejectedPeers = new RejectedPeerFilter();
   private volatile @Nullable SyncSessions sessions;
   private volatile @Nullable QuicTransport transport;
 
@@ -43,6 +44,7 @@ public final class PeerLink implements TransportHandler {
   public void datagram(InetSocketAddress from, long connection, byte[] payload)
       throws MalformedFrameException {
     if (receive(payload, Message.SwimPacket.class) instanceof Message.SwimPacket packet) {
+      rejectedPeers.recordSender(from, Addresses.socket(packet.sender().address()));
       onPeerPacket(packet, connection);
       inbox.offer(new Input.Received(packet));
     }
@@ -50,10 +52,18 @@ public final class PeerLink implements TransportHandler {
 
   @Override
   public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException {
+    if (isRejected(from)) {
+      return;
+    }
     Message push = receive(frame, Message.Push.class);
     if (push != null) {
       inbox.offer(new Input.Received(push));
     }
+  }
+
+  private boolean isRejected(InetSocketAddress from) {
+    QuicTransport currentTransport = transport;
+    return currentTransport != null && rejectedPeers.blocks(from, currentTransport);
   }
 
   /// Decodes a frame. A message on the wrong transport channel is treated as malformed.
@@ -100,7 +110,7 @@ public final class PeerLink implements TransportHandler {
   public void biStream(InetSocketAddress from, BiStream stream)
       throws MalformedFrameException, IOException, InterruptedException {
     SyncSessions currentSessions = sessions;
-    if (currentSessions != null) {
+    if (currentSessions != null && !isRejected(from)) {
       currentSessions.accept(stream);
     }
   }

@@ -464,6 +464,11 @@ final class ActorRuntime implements NodeContext {
     }
   }
 
+  @Override
+  public void reloadCertificates() throws ReloadFailedException {
+    certificates.reloadFiles();
+  }
+
   private void tuneProtocols(ProtocolConfig config) throws InterruptedException {
     loop.inspect(
         machine -> {

@@ -111,6 +111,9 @@ public interface NodeContext {
   /// @throws ReloadFailedException if the previous values remain in effect
   void reconfigure(ReloadableSettings group, NodeSettings next) throws ReloadFailedException;
 
+  /// Reads the gossip certificate files now, and disconnects the peers that they no longer admit.
+  void reloadCertificates() throws ReloadFailedException;
+
   /// Adds a listener for the rest of this actor's lifetime.
   void addMergeListener(MergeListener listener);
 

@@ -1,5 +1,7 @@
 package dev.verdigris.node.settings;
 
+import dev.verdigris.net.tls.TlsFiles;
+import org.jspecify.annotations.Nullable;
 import dev.verdigris.store.ReaperConfig;
 
 /// Everything that a node needs in order to start.
@@ -10,6 +12,20 @@ public record NodeSettings(
     SchemaSettings schema,
     GossipSettings gossip,
     ReaperConfig tombstoneGc) {
+  /// @param tls null if peers are not authenticated
+  public NodeSettings withTls(@Nullable TlsFiles tls) {
+    var other =
+        new GossipSettings(
+            gossip.addresses(),
+            gossip.bootstrap(),
+            tls,
+            gossip.memberId(),
+            gossip.broadcast(),
+            gossip.link(),
+            gossip.catchUpTimeout());
+    return new NodeSettings(storage, schema, other, tombstoneGc);
+  }
+
   public NodeSettings withSchema(SchemaSettings other) {
     return new NodeSettings(storage, other, gossip, tombstoneGc);
   }

@@ -106,6 +106,11 @@ public final class Certificates implements AutoCloseable {
     reload();
   }
 
+  /// Reads the files now, instead of at the next poll.
+  public synchronized void reloadFiles() throws ReloadFailedException {
+    reconfigure(files);
+  }
+
   private void reload() throws ReloadFailedException {
     try {
       identity = read(files);

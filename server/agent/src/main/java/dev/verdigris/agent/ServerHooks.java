@@ -47,7 +47,8 @@ final class ServerHooks implements NodeHooks {
 
   @Override
   public NodeSettings settingsForRestart(NodeSettings first) {
-    return first.withSchema(
+    // The previous certificates must not return even briefly: they may admit revoked peers.
+    return first.withTls(latest().gossip().tls()).withSchema(
         NodeSettingsMapper.of(latest()).schema().withBuiltIn(first.schema().builtIn()));
   }
 

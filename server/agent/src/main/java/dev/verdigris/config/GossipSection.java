@@ -127,7 +127,7 @@ final class GossipSection implements Section<Gossip> {
     }
     if (!values.has(TLS)) {
       values.reject(
-          "gossip.tls is missing: configure certificates created with `verdigris tls`, or set"
+          "gossip.tls is missing: run `verdigris init` or `verdigris join`, configure certificates created with `verdigris tls`, or set"
               + " gossip.plaintext = true for a cluster without authentication or encryption");
       return;
     }
@@ -145,6 +145,12 @@ final class GossipSection implements Section<Gossip> {
       values.reject(
           "gossip.tls.ca_file is missing: set it to verify the certificates of peers, or set"
               + " gossip.tls.insecure = true to accept any certificate");
+    }
+    if (!values.has(TLS_CLIENT)) {
+      values.warn(
+          "gossip.tls.client is missing, so this node does not verify connecting peers, and anyone"
+              + " who can reach gossip.bind_addr can read and write all data; configure mutual TLS"
+              + " (docs/operations/certificates.md)");
     }
     if (values.isSet(CA_FILE) && values.get(INSECURE)) {
       values.warn(

@@ -1,5 +1,6 @@
 package dev.verdigris.net.tls;
 
+import org.bouncycastle.asn1.DERUTF8String;
 import dev.verdigris.net.tls.TlsException.Code;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A certificate authority (CA) for one cluster, with ECDSA P-384 keys and SHA-384 signatures.
 ///
-/// Anyone with its key can join the cluster, so do not store the key on a node.
+/// Anyone with its key can join the cluster, so store the key on one host only.
 public final class CertificateAuthority {
   /// How long the CA's own certificate is valid.
   public static final Duration AUTHORITY_LIFETIME = Duration.ofDays(5 * 365);
@@ -84,6 +85,11 @@ public final class CertificateAuthority {
 
   /// Creates a self-signed CA that is valid from `now`.
   public static CertificateAuthority create(Instant now) {
+    return create(now, AUTHORITY_LIFETIME);
+  }
+
+  /// Creates a self-signed CA that is valid from `now` for `validity`.
+  public static CertificateAuthority create(Instant now, Duration validity) {
     KeyPair keys = newKeys();
     X500Name name = commonName("Verdigris Root CA");
     var builder =
@@ -91,7 +97,7 @@ public final class CertificateAuthority {
             name,
             newSerial(),
             Date.from(now.minus(CLOCK_SKEW)),
-            Date.from(now.plus(AUTHORITY_LIFETIME)),
+            Date.from(now.plus(validity)),
             name,
             keys.getPublic());
     try {
@@ -149,6 +155,53 @@ public final class CertificateAuthority {
     if (addresses.isEmpty() && dnsNames.isEmpty()) {
       throw new IllegalArgumentException("a server certificate needs an address or a name");
     }
+    return issue(
+        commonName("Verdigris node"),
+        KeyPurposeId.id_kp_serverAuth,
+        alternativeNames(addresses, dnsNames),
+        now);
+  }
+
+  /// Certifies a node's public key for both ends of a connection.
+  public X509Certificate certifyNode(
+      NodeSubject subject, CertificateNames names, PublicKey key, Instant now) {
+    return certify(
+        subject.toX500Name(),
+        key,
+        new ExtendedKeyUsage(
+            new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}),
+        alternativeNames(names.addresses(), names.dnsNames()),
+        now);
+  }
+
+  /// Issues a server certificate that clients recognize by its common name, not by an address.
+  public Credentials issueService(String name, Instant now) {
+    return issue(commonName(name), KeyPurposeId.id_kp_serverAuth, null, now);
+  }
+
+  /// Creates a CRL that revokes every certificate of a node, and never needs renewal.
+  ///
+  /// @param id see [NodeSubject#id]
+  /// @param serial the node's latest certificate, for programs that know only serial numbers; null
+  ///     if it is unknown
+  public X509CRL revokeNode(String id, @Nullable BigInteger serial, Instant now) {
+    X509Certificate authority = credentials.certificate();
+    var builder =
+        new X509v2CRLBuilder(
+            X500Name.getInstance(authority.getSubjectX500Principal().getEncoded()), Date.from(now));
+    builder.setNextUpdate(authority.getNotAfter());
+    if (serial != null) {
+      builder.addCRLEntry(serial, Date.from(now), CRLReason.unspecified);
+    }
+    try {
+      builder.addExtension(NodeSubject.REVOKED_NODE, false, new DERUTF8String(id));
+      return new JcaX509CRLConverter().getCRL(builder.build(signer(credentials.key())));
+    } catch (CertIOException | GeneralSecurityException e) {
+      throw new IllegalStateException("cannot create a revocation list", e);
+    }
+  }
+
+  private static GeneralNames alternativeNames(List<InetAddress> addresses, List<String> dnsNames) {
     var names = new ArrayList<GeneralName>();
     for (InetAddress address : addresses) {
       names.add(new GeneralName(GeneralName.iPAddress, withoutScope(address)));
@@ -156,9 +209,7 @@ public final class CertificateAuthority {
     for (String name : dnsNames) {
       names.add(new GeneralName(GeneralName.dNSName, name));
     }
-    var alternativeNames = new GeneralNames(names.toArray(new GeneralName[0]));
-    return issue(
-        commonName("Verdigris node"), KeyPurposeId.id_kp_serverAuth, alternativeNames, now);
+    return new GeneralNames(names.toArray(new GeneralName[0]));
   }
 
   /// Issues the certificate that a node presents on outbound connections.
@@ -232,8 +283,19 @@ public final class CertificateAuthority {
       KeyPurposeId purpose,
       @Nullable GeneralNames alternativeNames,
       Instant now) {
-    X509Certificate authority = credentials.certificate();
     KeyPair keys = newKeys();
+    X509Certificate certificate =
+        certify(subject, keys.getPublic(), new ExtendedKeyUsage(purpose), alternativeNames, now);
+    return new Credentials(keys.getPrivate(), List.of(certificate));
+  }
+
+  private X509Certificate certify(
+      X500Name subject,
+      PublicKey key,
+      ExtendedKeyUsage usage,
+      @Nullable GeneralNames alternativeNames,
+      Instant now) {
+    X509Certificate authority = credentials.certificate();
     var end = now.plus(lifetime);
     var authorityEnd = authority.getNotAfter().toInstant();
     var builder =
@@ -243,12 +305,12 @@ public final class CertificateAuthority {
             Date.from(now.minus(CLOCK_SKEW)),
             Date.from(end.isBefore(authorityEnd) ? end : authorityEnd),
             subject,
-            keys.getPublic());
+            key);
     try {
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
       builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
-      builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
-      builder.addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(keys.getPublic()));
+      builder.addExtension(Extension.extendedKeyUsage, false, usage);
+      builder.addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(key));
       builder.addExtension(
           Extension.authorityKeyIdentifier,
           false,
@@ -259,8 +321,7 @@ public final class CertificateAuthority {
     } catch (CertIOException e) {
       throw new IllegalStateException("cannot encode the certificate extensions", e);
     }
-    var chain = List.of(sign(builder, credentials.key()));
-    return new Credentials(keys.getPrivate(), chain);
+    return sign(builder, credentials.key());
   }
 
   /// Returns the key identifier in the CA's certificate, which another tool may have computed
@@ -305,7 +366,8 @@ public final class CertificateAuthority {
     }
   }
 
-  private static KeyPair newKeys() {
+  /// Generates a key pair of the type that this CA issues certificates for.
+  public static KeyPair newKeys() {
     try {
       var generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec(CURVE), new SecureRandom());

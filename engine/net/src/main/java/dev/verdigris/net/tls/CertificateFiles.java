@@ -239,15 +239,40 @@ public final class CertificateFiles {
 
   /// Writes a CRL as PEM, replacing an existing file.
   public static void writeRevocations(Path file, X509CRL list) throws TlsException {
+    writeRevocations(file, List.of(list));
+  }
+
+  /// Writes several CRLs as PEM, replacing an existing file.
+  public static void writeRevocations(Path file, List<X509CRL> lists) throws TlsException {
+    var blocks = new ArrayList<PemObject>();
     try {
-      write(
-          file,
-          pem(List.of(new PemObject("X509 CRL", list.getEncoded()))),
-          "rw-r--r--",
-          Existing.REPLACE);
+      for (X509CRL list : lists) {
+        blocks.add(new PemObject("X509 CRL", list.getEncoded()));
+      }
     } catch (CRLException e) {
       throw new TlsException(Code.FORMAT, "cannot encode a revocation list", e);
     }
+    write(file, pem(blocks), "rw-r--r--", Existing.REPLACE);
+  }
+
+  /// Writes a certificate and its key to one file, so that both are replaced atomically.
+  public static void writeCertificateAndKey(Path file, X509Certificate certificate, PrivateKey key)
+      throws TlsException {
+    try {
+      writeSecret(
+          file,
+          pem(
+              List.of(
+                  new PemObject("CERTIFICATE", certificate.getEncoded()),
+                  new PemObject("PRIVATE KEY", key.getEncoded()))));
+    } catch (CertificateException e) {
+      throw new TlsException(Code.FORMAT, "cannot encode a certificate", e);
+    }
+  }
+
+  /// Atomically and durably replaces a file that only its owner may read.
+  public static void writeSecret(Path file, byte[] content) throws TlsException {
+    write(file, content, "rw-------", Existing.REPLACE);
   }
 
   /// Fails if one of `files` exists and may not be replaced, so that a key pair is never written

@@ -1,5 +1,8 @@
 package dev.verdigris.net.tls;
 
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -27,6 +30,35 @@ public record CertificateNames(List<InetAddress> addresses, List<String> dnsName
           namesOfKind(names, DNS));
     } catch (CertificateParsingException _) {
       return new CertificateNames(List.of(), List.of());
+    }
+  }
+
+  /// Returns why these names do not identify the host at `address`, or empty if they do. A DNS name
+  /// identifies the addresses that it resolves to, and a wildcard identifies none. May block for
+  /// DNS queries.
+  public Optional<String> mismatch(InetAddress address) {
+    if (addresses.contains(address) || dnsNames.stream().anyMatch(name -> resolvesTo(name, address))) {
+      return Optional.empty();
+    }
+    String listed =
+        addresses.isEmpty()
+            ? "no IP address"
+            : addresses.stream()
+                .map(InetAddress::getHostAddress)
+                .collect(Collectors.joining(", ", "only ", ""));
+    return Optional.of(
+        "the certificate contains "
+            + listed
+            + (dnsNames.isEmpty()
+                ? ""
+                : ", and none of its DNS names " + dnsNames + " resolves to " + address.getHostAddress()));
+  }
+
+  private static boolean resolvesTo(String name, InetAddress address) {
+    try {
+      return !name.startsWith("*") && List.of(InetAddress.getAllByName(name)).contains(address);
+    } catch (UnknownHostException _) {
+      return false;
     }
   }
 

@@ -15,7 +15,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -94,19 +93,15 @@ public final class CertificateValidator {
         problems,
         "gossip.tls.cert_file",
         () -> trustManager.checkServerTrusted(chain(identity.server()), ANY_CIPHER));
-    List<InetAddress> addresses = CertificateNames.of(identity.server().certificate()).addresses();
-    if (!addresses.contains(advertised)) {
-      problems.add(
-          "gossip.tls.cert_file: peers connect to "
-              + advertised.getHostAddress()
-              + ", but the certificate contains "
-              + (addresses.isEmpty()
-                  ? "no IP address"
-                  : "only "
-                      + addresses.stream()
-                          .map(InetAddress::getHostAddress)
-                          .collect(Collectors.joining(", "))));
-    }
+    CertificateNames.of(identity.server().certificate())
+        .mismatch(advertised)
+        .ifPresent(
+            reason ->
+                problems.add(
+                    "gossip.tls.cert_file: peers connect to "
+                        + advertised.getHostAddress()
+                        + ", but "
+                        + reason));
     Credentials client = identity.client();
     if (client != null) {
       addProblem(

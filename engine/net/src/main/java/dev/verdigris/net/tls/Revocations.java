@@ -147,7 +147,18 @@ public record Revocations(List<RevocationList> lists) {
   ///
   /// @param issuers the CAs that may have signed the certificate and the CRL
   Optional<String> findRevocation(X509Certificate certificate, List<X509Certificate> issuers) {
+    Optional<String> node = NodeSubject.of(certificate).map(NodeSubject::id);
     for (RevocationList list : lists) {
+      if (node.isPresent()
+          && node.equals(NodeSubject.idRevokedBy(list.content()))
+          && list.content().getIssuerX500Principal().equals(certificate.getIssuerX500Principal())
+          && issuers.stream().anyMatch(list::isSignedBy)) {
+        return Optional.of(
+            "its node was revoked at "
+                + list.content().getThisUpdate().toInstant()
+                + ", according to "
+                + list.file());
+      }
       X509CRLEntry entry = list.content().getRevokedCertificate(certificate);
       if (entry != null && issuers.stream().anyMatch(list::isSignedBy)) {
         return Optional.of(
