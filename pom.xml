@@ -25,6 +25,7 @@
     <module>engine/store</module>
     <module>engine/live</module>
     <module>server/backup</module>
+    <module>server/pki</module>
     <module>server/http</module>
     <module>server/postgres</module>
     <module>engine/net</module>
@@ -140,6 +141,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-pki</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-pki</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-client</artifactId>
     </dependency>
     <dependency>

@@ -1,17 +1,17 @@
 package dev.verdigris.net;
 
 import dev.verdigris.net.tls.CertificateNames;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.function.Consumer;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsIdentity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -25,7 +25,10 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
   private final ThrottledLog log;
   private final Consumer<InetSocketAddress> onRejectedServer;
 
-  private LoggingTrustManager(X509ExtendedTrustManager delegate, ThrottledLog log, Consumer<InetSocketAddress> onRejectedServer) {
+  private LoggingTrustManager(
+      X509ExtendedTrustManager delegate,
+      ThrottledLog log,
+      Consumer<InetSocketAddress> onRejectedServer) {
     this.onRejectedServer = onRejectedServer;
     this.delegate = delegate;
     this.log = log;
@@ -33,7 +36,10 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
 
   /// Creates a trust manager for the certificates of peers.
   LoggingTrustManager(TlsIdentity identity, TransportContext context) {
-    this(CertificateValidator.trustManager(identity.authorities(), identity.revocations()), context.log(), context.trust()::recordRejected);
+    this(
+        CertificateValidator.trustManager(identity.authorities(), identity.revocations()),
+        context.log(),
+        context.trust()::recordRejected);
   }
 
   /// Creates a trust manager for the certificates of TCP clients.

@@ -1,6 +1,5 @@
 package dev.verdigris.net;
 
-import java.util.Optional;
 import dev.verdigris.net.Unreachable.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -17,6 +16,7 @@ import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -201,7 +201,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       context.trust().recordRejected(peer.address());
       context
           .log()
-          .warn(LoggingTrustManager.REJECTED + "to=" + peer.address() + " reason=" + objection.get());
+          .warn(
+              LoggingTrustManager.REJECTED + "to=" + peer.address() + " reason=" + objection.get());
       fail(new Unreachable(Reason.BAD_CERTIFICATE, objection.get()));
     } else if (!established) {
       established = true;

@@ -1,7 +1,5 @@
 package dev.verdigris.net;
 
-import java.util.Objects;
-import java.util.stream.Stream;
 import dev.verdigris.net.Unreachable.Reason;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -9,11 +7,13 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One remote address, with its outbound connection and its send queue.

@@ -43,6 +43,7 @@ final class PeerTrust {
   }
 
   boolean hasRejectedPeerAt(InetAddress host) {
-    return !rejected.isEmpty() && rejected.stream().anyMatch(peer -> peer.getAddress().equals(host));
+    return !rejected.isEmpty()
+        && rejected.stream().anyMatch(peer -> peer.getAddress().equals(host));
   }
 }

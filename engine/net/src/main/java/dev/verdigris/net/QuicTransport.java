@@ -1,12 +1,12 @@
 package dev.verdigris.net;
 
-import java.net.InetAddress;
 import dev.verdigris.net.tls.TlsIdentity;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

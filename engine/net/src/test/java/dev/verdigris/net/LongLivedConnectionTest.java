@@ -189,7 +189,10 @@ class LongLivedConnectionTest {
     send(sender, receiver, 1);
     await().untilAsserted(() -> assertThat(receiverEvents.frameCount).hasValue(1));
     receiver.setIdentity(
-        new TlsIdentity(Nodes.mutual(Nodes.newAuthority()).server(), Nodes.MUTUAL_TLS.authorities(), Nodes.MUTUAL_TLS.client()));
+        new TlsIdentity(
+            Nodes.mutual(Nodes.newAuthority()).server(),
+            Nodes.MUTUAL_TLS.authorities(),
+            Nodes.MUTUAL_TLS.client()));
 
     send(sender, receiver, STREAMS_PER_CONNECTION);
     await().until(() -> sender.stats().dialsFailed() > 0);

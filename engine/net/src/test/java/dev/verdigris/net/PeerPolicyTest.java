@@ -1,8 +1,13 @@
 package dev.verdigris.net;
 
+import static dev.verdigris.net.Nodes.await;
+import static dev.verdigris.net.Recorder.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.net.InetAddress;
@@ -14,10 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
-import static dev.verdigris.net.Nodes.await;
-import static dev.verdigris.net.Recorder.bytes;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PeerPolicyTest {
   private static final CertificateNames LOOPBACK =
@@ -73,7 +74,10 @@ class PeerPolicyTest {
   @Test
   void acceptsADnsNameThatResolvesToTheDialedAddress() throws Exception {
     var names = new CertificateNames(List.of(), List.of("localhost"));
-    deliver(nodes.start(Nodes.MUTUAL_TLS, senderEvents), nodes.start(node("c3", names), received), "hello");
+    deliver(
+        nodes.start(Nodes.MUTUAL_TLS, senderEvents),
+        nodes.start(node("c3", names), received),
+        "hello");
   }
 
   @Test
@@ -82,7 +86,9 @@ class PeerPolicyTest {
     var elsewhere = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), 0);
     var receiver =
         nodes.start(
-            TransportConfig.at(elsewhere).withTimes(Nodes.LONG_TIMEOUTS), node("c3", names), received);
+            TransportConfig.at(elsewhere).withTimes(Nodes.LONG_TIMEOUTS),
+            node("c3", names),
+            received);
 
     nodes.start(Nodes.MUTUAL_TLS, senderEvents).sendUni(receiver.localAddress(), bytes("secret"));
 
@@ -107,7 +113,8 @@ class PeerPolicyTest {
   private static TlsIdentity node(String id, CertificateNames names) {
     KeyPair keys = CertificateAuthority.newKeys();
     X509Certificate certificate =
-        Nodes.AUTHORITY.certifyNode(new NodeSubject("node", id), names, keys.getPublic(), Instant.now());
+        Nodes.AUTHORITY.certifyNode(
+            new NodeSubject("node", id), names, keys.getPublic(), Instant.now());
     var own = new Credentials(keys.getPrivate(), List.of(certificate));
     return new TlsIdentity(own, Nodes.MUTUAL_TLS.authorities(), own);
   }
@@ -117,6 +124,7 @@ class PeerPolicyTest {
         new Revocations.RevocationList(
             Path.of("revoked.pem"), Nodes.AUTHORITY.revokeNode(id, null, Instant.now()));
     TlsIdentity base = Nodes.MUTUAL_TLS;
-    return new TlsIdentity(base.server(), base.authorities(), new Revocations(List.of(list)), base.client());
+    return new TlsIdentity(
+        base.server(), base.authorities(), new Revocations(List.of(list)), base.client());
   }
 }

@@ -1,8 +1,8 @@
 package dev.verdigris.node.settings;
 
 import dev.verdigris.net.tls.TlsFiles;
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.store.ReaperConfig;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that a node needs in order to start.
 ///

@@ -1,5 +1,8 @@
 package dev.verdigris.node.peers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.tls.CertificateAuthority;
@@ -13,9 +16,6 @@ import java.time.Instant;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RejectedPeerFilterTest {
   private static final InetAddress HOST = InetAddress.getLoopbackAddress();

@@ -48,8 +48,9 @@ final class ServerHooks implements NodeHooks {
   @Override
   public NodeSettings settingsForRestart(NodeSettings first) {
     // The previous certificates must not return even briefly: they may admit revoked peers.
-    return first.withTls(latest().gossip().tls()).withSchema(
-        NodeSettingsMapper.of(latest()).schema().withBuiltIn(first.schema().builtIn()));
+    return first
+        .withTls(latest().gossip().tls())
+        .withSchema(NodeSettingsMapper.of(latest()).schema().withBuiltIn(first.schema().builtIn()));
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.verdigris.consul.component.ConsulSection;
 import dev.verdigris.discovery.DiscoverySection;
 import dev.verdigris.http.component.ApiSection;
 import dev.verdigris.metrics.component.TelemetrySection;
+import dev.verdigris.pki.PkiSection;
 import dev.verdigris.postgres.component.PostgresSection;
 import dev.verdigris.templates.component.TemplatesSection;
 import java.util.List;
@@ -23,6 +24,7 @@ final class Components {
           new PostgresSection(),
           new AccessSection(),
           new GossipSection(),
+          new PkiSection(),
           new AdminSection(),
           new LogSection(),
           new TelemetrySection(),

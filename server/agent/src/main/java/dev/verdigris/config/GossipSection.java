@@ -127,8 +127,9 @@ final class GossipSection implements Section<Gossip> {
     }
     if (!values.has(TLS)) {
       values.reject(
-          "gossip.tls is missing: run `verdigris init` or `verdigris join`, configure certificates created with `verdigris tls`, or set"
-              + " gossip.plaintext = true for a cluster without authentication or encryption");
+          "gossip.tls is missing: run `verdigris init` or `verdigris join`, configure certificates"
+              + " created with `verdigris tls`, or set gossip.plaintext = true for a cluster"
+              + " without authentication or encryption");
       return;
     }
     values.require(CERT_FILE);

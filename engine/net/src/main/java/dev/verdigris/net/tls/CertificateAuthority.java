@@ -1,6 +1,5 @@
 package dev.verdigris.net.tls;
 
-import org.bouncycastle.asn1.DERUTF8String;
 import dev.verdigris.net.tls.TlsException.Code;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;

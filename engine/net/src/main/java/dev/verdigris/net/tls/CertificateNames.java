@@ -1,14 +1,14 @@
 package dev.verdigris.net.tls;
 
-import java.net.UnknownHostException;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The subject alternative names of a certificate (RFC 5280 section 4.2.1.6).
 public record CertificateNames(List<InetAddress> addresses, List<String> dnsNames) {
@@ -37,7 +37,8 @@ public record CertificateNames(List<InetAddress> addresses, List<String> dnsName
   /// identifies the addresses that it resolves to, and a wildcard identifies none. May block for
   /// DNS queries.
   public Optional<String> mismatch(InetAddress address) {
-    if (addresses.contains(address) || dnsNames.stream().anyMatch(name -> resolvesTo(name, address))) {
+    if (addresses.contains(address)
+        || dnsNames.stream().anyMatch(name -> resolvesTo(name, address))) {
       return Optional.empty();
     }
     String listed =
@@ -51,7 +52,10 @@ public record CertificateNames(List<InetAddress> addresses, List<String> dnsName
             + listed
             + (dnsNames.isEmpty()
                 ? ""
-                : ", and none of its DNS names " + dnsNames + " resolves to " + address.getHostAddress()));
+                : ", and none of its DNS names "
+                    + dnsNames
+                    + " resolves to "
+                    + address.getHostAddress()));
   }
 
   private static boolean resolvesTo(String name, InetAddress address) {

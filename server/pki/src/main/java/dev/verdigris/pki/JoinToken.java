@@ -1,0 +1,76 @@
+package dev.verdigris.pki;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/// Everything that a new host needs to find the signer, recognize it and be admitted.
+///
+/// The text form is a prefix and, in URL-safe Base64, the pin, the secret, the signer's address and
+/// a checksum that detects an incomplete copy.
+///
+/// @param pin the SHA-256 hash of the CA's public key, in hexadecimal
+/// @param secret random bytes in hexadecimal. The signer stores only their hash
+public record JoinToken(Endpoint signer, String pin, String secret) {
+  static final int SECRET_BYTES = 24;
+
+  private static final String PREFIX = "verdigris_join_";
+  private static final int PIN_BYTES = 32;
+  private static final int CHECKSUM_BYTES = 4;
+  private static final int CHARS_MAX = 1_024;
+
+  /// Parses a token. White space, such as a line break from a terminal, is ignored.
+  public static JoinToken parse(String text) throws PkiException {
+    String compact = text.replaceAll("[\\s\\h\\x{feff}]", "");
+    if (!compact.startsWith(PREFIX) || compact.length() > CHARS_MAX) {
+      throw new PkiException(
+          "this is not a join token, which starts with "
+              + PREFIX
+              + "; create one on the first host with `verdigris join-token create`");
+    }
+    try {
+      String all =
+          HexFormat.of()
+              .formatHex(Base64.getUrlDecoder().decode(compact.substring(PREFIX.length())));
+      String body = all.substring(0, all.length() - 2 * CHECKSUM_BYTES);
+      if (!all.endsWith(checksum(body))) {
+        throw new IllegalArgumentException("wrong checksum");
+      }
+      int secretEnd = 2 * (PIN_BYTES + SECRET_BYTES);
+      byte[] address = HexFormat.of().parseHex(body.substring(secretEnd));
+      return new JoinToken(
+          Endpoint.parse(new String(address, StandardCharsets.UTF_8)),
+          body.substring(0, 2 * PIN_BYTES),
+          body.substring(2 * PIN_BYTES, secretEnd));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+      throw new PkiException("the join token is incomplete or damaged; copy it again");
+    }
+  }
+
+  /// Returns the text form, which contains the secret.
+  public String text() {
+    String body =
+        pin + secret + HexFormat.of().formatHex(signer.toString().getBytes(StandardCharsets.UTF_8));
+    byte[] bytes = HexFormat.of().parseHex(body + checksum(body));
+    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  /// Returns the public identifier by which the token is listed and revoked.
+  public String id() {
+    return Ledger.Token.idOf(hashOf(secret));
+  }
+
+  static String hashOf(String secret) {
+    return Digests.sha256(secret.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String checksum(String body) {
+    return Digests.sha256(HexFormat.of().parseHex(body)).substring(0, 2 * CHECKSUM_BYTES);
+  }
+
+  /// Keeps the secret out of logs.
+  @Override
+  public String toString() {
+    return "JoinToken[" + id() + "]";
+  }
+}

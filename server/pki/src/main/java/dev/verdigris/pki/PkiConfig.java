@@ -1,0 +1,19 @@
+package dev.verdigris.pki;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The `[pki]` section.
+///
+/// @param files null if the section is absent, and certificates are not managed
+/// @param signer where nodes reach the signer; null if the section is absent
+/// @param bindAddress the signer's listener; null on all other nodes
+/// @param certificateLifetime how long the certificates that this node signs are valid
+public record PkiConfig(
+    @Nullable PkiFiles files,
+    @Nullable Endpoint signer,
+    @Nullable InetSocketAddress bindAddress,
+    Duration certificateLifetime) {
+  static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(365);
+}

@@ -1,0 +1,77 @@
+package dev.verdigris.pki;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.schema.SchemaText;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The `[pki]` configuration section, which `verdigris init` and `verdigris join` write.
+public final class PkiSection implements ComponentType<PkiConfig> {
+  private static final Key<Path> DIRECTORY = Key.of("pki.directory", Types.PATH);
+  private static final Key<Endpoint> SIGNER =
+      Key.of("pki.signer", PkiSection::endpoint).reloadable();
+  private static final Key<InetSocketAddress> BIND_ADDR = Key.of("pki.bind_addr", Types.ADDRESS);
+  private static final Key<Duration> LIFETIME =
+      Key.of(
+              "pki.certificate_lifetime_secs",
+              Types.seconds(10, Enrollment.AUTHORITY_LIFETIME.toSeconds()))
+          .orElse(PkiConfig.CERTIFICATE_LIFETIME)
+          .reloadable();
+
+  private static Endpoint endpoint(Setting setting) throws InvalidValueException {
+    try {
+      return Endpoint.parse(Types.TEXT.read(setting));
+    } catch (IllegalArgumentException _) {
+      throw new InvalidValueException(
+          setting, "an IP address or host name and a port, such as \"10.0.0.7:8787\"");
+    }
+  }
+
+  @Override
+  public Class<PkiConfig> type() {
+    return PkiConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(DIRECTORY, SIGNER, BIND_ADDR, LIFETIME);
+  }
+
+  @Override
+  public void check(Values values) {
+    if (values.has("pki")) {
+      values.require(DIRECTORY);
+      values.require(SIGNER);
+    }
+  }
+
+  @Override
+  public PkiConfig read(Values values) {
+    return new PkiConfig(
+        values.find(DIRECTORY).map(PkiFiles::new).orElse(null),
+        values.find(SIGNER).orElse(null),
+        values.find(BIND_ADDR).orElse(null),
+        values.get(LIFETIME));
+  }
+
+  @Override
+  public List<SchemaText> tables(PkiConfig config) {
+    return config.files() == null
+        ? List.of()
+        : List.of(new SchemaText("[pki]", RevocationTable.DEFINITION));
+  }
+
+  @Override
+  public Component<PkiConfig> create(ComponentContext context, PkiConfig config) {
+    return new PkiComponent(context, config);
+  }
+}
