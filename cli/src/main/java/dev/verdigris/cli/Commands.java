@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.admin.StatementsCommand;
 import dev.verdigris.cli.admin.ActorCommand;
 import dev.verdigris.cli.admin.ClusterCommand;
 import dev.verdigris.cli.admin.HealthCommand;
@@ -60,6 +61,7 @@ final class Commands {
               Map.entry("cluster", ClusterCommand.class),
               Map.entry("sync", SyncCommand.class),
               Map.entry("subs", SubsCommand.class),
+Map.entry("statements", StatementsCommand.class),
               Map.entry("actor", ActorCommand.class),
               Map.entry("db", DbCommand.class),
               Map.entry("backup", BackupCommand.class),

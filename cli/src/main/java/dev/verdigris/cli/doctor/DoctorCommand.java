@@ -1,5 +1,8 @@
 package dev.verdigris.cli.doctor;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.db.DbCheckCommand;
@@ -182,9 +185,8 @@ public final class DoctorCommand implements Callable<Integer> {
             "the node's API rejected the token",
             "this command and the node use different configurations; specify the node's file with"
                 + " --config, or run `verdigris reload` if the token has changed");
-      } else {
-        addFault(
-            "the node does not accept writes: " + rejection.getMessage(),
+      } else if (!reportBlockingStatement(target)) {
+        addFault("the node does not accept writes: " + rejection.getMessage(),
             "check whether another program has locked the database, for example with `fuser -v` on"
                 + " the database file");
       }
@@ -192,6 +194,33 @@ public final class DoctorCommand implements Callable<Integer> {
       addFault(
           "cannot determine the node's API address: " + unknown.getMessage(),
           "specify the address with --api-addr");
+    }
+  }
+
+  /// Returns whether a client's statement occupies the writer.
+  private boolean reportBlockingStatement(Target target) {
+    try (AdminClient admin = target.admin()) {
+      for (AdminResponse statement :
+          send(admin, new StatementsRequest.ListAll()).getFirst().list()) {
+        if (statement.text("state").equals("writing")) {
+          long id = statement.number("id");
+          String client =
+              Stream.of("source", "user", "client")
+                  .map(statement::text)
+                  .filter(text -> !text.isEmpty())
+                  .collect(Collectors.joining(", "));
+          addFault(
+              "the node does not accept writes, because statement %d (%s) has occupied the writer for %d s: %s"
+                  .formatted(id, client, statement.number("running_ms") / 1_000, statement.text("sql")),
+              "stop it with `verdigris statements cancel "
+                  + id
+                  + "`, and set limits.write_timeout_secs");
+          return true;
+        }
+      }
+      return false;
+    } catch (ClientException _) {
+      return false; // A 0.1.0 node rejects the request.
     }
   }
 

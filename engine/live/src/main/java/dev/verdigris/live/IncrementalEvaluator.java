@@ -1,12 +1,12 @@
 package dev.verdigris.live;
 
+import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.live.plan.Probe;
 import dev.verdigris.live.plan.ResultPartition;
 import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.model.SqlValue;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 /// Computes how written rows changed the results of one [Plan], following the steps documented
 /// there.
 final class IncrementalEvaluator {
-  private final Plan plan;
+  private final StatementRegistry statements;
+private final Plan plan;
   private final Snapshot before;
   private final Snapshot after;
   private final Predicate<List<SqlValue>> hasSubscribers;
@@ -28,8 +29,9 @@ final class IncrementalEvaluator {
 
   /// @param hasSubscribers whether a live query with the given routing values exists
   IncrementalEvaluator(
-      Plan plan, Snapshot before, Snapshot after, Predicate<List<SqlValue>> hasSubscribers) {
-    this.plan = plan;
+      StatementRegistry statements, Plan plan, Snapshot before, Snapshot after, Predicate<List<SqlValue>> hasSubscribers) {
+    this.statements = statements;
+this.plan = plan;
     this.before = before;
     this.after = after;
     this.hasSubscribers = hasSubscribers;
@@ -95,17 +97,10 @@ final class IncrementalEvaluator {
     }
   }
 
-  private static void lookUp(
+  private void lookUp(
       Snapshot snapshot, String sql, List<SqlValue> key, int columns, Set<List<SqlValue>> found) {
-    Statement rows = snapshot.query(sql, key);
-    try {
-      while (rows.step()) {
-        found.add(Snapshot.values(rows, columns));
-      }
-    } finally {
-      rows.reset();
-    }
-  }
+snapshot.read(statements, sql, key, row -> found.add(Snapshot.values(row, columns)));
+}
 
   private List<SqlValue> routingValues(List<SqlValue> key) {
     return key.size() == plan.routingValueCount()
@@ -152,23 +147,18 @@ final class IncrementalEvaluator {
     }
   }
 
-  private static void read(
+  private void read(
       Snapshot snapshot,
       Slice slice,
       JsonBytes json,
       Map<ResultRow.Bytes, ResultRow> into,
       MemoryBudget budget) {
-    Statement found = snapshot.query(slice.rows().sql(), slice.key());
-    try {
-      while (found.step()) {
-        ResultRow row = ResultRow.read(slice.rows(), found, json);
-        budget.charge(row);
-        into.put(row.identity(), row);
-      }
-    } finally {
-      found.reset();
-    }
-  }
+snapshot.read(statements, slice.rows().sql(), slice.key(), found -> {
+ResultRow row = ResultRow.read(slice.rows(), found, json);
+budget.charge(row);
+into.put(row.identity(), row);
+});
+}
 
   private static List<Difference> differences(
       Map<ResultRow.Bytes, ResultRow> old, Map<ResultRow.Bytes, ResultRow> current) {

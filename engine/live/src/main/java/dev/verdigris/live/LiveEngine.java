@@ -496,7 +496,7 @@ final class LiveEngine implements AutoCloseable {
     long started = System.nanoTime();
     try {
       var evaluator =
-          new IncrementalEvaluator(
+          new IncrementalEvaluator(store.statements(), 
               template.plan(),
               before,
               after,
@@ -570,7 +570,7 @@ final class LiveEngine implements AutoCloseable {
       return;
     }
     var evaluator =
-        new IncrementalEvaluator(
+        new IncrementalEvaluator(store.statements(), 
             template.plan(), entry.snapshot(), after, query.routingValues()::equals);
     var differences = new ArrayList<Difference>();
     try {

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.live.SubscriptionRejectedException.Reason;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -181,6 +182,18 @@ public final class LiveQueries implements AutoCloseable {
   /// @throws SubscriptionRejectedException if the query cannot be a live query
   /// @throws SqliteException if it does not compile or the values cannot be bound
   public Subscription subscribe(String sql, Function<Statement, String> expander, Start start) {
+    return subscribe(sql, expander, start, LiveQuery.NO_CLIENT, () -> false);
+  }
+
+  /// Like [#subscribe(String, Function, Start)], for a remote client.
+  ///
+  /// @param isDisconnected polled while this method waits; ends the wait once it is true
+  public Subscription subscribe(
+      String sql,
+      Function<Statement, String> expander,
+      Start start,
+      StatementOrigin origin,
+      BooleanSupplier isDisconnected) {
     String text = expanded(sql, expander);
     if (text.length() > TEXT_CHARS_EACH_MAX) {
       throw new SubscriptionRejectedException(
@@ -192,10 +205,10 @@ public final class LiveQueries implements AutoCloseable {
     }
     Session current = session;
     while (true) {
-      LiveQuery query = current.registry.find(text, () -> create(current, text, start));
+      LiveQuery query = current.registry.find(text, () -> create(current, text, start, origin));
       var stream = new QueryStream(query, current.readers, start);
       if (current.registry.addSubscriber(query, stream)) {
-        awaitAccepted(current, query, stream, start);
+        awaitAccepted(current, query, stream, start, isDisconnected);
         return new Subscription(query.id(), query.hash(), stream);
       }
       if (current.live.isEnded()) {
@@ -204,7 +217,7 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  private LiveQuery create(Session current, String text, Start start) {
+  private LiveQuery create(Session current, String text, Start start, StatementOrigin origin) {
     if (start.isResume()) {
       throw new SubscriptionRejectedException(
           Reason.NOT_FOUND,
@@ -222,7 +235,7 @@ public final class LiveQueries implements AutoCloseable {
     var query =
         new LiveQuery(
             UUID.randomUUID(),
-            text,
+            text, origin,
             config.nanoClock().getAsLong(),
             current.registry.bufferedBytes());
     current.live.submit(engine -> engine.start(query));
@@ -235,8 +248,8 @@ public final class LiveQueries implements AutoCloseable {
   }
 
   private static void awaitAccepted(
-      Session current, LiveQuery query, QueryStream stream, Start start) {
-    BooleanSupplier ended = () -> query.channel().isEnded() || current.live.isEnded();
+      Session current, LiveQuery query, QueryStream stream, Start start, BooleanSupplier isDisconnected) {
+    BooleanSupplier ended = () -> query.channel().isEnded() || current.live.isEnded() || isDisconnected.getAsBoolean();
     try {
       query.accepted().get(ended);
       if (start instanceof Start.Changes) {

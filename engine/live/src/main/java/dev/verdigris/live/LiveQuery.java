@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.model.SqlValue;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class LiveQuery {
   private static final HexFormat HEX = HexFormat.of();
 
+  /// The origin of work that serves all subscribers, or whose first subscriber is not known.
+  static final StatementOrigin NO_CLIENT = StatementOrigin.of(StatementOrigin.Source.LIVE_QUERY);
+
   private final UUID id;
+  private final StatementOrigin origin;
   private final String sql;
   private final EventChannel channel;
   private final BlockingReply<Boolean> accepted = new BlockingReply<>();
@@ -29,7 +34,7 @@ final class LiveQuery {
 
   private List<SqlValue> routingValues = List.of();
   private long lastRow;
-  private boolean open;
+  private volatile boolean open;
   private int run;
   private boolean running;
   private boolean stale;
@@ -40,7 +45,8 @@ final class LiveQuery {
   private long spentNanos;
 
   /// Creates a new query.
-  LiveQuery(UUID id, String sql, long nowNanos, BufferedBytes bufferedBytes) {
+  LiveQuery(UUID id, String sql, StatementOrigin origin, long nowNanos, BufferedBytes bufferedBytes) {
+ this.origin = origin;
     this.id = id;
     this.sql = sql;
     this.channel = new EventChannel(0, false, EventChannel.LAG_BYTES_MAX, bufferedBytes);
@@ -50,6 +56,7 @@ final class LiveQuery {
   /// Restores a query that was loaded from disk at startup.
   LiveQuery(ResultWriter.StoredQuery stored, BufferedBytes bufferedBytes) {
     this.id = stored.id();
+this.origin = NO_CLIENT;
     this.sql = stored.sql();
     this.channel =
         new EventChannel(stored.lastChange(), true, EventChannel.LAG_BYTES_MAX, bufferedBytes);
@@ -71,6 +78,16 @@ final class LiveQuery {
   /// Returns the SQL text with its parameters expanded.
   String sql() {
     return sql;
+  }
+
+  /// Returns the client that created the query.
+  StatementOrigin origin() {
+    return origin;
+  }
+
+  /// Returns whether the initial result is incomplete and no subscriber is waiting for it.
+  boolean isAbandoned() {
+    return !open && channel.subscriberCount() == 0;
   }
 
   String hash() {

@@ -1,5 +1,8 @@
 package dev.verdigris.live;
 
+import org.jspecify.annotations.Nullable;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.RowQuery;
@@ -31,6 +34,9 @@ final class QueryRunner implements WorkerPool.Resources {
   static final int CHANGED_BYTES_MAX =
       (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
 
+  /// How long a first run continues without subscribers, for example while one reconnects.
+  private static final long ABANDONED_NANOS_MAX = 1_000_000_000;
+
   /// The approximate overhead of a difference, excluding its cells.
   private static final int DIFFERENCE_BYTES = 64;
 
@@ -42,6 +48,11 @@ final class QueryRunner implements WorkerPool.Resources {
   private final ResultReader stored;
   private final RunMemory memory;
   private long startedNanos = System.nanoTime();
+  private @Nullable LiveQuery running;
+  private @Nullable TrackedStatement tracked;
+  private long checkedNanos;
+  private boolean wasAbandoned;
+  private boolean isAbandoned;
 
   /// Must be called on the runner's thread.
   QueryRunner(LiveThread live, ChangeSource store, ResultReader stored, RunMemory memory) {
@@ -57,8 +68,20 @@ final class QueryRunner implements WorkerPool.Resources {
         .stopWhen(
             () ->
                 live.isClosing()
-                    || activity.isInterrupted()
+                    || activity.isInterrupted() || snapshot.isStopped() || tracked != null && tracked.isStopped() || checkAbandoned()
                     || System.nanoTime() - startedNanos > RUN_TIMEOUT.toNanos());
+  }
+
+  /// Returns true once two consecutive checks have found no subscriber for a first run.
+  private boolean checkAbandoned() {
+    long now = System.nanoTime();
+    if (running != null && now - checkedNanos >= ABANDONED_NANOS_MAX) {
+      boolean hasNoSubscriber = running.isAbandoned();
+      isAbandoned |= wasAbandoned && hasNoSubscriber;
+      wasAbandoned = hasNoSubscriber;
+      checkedNanos = now;
+    }
+    return isAbandoned;
   }
 
   /// Compiles a query, asks the engine to admit it, and evaluates it.
@@ -101,6 +124,12 @@ final class QueryRunner implements WorkerPool.Resources {
     startedNanos = System.nanoTime();
     activity.begin();
     activity.recordSql(run.query().sql());
+    TrackedStatement statement = store.statements().begin(run.query().origin(), run.query().sql());
+    statement.attach(snapshot.connection(), StatementInfo.State.READING);
+    tracked = statement;
+    running = run.query();
+    checkedNanos = startedNanos;
+    wasAbandoned = run.query().isAbandoned();
     try {
       snapshot.begin();
       compare(run);
@@ -115,12 +144,30 @@ final class QueryRunner implements WorkerPool.Resources {
       live.submit(engine -> engine.fail(run, "internal error"));
       throw bug;
     } finally {
+      stopTracking();
       snapshot.end();
       activity.end();
     }
   }
 
+  private void stopTracking() {
+    if (tracked != null) {
+      tracked.detach();
+      tracked.close();
+    }
+    tracked = null;
+    running = null;
+    isAbandoned = false;
+  }
+
   private String failureMessage(RuntimeException failure) {
+    String stopReason = tracked == null ? null : tracked.stopReason();
+    if (stopReason != null) {
+      return stopReason;
+    }
+    if (isAbandoned) {
+      return "all subscribers disconnected before the result was complete: subscribe again";
+    }
     if (activity.isInterrupted()) {
       return "the query took so long that the write-ahead log grew too large";
     }
@@ -166,7 +213,8 @@ final class QueryRunner implements WorkerPool.Resources {
     comparator.forEachUnmatched((row, key) -> batch.add(Difference.deleted(row, key)));
     List<Difference> rest = batch.drain();
     long spent = System.nanoTime() - startedNanos;
-    live.call(engine -> engine.finishRun(run, rest, snapshot, spent));
+    stopTracking(); // The live thread uses the snapshot from here on.
+live.call(engine -> engine.finishRun(run, rest, snapshot, spent));
   }
 
   /// Differences that have not been passed to the engine yet.

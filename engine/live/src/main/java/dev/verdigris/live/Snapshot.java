@@ -1,5 +1,9 @@
 package dev.verdigris.live;
 
+import java.util.function.Consumer;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.StatementRegistry;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.PreparedStatements;
@@ -41,11 +45,13 @@ final class Snapshot implements AutoCloseable {
       };
   private long schemaVersion;
   private boolean held;
+  private @Nullable TrackedStatement reading;
 
   Snapshot(Connection connection, int statementsMax) {
     this.statementsMax = statementsMax;
     this.connection = connection;
     this.internalSql = new PreparedStatements(connection);
+ connection.stopWhen(this::isStopped);
   }
 
   Connection connection() {
@@ -121,6 +127,34 @@ final class Snapshot implements AutoCloseable {
       SqlValues.bind(statement, i + 1, parameters.get(i));
     }
     return statement;
+  }
+
+  /// Passes each row of a client's query to `consumer`, within the limits of `registry`. The
+  /// connection's stop condition must include [#isStopped].
+  void read(
+      StatementRegistry registry,
+      String sql,
+      List<SqlValue> parameters,
+      Consumer<Statement> consumer) {
+    Statement rows = query(sql, parameters);
+    try (TrackedStatement tracked = registry.begin(LiveQuery.NO_CLIENT, sql)) {
+      tracked.attach(connection, StatementInfo.State.READING);
+      reading = tracked;
+      try {
+        while (rows.step()) {
+          consumer.accept(rows);
+        }
+      } finally {
+        rows.reset();
+        reading = null;
+        tracked.detach();
+      }
+    }
+  }
+
+  /// Returns whether the query that [#read] is running must stop.
+  boolean isStopped() {
+    return reading != null && reading.isStopped();
   }
 
   /// Returns the leading values of the current row.

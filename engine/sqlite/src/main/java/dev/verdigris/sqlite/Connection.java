@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// A connection to one SQLite database.
 ///
 /// Only one platform thread may use it at a time, and passing it to another thread requires a
-/// happens-before edge. Only [#interrupt] may be called concurrently. Virtual threads are rejected,
+/// happens-before edge. Only [#interrupt], [#explainAbort] and [#denyLargeValues] may be called concurrently. Virtual threads are rejected,
 /// because a native call pins the carrier thread for as long as a query runs.
 ///
 /// Every SQLite error is thrown as a [SqliteException]. Using a closed connection is a programming
@@ -45,6 +45,9 @@ public final class Connection implements AutoCloseable {
   /// The number of SQLite VM instructions between two checks of the [#stopWhen] condition: about
   /// ten microseconds.
   public static final int INSTRUCTIONS_PER_STOP_CHECK = 1_000;
+
+  /// The longest value that SQLite may create after [#denyLargeValues].
+  private static final int ABORTED_VALUE_BYTES_MAX = 4 * 1024;
 
   /// The number of pages that [#restoreFrom] copies between two progress reports: a few megabytes.
   private static final int PAGES_PER_STEP = 1_024;
@@ -78,6 +81,10 @@ public final class Connection implements AutoCloseable {
   private @Nullable Consumer<SqliteException> corruptionListener;
   private long lastExecutionId;
   private long currentExecutionId;
+  private volatile @Nullable String abortReason;
+
+  /// The value limit that [#denyLargeValues] replaced, or 0. Guarded by `handleLock`.
+  private int replacedValueLimit;
 
   // Written under `handleLock`, so that an interrupt never uses a freed connection.
   private long handle;
@@ -299,6 +306,33 @@ public final class Connection implements AutoCloseable {
     }
   }
 
+  /// Until [#clearAbort], statements that are interrupted fail with `reason` in their message. Safe
+  /// to call from any thread.
+  public void explainAbort(String reason) {
+    abortReason = reason;
+  }
+
+  /// Until [#clearAbort], a statement fails as interrupted when it creates a large value. SQLite
+  /// checks for interruption only in loops, and can allocate gigabytes for one row in between. Call
+  /// [#explainAbort] first. Safe to call from any thread, because SQLite only reads the limit.
+  public void denyLargeValues() {
+    synchronized (handleLock) {
+      if (handle != 0 && replacedValueLimit == 0) {
+        replacedValueLimit = Native.limit(handle, Limit.VALUE_BYTES.code, ABORTED_VALUE_BYTES_MAX);
+      }
+    }
+  }
+
+  /// Reverts [#explainAbort] and [#denyLargeValues].
+  public void clearAbort() {
+    abortReason = null;
+    synchronized (handleLock) {
+      if (replacedValueLimit != 0) {
+        limit(Limit.VALUE_BYTES, replacedValueLimit);
+      }
+    }
+  }
+
   /// Polls `condition` while statements run and interrupts them once it is true; null removes the
   /// condition. The condition must not use the connection. For a deadline, pass `() ->
   /// System.nanoTime() - deadlineNanos > 0`.
@@ -342,7 +376,12 @@ public final class Connection implements AutoCloseable {
 
   /// Sets a limit and returns its previous value.
   public int limit(Limit limit, int value) {
-    return Native.limit(requireOpen(), limit.code, value);
+    synchronized (handleLock) {
+      if (limit == Limit.VALUE_BYTES) {
+        replacedValueLimit = 0;
+      }
+      return Native.limit(requireOpen(), limit.code, value);
+    }
   }
 
   public void set(Setting setting, boolean on) {
@@ -618,6 +657,11 @@ public final class Connection implements AutoCloseable {
       // would only report the write or sync that happened to fail.
       return new SqliteException(
           ResultCode.READONLY, "the disk has become read-only", SqliteException.NO_OFFSET, thrown);
+    }
+    String reason = abortReason;
+    if (reason != null && (result == ResultCode.INTERRUPT || result == ResultCode.TOOBIG)) {
+      return new SqliteException(
+          ResultCode.INTERRUPT, "interrupted: " + reason, SqliteException.NO_OFFSET, thrown);
     }
     boolean hasDetailedMessage =
         (result & 0xFF) != ResultCode.MISUSE && (result & 0xFF) != ResultCode.NOMEM;

@@ -10,4 +10,7 @@ public interface QueryExecutor {
   /// @throws StoreException if the query could not be started
   <T extends @Nullable Object, X extends Exception> T query(Deadline deadline, QueryWork<T, X> work)
       throws X;
+
+  /// Returns the registry in which front ends track the statements of their clients.
+  StatementRegistry statements();
 }

@@ -232,6 +232,11 @@ public final class Store
   }
 
   @Override
+  public StatementRegistry statements() {
+    return reads.statements();
+  }
+
+  @Override
   public ClientReader openClientReader(String name, BooleanSupplier shouldInterrupt) {
     return reads.openClientReader(name, shouldInterrupt);
   }

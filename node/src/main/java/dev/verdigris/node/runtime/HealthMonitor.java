@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
@@ -86,14 +87,21 @@ final class HealthMonitor implements AutoCloseable {
     reportStall(
         ProblemCode.WRITER_STALLED,
         writerPolls >= WRITER_STALL_POLLS,
-        "writes have been waiting for one job of the database writer for "
-            + period.multipliedBy(writerPolls).toSeconds()
-            + " s");
+writerStallMessage(period.multipliedBy(writerPolls)));
     DiskSpace space = store.diskSpace();
     report(
         ProblemCode.DISK_NEARLY_FULL,
         space.isNearlyFull(),
         "the disk that stores the database has " + (space.freeBytes() >> 20) + " MiB free");
+  }
+
+  private String writerStallMessage(Duration waited) {
+    StatementInfo culprit = waited.isZero() ? null : store.statements().writing();
+    return "writes have been waiting for "
+        + (culprit == null ? "one job of the database writer" : culprit.describe())
+        + " for "
+        + waited.toSeconds()
+        + " s";
   }
 
   private void reportStall(ProblemCode code, boolean isStalled, String message) {

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.Deadline;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,7 +14,8 @@ final class Interruption {
     CANCELED(
         new PgException(
             SqlStates.CANCELED, "interrupted: canceling statement due to user request")),
-    SHUTDOWN(
+    DISCONNECTED(PgException.fatal("08006", "terminating connection: the client has disconnected")),
+SHUTDOWN(
         PgException.fatal(SqlStates.SHUTDOWN, "terminating connection: the node is shutting down")),
     REVOKED(
         PgException.fatal(
@@ -35,6 +37,11 @@ final class Interruption {
   private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
   private volatile long deadlineNanos;
   private volatile boolean hasTimeout;
+  private volatile @Nullable TrackedStatement tracked;
+  private volatile Runnable clientCheck = () -> {};
+
+  /// The reason for which the node stopped the last statement of the current message.
+  private volatile @Nullable String stopReason;
 
   /// Discards a pending cancel request. Called when an idle client sends a new message, because the
   /// request cannot have been aimed at that message.
@@ -46,10 +53,31 @@ final class Interruption {
   ///
   /// @param timeout zero for no limit
   void begin(Duration timeout) {
-    hasTimeout = !timeout.isZero();
+    stopReason = null;
+hasTimeout = !timeout.isZero();
     if (hasTimeout) {
       deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
+  }
+
+  /// Applies the node's limits to the running statement until [#endTracking].
+  ///
+  /// @param checkClient polled meanwhile, on any thread
+  void beginTracking(TrackedStatement statement, Runnable checkClient) {
+    tracked = statement;
+    clientCheck = checkClient;
+  }
+
+  void endTracking() {
+    TrackedStatement ended = tracked;
+    stopReason = ended == null ? null : ended.stopReason();
+    tracked = null;
+    clientCheck = () -> {};
+  }
+
+  /// Returns the statement of [#beginTracking], or null if none is running.
+  @Nullable TrackedStatement tracked() {
+    return tracked;
   }
 
   /// Requests an interruption. A pending request to terminate the session takes precedence.
@@ -65,11 +93,17 @@ final class Interruption {
   }
 
   boolean isInterrupted() {
-    return pending.get() != null || hasTimeout && System.nanoTime() - deadlineNanos >= 0;
+    TrackedStatement statement = tracked;
+    if (statement != null) {
+      clientCheck.run();
+    }
+    return statement != null && statement.isStopped() || pending.get() != null || hasTimeout && System.nanoTime() - deadlineNanos >= 0;
   }
 
   Deadline deadline() {
-    return Deadline.NONE.orWhen(this::isInterrupted);
+    Deadline deadline = Deadline.NONE.orWhen(this::isInterrupted);
+    TrackedStatement statement = tracked;
+    return statement == null ? deadline : deadline.tracking(statement);
   }
 
   /// Returns the error to report after SQLite was interrupted. This consumes a cancel request, so
@@ -79,6 +113,11 @@ final class Interruption {
     if (current != null) {
       clearCancel();
       return current.reason();
+    }
+    TrackedStatement statement = tracked;
+    String reason = statement == null ? stopReason : statement.stopReason();
+    if (reason != null) {
+      return new PgException(SqlStates.CANCELED, "interrupted: " + reason);
     }
     return new PgException(
         SqlStates.CANCELED,

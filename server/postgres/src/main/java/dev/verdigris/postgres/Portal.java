@@ -70,6 +70,11 @@ final class Portal implements AutoCloseable {
     return command;
   }
 
+  /// Returns the SQL as the client prepared it, or null if that was not kept.
+  @Nullable String text() {
+    return statement == null || statement.source() == null ? null : statement.source().text();
+  }
+
   List<Value> parameters() {
     return parameters;
   }

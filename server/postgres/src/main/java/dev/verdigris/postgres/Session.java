@@ -39,6 +39,7 @@ final class Session implements SessionState {
   private final Preparer preparer;
   private final Executor executor;
   private final Commands commands;
+private final StatementTracker tracker;
   private boolean skipsToSync;
   private boolean isOnWriterThread;
 
@@ -53,6 +54,7 @@ final class Session implements SessionState {
     this.in = client.wire().in();
     this.out = client.wire().out();
     this.interruption = backend.interruption();
+this.tracker = new StatementTracker(services.store().statements(), backend, client.wire(), reader.connection());
     this.transaction = new Transaction(services.store(), interruption, services.listener());
     this.variables =
         new Variables(
@@ -255,7 +257,9 @@ final class Session implements SessionState {
     boolean isOnlyStatement = statements.size() == 1;
     Iterator<PostgresCommand> remaining = preparer.inOrder(text, statements, this::refresh);
     while (remaining.hasNext()) {
-      try (var portal = new Portal(remaining.next(), List.of(), Formats.TEXT, null)) {
+      PostgresCommand command = remaining.next();
+try (StatementTracker.Scope _ = tracker.track(command, text);
+ var portal = new Portal(command, List.of(), Formats.TEXT, null)) {
         Execution execution = commands.start(portal, isOnlyStatement);
         portal.start(execution);
         if (!execution.columns().isEmpty()) {
@@ -364,10 +368,17 @@ final class Session implements SessionState {
     Portal portal = commands.portal(in.string());
     int maxRows = in.int32();
     long max = maxRows <= 0 ? Long.MAX_VALUE : maxRows;
-    if (portal.command() == null) {
+    PostgresCommand command = portal.command();
+    if (command == null) {
       out.begin('I').end();
       return;
     }
+    try (StatementTracker.Scope _ = tracker.track(command, portal.text())) {
+      execute(portal, max);
+    }
+  }
+
+  private void execute(Portal portal, long max) throws IOException {
     Execution execution = portal.execution();
     if (execution == null) {
       refresh();

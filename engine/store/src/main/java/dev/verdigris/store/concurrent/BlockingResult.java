@@ -52,10 +52,8 @@ public final class BlockingResult<T extends @Nullable Object> {
         }
         if (deadline.hasPassed() && tryStart()) {
           thrown =
-              new StoreException(
-                  StoreException.Reason.DEADLINE,
-                  "the request timed out while waiting for the database");
-          break;
+              deadline.expiredWhileWaiting("the database");
+break;
         }
       } catch (InterruptedException e) {
         interrupted = true;

@@ -1,5 +1,9 @@
 package dev.verdigris.store.reader;
 
+import dev.verdigris.store.TrackedStatement;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.StatementOrigin;
+import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.store.QueryWork;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,14 +42,18 @@ final class InlineReaderPool implements AutoCloseable {
     }
   }
 
-  private final ReaderFactory factory;
+  private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.HTTP);
+
+private final ReaderFactory factory;
+ private final StatementRegistry statements;
   private final LongSupplier schemaGeneration;
   private final List<Slot> slots = Stream.generate(Slot::new).limit(SLOT_COUNT).toList();
   private volatile long disabledUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
   /// @param schemaGeneration a counter that increases after each committed schema change
-  InlineReaderPool(ReaderFactory factory, LongSupplier schemaGeneration) {
+  InlineReaderPool(ReaderFactory factory, LongSupplier schemaGeneration, StatementRegistry statements) {
+ this.statements = statements;
     this.factory = factory;
     this.schemaGeneration = schemaGeneration;
   }
@@ -78,6 +86,9 @@ final class InlineReaderPool implements AutoCloseable {
     }
     slot.startedNanos = System.nanoTime();
     slot.isStopped = false;
+    // One row can exhaust the memory budget without SQLite checking the time.
+    TrackedStatement tracked = statements.begin(ORIGIN, "");
+    tracked.attach(reader.connection(), StatementInfo.State.READING);
     try {
       long generation = schemaGeneration.getAsLong();
       if (generation != slot.knownGeneration) {
@@ -87,12 +98,13 @@ final class InlineReaderPool implements AutoCloseable {
       reader.authorizer().enable();
       return work.run(new ReadSession(reader));
     } catch (Exception failure) {
-      if (slot.isStopped) {
-        return null;
+      if (slot.isStopped || tracked.isStopped()) { return null;
       }
       throw failure;
     } finally {
-      reader.authorizer().disable();
+      tracked.detach();
+tracked.close();
+reader.authorizer().disable();
       long now = System.nanoTime();
       boolean isSlow = now - slot.startedNanos >= NANOS_MAX;
       if (isSlow && slot.wasSlow) {

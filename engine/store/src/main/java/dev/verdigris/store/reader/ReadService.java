@@ -1,5 +1,6 @@
 package dev.verdigris.store.reader;
 
+import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.Changeset;
@@ -32,6 +33,10 @@ public final class ReadService implements AutoCloseable {
   /// queries can occupy the client pool for minutes, and replication must not wait for them.
   private static final int INTERNAL_READERS = 1;
 
+  /// The number of further readers for users that find the configured ones occupied by other users.
+  private static final int SPARE_READERS = 12;
+
+  private final StatementRegistry statements = new StatementRegistry();
   private final ReaderFactory factory;
   private final LongSupplier schemaGeneration;
   private final ReaderPool clientPool;
@@ -50,9 +55,9 @@ public final class ReadService implements AutoCloseable {
     this.factory = new ReaderFactory(file, onCorruption);
     this.schemaGeneration = schemaGeneration;
     this.cacheKib = cacheKibPerReader(config);
-    this.clientPool = new ReaderPool("reader", factory, config.readers(), cacheKib);
+    this.clientPool = new ReaderPool("reader", factory, config.readers(), SPARE_READERS, cacheKib);
     this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
-    this.inlinePool = new InlineReaderPool(factory, schemaGeneration);
+    this.inlinePool = new InlineReaderPool(factory, schemaGeneration, statements);
     this.verifyReader = new VerifyReader(factory);
     this.monitoredReaders.addAll(clientPool.activities());
   }
@@ -64,7 +69,11 @@ public final class ReadService implements AutoCloseable {
         ReplicaConfig.CACHE_KIB_MIN);
   }
 
-  /// Applies a new page cache size to the pools and to connections that are opened later.
+  public StatementRegistry statements() {
+ return statements;
+}
+
+/// Applies a new page cache size to the pools and to connections that are opened later.
   public void reconfigure(StoreConfig config) {
     cacheKib = cacheKibPerReader(config);
     clientPool.setCacheSize(cacheKib);
@@ -168,5 +177,6 @@ public final class ReadService implements AutoCloseable {
     internalPool.close();
     inlinePool.close();
     verifyReader.close();
+ statements.close();
   }
 }

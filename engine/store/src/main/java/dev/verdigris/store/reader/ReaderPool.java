@@ -1,5 +1,10 @@
 package dev.verdigris.store.reader;
 
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Condition;
+import java.util.ArrayDeque;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.MemberTable;
@@ -17,25 +22,54 @@ import dev.verdigris.store.connection.Connections;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A pool of reader threads. Each opens its read-only connection for its first job, so startup does
-/// not wait for the connections and an idle node has few of them.
+/// A pool of reader threads. Each is started when it is needed and opens its read-only connection
+/// for its first job, so startup does not wait for the connections and an idle node has few of them.
+/// A [FairQueue] divides the readers among users.
 public final class ReaderPool implements AutoCloseable {
-  /// The capacity of the job queue. When it is full, callers block.
-  static final int QUEUE_CAPACITY = 256;
+  /// The number of jobs that one user may have queued. Further ones are rejected as busy.
+  static final int WAITING_PER_USER_MAX = 1_024;
+
+  /// The owner of the node's own reads, which are never rejected: each has a waiting node thread.
+  private static final Object NODE = new Object();
 
   /// Work for a reader thread.
-  private interface Job {
-    void run(Reader reader);
+  private static final class Job<T extends @Nullable Object> {
+    private final Deadline deadline;
+    private final Object owner;
+    private final Function<Reader, T> work;
+    private final BlockingResult<T> result = new BlockingResult<>();
+    private volatile boolean isQueued = true;
 
-    void reject(StoreException reason);
+    Job(Deadline deadline, Function<Reader, T> work) {
+      TrackedStatement statement = deadline.statement();
+      this.deadline = deadline;
+      this.owner = statement == null ? NODE : statement.origin().shareKey();
+      this.work = work;
+    }
 
-    Deadline deadline();
+    void run(Reader reader) {
+      if (!result.tryStart()) {
+        return;
+      }
+      try {
+        result.complete(runAttached(reader));
+      } catch (Throwable e) {
+        result.fail(WrappedCheckedException.unwrap(e));
+      }
+    }
+
+    private T runAttached(Reader reader) {
+      Deadline end = deadline.orWhen(reader.activity()::isInterrupted);
+      deadline.attach(reader.connection(), StatementInfo.State.READING);
+      try {
+        return Connections.runUntil(end, reader.connection(), () -> work.apply(reader));
+      } finally {
+        deadline.detach();
+      }
+    }
   }
 
   /// A read connection and the objects that use it.
@@ -74,78 +108,121 @@ public final class ReaderPool implements AutoCloseable {
     }
   }
 
+  private final String name;
   private final ReaderFactory factory;
-  private final BlockingQueue<Job> jobs = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final List<ReaderActivity> activities = new ArrayList<>();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final FairQueue<Job<?>> jobs; // guarded by lock, as are the next two fields
   private final List<Thread> threads = new ArrayList<>();
+
+  /// The conditions of the idle threads. The last one is used first, because its cache is warm.
+  private final ArrayDeque<Condition> idle = new ArrayDeque<>();
+
   private volatile boolean closed;
   private volatile int cacheKib;
 
-  /// @param name the prefix of the thread names
   ReaderPool(String name, ReaderFactory factory, int count, int cacheKib) {
+    this(name, factory, count, 0, cacheKib);
+  }
+
+  /// @param name the prefix of the thread names
+  /// @param spare the number of further readers for users that find all others occupied
+  ReaderPool(String name, ReaderFactory factory, int count, int spare, int cacheKib) {
+    this.name = name;
     this.factory = factory;
     this.cacheKib = cacheKib;
-    for (int i = 0; i < count; i++) {
-      String thread = name + "-" + i;
-      var activity = new ReaderActivity(thread);
-      activities.add(activity);
-      threads.add(Thread.ofPlatform().name(thread).start(() -> loop(activity)));
+    this.jobs = new FairQueue<>(count, spare);
+    for (int i = 0; i < count + spare; i++) {
+      activities.add(new ReaderActivity(name + "-" + i));
     }
   }
 
-  /// Runs `work` on the next free reader and waits for its result. A statement that is running at
-  /// the deadline is interrupted.
+  /// Runs `work` on a reader and waits for its result. A statement that is running at the deadline
+  /// is interrupted.
   <T extends @Nullable Object, X extends Exception> T call(
       Deadline deadline, Function<Reader, T> work) throws X {
-    var result = new BlockingResult<T>();
-    add(
-        new Job() {
-          @Override
-          public void run(Reader reader) {
-            if (!result.tryStart()) {
-              return;
-            }
-            try {
-              Deadline end = deadline.orWhen(reader.activity()::isInterrupted);
-              result.complete(
-                  Connections.runUntil(end, reader.connection(), () -> work.apply(reader)));
-            } catch (Throwable e) {
-              result.fail(WrappedCheckedException.unwrap(e));
-            }
-          }
-
-          @Override
-          public void reject(StoreException reason) {
-            result.fail(reason);
-          }
-
-          @Override
-          public Deadline deadline() {
-            return deadline;
-          }
-        });
-    return result.get(deadline);
+    var job = new Job<>(deadline, work);
+    add(job);
+    try {
+      return job.result.<X>get(deadline);
+    } finally {
+      if (job.isQueued) {
+        remove(job);
+      }
+    }
   }
 
-  /// Queues a job for the next free reader. Blocks while the queue is full.
-  ///
-  /// @throws StoreException if the queue is still full at the job's deadline
-  private void add(Job job) {
+  private void add(Job<?> job) {
+    lock.lock();
     try {
-      long wait = job.deadline().remainingNanos(Long.MAX_VALUE);
       if (closed) {
-        throw new StoreException(StoreException.Reason.CLOSED, "the store is closed");
+        throw closedException();
       }
-      if (!jobs.offer(job, wait, TimeUnit.NANOSECONDS)) {
-        throw timeoutException();
+      if (!NODE.equals(job.owner) && jobs.waiting(job.owner) >= WAITING_PER_USER_MAX) {
+        throw new StoreException(
+            StoreException.Reason.BUSY,
+            WAITING_PER_USER_MAX + " queries of this user are waiting for a reader; retry later");
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StoreException(
-          StoreException.Reason.CLOSED, "interrupted while waiting for a database reader");
+      jobs.add(job.owner, job);
+      wakeReader();
+    } finally {
+      lock.unlock();
     }
-    if (closed) { // The pool was closed after the first check, so no reader may take the job.
-      rejectQueued();
+  }
+
+  private void remove(Job<?> job) {
+    lock.lock();
+    try {
+      jobs.remove(job.owner, job);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Wakes or starts a thread if a job may run. The caller holds the lock.
+  private void wakeReader() {
+    if (closed || !jobs.hasRunnable()) {
+      return;
+    }
+    Condition reader = idle.pollLast();
+    if (reader != null) {
+      reader.signal();
+    } else if (threads.size() < activities.size()) {
+      ReaderActivity activity = activities.get(threads.size());
+      threads.add(
+          Thread.ofPlatform()
+              .name(name + "-" + threads.size())
+              .daemon(false)
+              .start(() -> loop(activity)));
+    }
+  }
+
+  /// Releases the slot of the previous job, and waits for the next one.
+  ///
+  /// @return null if none arrived in time
+  private @Nullable Job<?> take(@Nullable Job<?> previous, Condition wakeUp, long timeoutNanos)
+      throws InterruptedException {
+    lock.lock();
+    try {
+      if (previous != null) {
+        jobs.finish(previous.owner);
+      }
+      Job<?> job = jobs.start();
+      for (long nanos = timeoutNanos; job == null && nanos > 0 && !closed; job = jobs.start()) {
+        idle.addLast(wakeUp);
+        try {
+          nanos = wakeUp.awaitNanos(nanos);
+        } finally {
+          idle.remove(wakeUp);
+        }
+      }
+      if (job != null) {
+        job.isQueued = false;
+        wakeReader();
+      }
+      return job;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -159,34 +236,32 @@ public final class ReaderPool implements AutoCloseable {
     return Collections.unmodifiableList(activities);
   }
 
-  private static StoreException timeoutException() {
-    return new StoreException(
-        StoreException.Reason.DEADLINE,
-        "the request timed out while waiting for a database reader");
+  private static StoreException closedException() {
+    return new StoreException(StoreException.Reason.CLOSED, "the store is closed");
   }
 
   private void loop(ReaderActivity activity) {
     Reader reader = null;
     int appliedCacheKib = cacheKib;
+    Condition wakeUp = lock.newCondition();
+    Job<?> job = null;
     try {
       while (!closed) {
-        Job job = jobs.poll(Connections.IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        job = take(job, wakeUp, job == null ? Long.MAX_VALUE : Connections.IDLE_TIMEOUT.toNanos());
         if (job == null) {
           if (reader != null) {
             Connections.releaseMemory(reader.connection());
           }
-          job = jobs.take();
+          continue;
         }
-        if (job.deadline().hasPassed()) {
-          job.reject(timeoutException());
+        if (job.deadline.hasPassed()) {
+          job.result.fail(job.deadline.expiredWhileWaiting("a database reader"));
           continue;
         }
         try {
           reader = reader != null ? reader : Reader.open(activity, factory, appliedCacheKib);
         } catch (SqliteException e) {
-          job.reject(
-              new StoreException(
-                  StoreException.Reason.BUSY,
+          job.result.fail(new StoreException(StoreException.Reason.BUSY,
                   "cannot open another database connection: " + e.getMessage(),
                   e));
           continue;
@@ -208,18 +283,18 @@ public final class ReaderPool implements AutoCloseable {
     }
   }
 
-  private void rejectQueued() {
-    for (Job job = jobs.poll(); job != null; job = jobs.poll()) {
-      job.reject(new StoreException(StoreException.Reason.CLOSED, "the store is closed"));
-    }
-  }
-
   /// Finishes the running jobs and rejects the queued ones.
   @Override
   public void close() {
-    closed = true;
+    lock.lock();
+    try {
+      closed = true;
+      jobs.drain().forEach(job -> job.result.fail(closedException()));
+      idle.forEach(Condition::signal);
+    } finally {
+      lock.unlock();
+    }
     threads.forEach(Thread::interrupt);
     threads.forEach(Threads::join);
-    rejectQueued();
   }
 }

@@ -168,6 +168,10 @@ public final class WriteSession implements LocalSession {
     connection.stopWhen(deadline.canPass() ? deadline::hasPassed : null);
   }
 
+  public Connection connection() {
+    return connection;
+  }
+
   private void beginStatement() {
     if (!connection.inTransaction()) {
       throw new TransactionRolledBackException();

@@ -1,5 +1,6 @@
 package dev.verdigris.store.writer;
 
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.Commit;
@@ -79,10 +80,12 @@ public final class LocalTransaction<T extends @Nullable Object, X extends Except
               ? deadline::hasPassed
               : () -> deadline.hasPassed() || shouldYield.getAsBoolean());
     }
-    try {
+    deadline.attach(connection, StatementInfo.State.WRITING);
+try {
       result = WrappedCheckedException.run(() -> group.run(work));
     } finally {
-      if (stoppable) {
+ deadline.detach();
+ if (stoppable) {
         connection.stopWhen(null);
       }
     }

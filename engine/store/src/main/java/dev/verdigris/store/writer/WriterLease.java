@@ -1,5 +1,6 @@
 package dev.verdigris.store.writer;
 
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TransactionRolledBackException;
@@ -52,7 +53,7 @@ final class WriterLease {
       }
       session.interruptAt(deadline);
       try {
-        result.complete(work.apply(session));
+ result.complete(runAttached(session));
       } catch (Throwable e) {
         result.fail(e);
         if (Writer.isFatal(e)) {
@@ -60,6 +61,15 @@ final class WriterLease {
         }
       } finally {
         session.interruptAt(Deadline.NONE);
+      }
+    }
+
+    private T runAttached(WriteSession session) {
+      deadline.attach(session.connection(), StatementInfo.State.WRITING);
+      try {
+        return work.apply(session);
+      } finally {
+        deadline.detach();
       }
     }
   }

@@ -76,7 +76,7 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
 
   @Override
   public Component<ConsulConfig> create(ComponentContext context, ConsulConfig config) {
-    return new ConsulComponent(context.node(), config);
+    return new ConsulComponent(context.node(), context.latestConfig(ConsulConfig.class));
   }
 
   @Override

@@ -16,17 +16,18 @@ public final class ExpandedQuery {
   /// @throws dev.verdigris.sqlite.SqliteException if there are more values than parameters
   public static String of(Statement statement, Parameters parameters) {
     var query = new ParameterExpander(statement);
+var arrays = new ByteArrays(statement);
     switch (parameters) {
       case Parameters.Positional(var values) -> {
         for (int i = 0; i < values.size(); i++) {
-          query.put(i + 1, values.get(i));
+          query.put(i + 1, arrays.resolve(i + 1, values.get(i)));
         }
       }
       case Parameters.Named(var values) -> {
         for (NamedValue named : values) {
           int parameter = ParameterBinder.index(statement, named.name());
           if (parameter != 0) {
-            query.put(parameter, named.value());
+            query.put(parameter, arrays.resolve(parameter, named.value()));
           }
         }
       }

@@ -28,18 +28,19 @@ public final class ParameterBinder {
       throw SqlFailureException.parameters(
           "Wrong number of parameters passed to query. Got " + got + ", needed " + needed);
     }
-    for (int i = 0; i < needed; i++) {
-      bind(statement, i + 1, values.get(i));
+    var arrays = new ByteArrays(statement);
+for (int i = 0; i < needed; i++) { bind(statement, i + 1, arrays.resolve(i + 1, values.get(i)));
     }
   }
 
   private static void bindNamed(Statement statement, List<NamedValue> values) {
-    for (NamedValue named : values) {
+    var arrays = new ByteArrays(statement);
+for (NamedValue named : values) {
       int parameter = index(statement, named.name());
       if (parameter == 0) {
         throw SqlFailureException.parameters("Invalid parameter name: " + named.name());
       }
-      bind(statement, parameter, named.value());
+      bind(statement, parameter, arrays.resolve(parameter, named.value()));
     }
   }
 

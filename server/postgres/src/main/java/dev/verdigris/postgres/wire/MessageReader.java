@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.wire;
 
+import java.io.InterruptedIOException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,7 +17,14 @@ public final class MessageReader {
 
   private static final int LENGTH_BYTES = 4;
 
+  /// The most bytes that [#hasEnded] reads ahead.
+  private static final int LOOKAHEAD_BYTES = 512;
+
   private final InputStream in;
+
+  /// The bytes that [#hasEnded] has read and that belong after `filled`.
+  private final ByteBuffer lookahead = ByteBuffer.allocate(LOOKAHEAD_BYTES);
+
   private byte[] bytes = new byte[8 * 1024];
 
   /// The offset of the current message's next byte. `end` is the offset just after the message.
@@ -107,13 +115,43 @@ public final class MessageReader {
       at = 0;
     }
     while (filled - at < count) {
-      int read = in.read(bytes, filled, bytes.length - filled);
+      int read = read(bytes.length - filled);
       if (read < 0) {
         return false;
       }
       filled += read;
     }
     return true;
+  }
+
+  private int read(int bytesMax) throws IOException {
+    if (lookahead.position() == 0) {
+      return in.read(bytes, filled, bytesMax);
+    }
+    int count = Math.min(bytesMax, lookahead.flip().remaining());
+    lookahead.get(bytes, filled, count).compact();
+    return count;
+  }
+
+  /// Reads ahead to find out whether the client has closed the connection. Another thread may
+  /// meanwhile read the messages that are fully buffered. The stream must have a short timeout.
+  ///
+  /// @return false if that is unknown because the client has sent further messages
+  public boolean hasEnded() {
+    try {
+      while (lookahead.hasRemaining()) {
+        int read = in.read(lookahead.array(), lookahead.position(), lookahead.remaining());
+        if (read < 0) {
+          return true;
+        }
+        lookahead.position(lookahead.position() + read);
+      }
+      return false;
+    } catch (InterruptedIOException _) {
+      return false;
+    } catch (IOException _) {
+      return true;
+    }
   }
 
   /// Returns whether data beyond the current message has been received.

@@ -42,7 +42,7 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
 
   @Override
   public Component<TemplatesConfig> create(ComponentContext context, TemplatesConfig config) {
-    return new TemplatesComponent(context, config);
+    return new TemplatesComponent(context, context.latestConfig(TemplatesConfig.class));
   }
 
   @Override

@@ -1,0 +1,150 @@
+package dev.verdigris.store;
+
+import dev.verdigris.sqlite.NativeMemory;
+import dev.verdigris.store.StatementRegistry.StopCause;
+import dev.verdigris.store.TrackedStatement.Attachment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+
+/// Polls the running statements, and stops those that exceed a limit. Confined to its thread.
+final class StatementWatchdog {
+  /// SQLite can fill about 20 MiB in this time.
+  private static final long POLL_NANOS = 10_000_000;
+
+  /// Memory is measured only while a statement has run for this long, which few do.
+  private static final long MEASURE_AFTER_NANOS = 2_000_000;
+
+  private record Counter(Path thread, long pageFaults) {}
+
+  private final StatementRegistry registry;
+  private final Set<TrackedStatement> reportedSlow = new HashSet<>();
+  private Map<TrackedStatement, Counter> counters = Map.of();
+  private MemoryAttribution<TrackedStatement> attribution = new MemoryAttribution<>();
+  private long allocatedBytes;
+  private long processFaults;
+
+  StatementWatchdog(StatementRegistry registry) {
+    this.registry = registry;
+  }
+
+  /// Runs until the thread is interrupted.
+  void run() {
+    while (!Thread.currentThread().isInterrupted()) {
+      long lastId = registry.lastId();
+      LockSupport.parkNanos(POLL_NANOS);
+      poll();
+      if (lastId == registry.lastId()) {
+        registry.parkWhileIdle();
+      }
+    }
+  }
+
+  private void poll() {
+    StatementLimits limits = registry.limits();
+    var measured = new HashMap<TrackedStatement, Path>();
+    for (TrackedStatement statement : registry.current()) {
+      Attachment attachment = statement.attachment();
+      long nanos = attachment == null ? 0 : System.nanoTime() - attachment.sinceNanos();
+      if (attachment != null && (nanos >= MEASURE_AFTER_NANOS || counters.containsKey(statement))) {
+        measured.put(statement, attachment.thread());
+      } else {
+        statement.setMemoryBytes(0);
+      }
+      if (attachment != null && statement.isListed()) {
+        checkTime(statement, attachment.state(), nanos, limits);
+      }
+    }
+    reportedSlow.retainAll(measured.keySet());
+    measure(measured);
+    checkMemory(new ArrayList<>(measured.keySet()), limits.memoryBytes());
+  }
+
+  private void checkTime(
+      TrackedStatement statement, StatementInfo.State state, long nanos, StatementLimits limits) {
+    boolean writes = state == StatementInfo.State.WRITING;
+    Duration limit = writes ? limits.writeTimeout() : limits.readTimeout();
+    if (isReached(limit, nanos)) {
+      registry.stop(
+          statement,
+          StopCause.TIME_LIMIT,
+          "the statement exceeded the time limit of "
+              + limit.toSeconds()
+              + " s: make it shorter, or raise "
+              + (writes ? "limits.write_timeout_secs" : "limits.read_timeout_secs"));
+    } else if (isReached(limits.slowThreshold(), nanos) && reportedSlow.add(statement)) {
+      StatementRegistry.log("slow statement is " + state.label(), statement, nanos);
+    }
+  }
+
+  private static boolean isReached(Duration limit, long nanos) {
+    return !limit.isZero() && nanos >= limit.toNanos();
+  }
+
+  /// Updates the memory estimate of each statement.
+  private void measure(Map<TrackedStatement, Path> threads) {
+    if (threads.isEmpty()) {
+      counters = Map.of();
+      return;
+    }
+    var next = new HashMap<TrackedStatement, Counter>();
+    var faults = new HashMap<TrackedStatement, Long>();
+    threads.forEach(
+        (statement, thread) -> {
+          var now = new Counter(thread, NativeMemory.pageFaults(thread));
+          Counter before = counters.getOrDefault(statement, now);
+          next.put(statement, now);
+          faults.put(
+              statement,
+              before.thread().equals(thread)
+                  ? Math.max(0, now.pageFaults() - before.pageFaults())
+                  : 0);
+        });
+    long totalFaults = NativeMemory.processPageFaults();
+    long allocated = NativeMemory.allocatedBytes();
+    if (counters.isEmpty()) {
+      attribution = new MemoryAttribution<>();
+    } else {
+      if (totalFaults <= 0) { // The kernel does not count faults, so all statements share equally.
+        faults.replaceAll((_, _) -> 1L);
+      }
+      attribution.update(
+          allocated - allocatedBytes,
+          faults,
+          totalFaults - processFaults,
+          TrackedStatement::isStopped);
+      threads.keySet().forEach(statement -> statement.setMemoryBytes(attribution.bytes(statement)));
+    }
+    counters = next;
+    allocatedBytes = allocated;
+    processFaults = totalFaults;
+  }
+
+  /// Stops the largest statements until the others fit into the budget.
+  private void checkMemory(List<TrackedStatement> statements, long budget) {
+    long excess = statements.isEmpty() ? 0 : registry.usedBytes() - budget;
+    if (excess <= 0) {
+      return;
+    }
+    statements.sort((one, other) -> Long.compare(other.memoryBytes(), one.memoryBytes()));
+    for (TrackedStatement statement : statements) {
+      if (excess > 0 && statement.memoryBytes() > 0) {
+        excess -= statement.memoryBytes();
+        registry.stop(
+            statement,
+            StopCause.MEMORY_LIMIT,
+            "the statement used "
+                + (statement.memoryBytes() >> 20)
+                + " MiB and exceeded the node's memory budget of "
+                + (budget >> 20)
+                + " MiB: process less data at once, or raise limits.memory_mib");
+      }
+    }
+  }
+}

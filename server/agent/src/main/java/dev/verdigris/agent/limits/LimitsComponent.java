@@ -1,0 +1,109 @@
+package dev.verdigris.agent.limits;
+
+import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.admin.StatementsRequest;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.Metric;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.StatementLimits;
+import dev.verdigris.store.StatementRegistry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Connects the store's [StatementRegistry] to the configuration, the admin socket and the metrics.
+final class LimitsComponent implements Component<LimitsConfig> {
+  private final NodeContext node;
+  private final StatementRegistry statements;
+
+  LimitsComponent(NodeContext node) {
+    this.node = node;
+    this.statements = node.store().statements();
+  }
+
+  @Override
+  public void start() {}
+
+  @Override
+  public void reload(LimitsConfig config) {
+    // A large statement fills the page cache, which must not exhaust the default budget.
+    long cacheBytes = (long) node.settings().storage().cacheKib() << 10;
+    statements.setLimits(
+        new StatementLimits(
+            config.readTimeout(),
+            config.writeTimeout(),
+            config.slowStatement(),
+            config.memoryMib() > 0
+                ? config.memoryMib() << 20
+                : Math.max(StatementLimits.DEFAULT.memoryBytes(), 2 * cacheBytes)));
+  }
+
+  @Override
+  public void stop() {}
+
+  @Override
+  public List<Metric> metrics() {
+    var metrics =
+        new ArrayList<>(
+            List.of(
+                Metric.gauge(
+                    "verdigris_statements",
+                    "Client statements that are running or waiting for a connection.",
+                    () -> statements.list().size()),
+                Metric.counter(
+                    "verdigris_statements_slow_total",
+                    "Statements that ran for at least limits.slow_statement_ms.",
+                    statements::slowCount),
+                Metric.gauge(
+                    "verdigris_memory_budget_bytes",
+                    "The memory budget of statements and templates.",
+                    () -> statements.limits().memoryBytes()),
+                Metric.gauge(
+                    "verdigris_memory_budget_used_bytes",
+                    "The estimated memory of running statements and templates.",
+                    statements::usedBytes)));
+    for (StatementRegistry.StopCause cause : StatementRegistry.StopCause.values()) {
+      metrics.add(
+          new Metric(
+              Metric.Kind.COUNTER,
+              "verdigris_statements_stopped_total",
+              "Statements that the node stopped, by `cause`.",
+              Map.of("cause", cause.name().toLowerCase(Locale.ROOT)),
+              () -> statements.stoppedCount(cause)));
+    }
+    return metrics;
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(new AdminRoute<StatementsRequest>(StatementsRequest::fromJson, this::handle));
+  }
+
+  private void handle(StatementsRequest request, AdminHandler.Replies replies) throws IOException {
+    switch (request) {
+      case StatementsRequest.ListAll _ ->
+          replies.json(statements.list().stream().map(LimitsComponent::json).toList());
+      case StatementsRequest.Cancel(long id) ->
+          replies.json(Map.of("canceled", statements.cancel(id)));
+    }
+  }
+
+  private static Map<String, Object> json(StatementInfo statement) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("id", statement.id());
+    json.put("state", statement.state().label());
+    json.put("source", statement.origin().source().label());
+    json.put("user", statement.origin().user());
+    json.put("client", statement.origin().client());
+    json.put("elapsed_ms", statement.elapsed().toMillis());
+    json.put("running_ms", statement.running().toMillis());
+    json.put("memory_bytes", statement.memoryBytes());
+    json.put("sql", statement.sql());
+    return json;
+  }
+}
