@@ -1,6 +1,5 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.cli.admin.StatementsCommand;
 import dev.verdigris.cli.admin.ActorCommand;
 import dev.verdigris.cli.admin.ClusterCommand;
 import dev.verdigris.cli.admin.HealthCommand;
@@ -9,6 +8,7 @@ import dev.verdigris.cli.admin.PlumtreeCommand;
 import dev.verdigris.cli.admin.ReloadCommand;
 import dev.verdigris.cli.admin.ReloadDictsCommand;
 import dev.verdigris.cli.admin.ShutdownCommand;
+import dev.verdigris.cli.admin.StatementsCommand;
 import dev.verdigris.cli.admin.StatusCommand;
 import dev.verdigris.cli.admin.SubsCommand;
 import dev.verdigris.cli.admin.SyncCommand;
@@ -61,7 +61,7 @@ final class Commands {
               Map.entry("cluster", ClusterCommand.class),
               Map.entry("sync", SyncCommand.class),
               Map.entry("subs", SubsCommand.class),
-Map.entry("statements", StatementsCommand.class),
+              Map.entry("statements", StatementsCommand.class),
               Map.entry("actor", ActorCommand.class),
               Map.entry("db", DbCommand.class),
               Map.entry("backup", BackupCommand.class),

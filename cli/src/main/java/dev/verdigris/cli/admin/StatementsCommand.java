@@ -62,7 +62,9 @@ public final class StatementsCommand extends CommandGroup {
     if (!(ask(new StatementsRequest.Cancel(id)) instanceof Map<?, ?> reply
         && Boolean.TRUE.equals(reply.get("canceled")))) {
       throw new CommandFailedException(
-          "no statement has the ID " + id + "; it may have finished, see `verdigris statements list`");
+          "no statement has the ID "
+              + id
+              + "; it may have finished, see `verdigris statements list`");
     }
     PrintWriter out = command.commandLine().getOut();
     out.print("Canceled statement " + id + ".\n");

@@ -76,7 +76,8 @@ public final class DbCheckCommand implements Callable<Integer> {
     long findingCount = report.findings().size() + report.notShown();
     String rest =
         report.notShown() == 0 ? "" : ", of which %,d are not shown".formatted(report.notShown());
-    return "%,d %s%s: %s".formatted(findingCount, findingCount == 1 ? "finding" : "findings", rest, totals);
+    return "%,d %s%s: %s"
+        .formatted(findingCount, findingCount == 1 ? "finding" : "findings", rest, totals);
   }
 
   private static Map<String, @Nullable Object> json(Path file, CheckReport report) {

@@ -1,10 +1,8 @@
 package dev.verdigris.cli.doctor;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
@@ -32,6 +30,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -186,7 +186,8 @@ public final class DoctorCommand implements Callable<Integer> {
             "this command and the node use different configurations; specify the node's file with"
                 + " --config, or run `verdigris reload` if the token has changed");
       } else if (!reportBlockingStatement(target)) {
-        addFault("the node does not accept writes: " + rejection.getMessage(),
+        addFault(
+            "the node does not accept writes: " + rejection.getMessage(),
             "check whether another program has locked the database, for example with `fuser -v` on"
                 + " the database file");
       }
@@ -211,7 +212,8 @@ public final class DoctorCommand implements Callable<Integer> {
                   .collect(Collectors.joining(", "));
           addFault(
               "the node does not accept writes, because statement %d (%s) has occupied the writer for %d s: %s"
-                  .formatted(id, client, statement.number("running_ms") / 1_000, statement.text("sql")),
+                  .formatted(
+                      id, client, statement.number("running_ms") / 1_000, statement.text("sql")),
               "stop it with `verdigris statements cancel "
                   + id
                   + "`, and set limits.write_timeout_secs");

@@ -50,8 +50,9 @@ final class ProblemChecks {
           fault(
               text,
               "if a statement is named, see `verdigris statements list`, stop it with `verdigris"
- + " statements cancel ID` and set limits.write_timeout_secs; wait for a running migration"
- + " or vacuum; otherwise check the disk's latency, and restart the node");
+                  + " statements cancel ID` and set limits.write_timeout_secs; wait for a running"
+                  + " migration or vacuum; otherwise check the disk's latency, and restart the"
+                  + " node");
       case EVENT_LOOP_STALLED ->
           fault(
               text,

@@ -1,12 +1,12 @@
 package dev.verdigris.live;
 
-import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.live.plan.Probe;
 import dev.verdigris.live.plan.ResultPartition;
 import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.store.StatementRegistry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /// there.
 final class IncrementalEvaluator {
   private final StatementRegistry statements;
-private final Plan plan;
+  private final Plan plan;
   private final Snapshot before;
   private final Snapshot after;
   private final Predicate<List<SqlValue>> hasSubscribers;
@@ -29,9 +29,13 @@ private final Plan plan;
 
   /// @param hasSubscribers whether a live query with the given routing values exists
   IncrementalEvaluator(
-      StatementRegistry statements, Plan plan, Snapshot before, Snapshot after, Predicate<List<SqlValue>> hasSubscribers) {
+      StatementRegistry statements,
+      Plan plan,
+      Snapshot before,
+      Snapshot after,
+      Predicate<List<SqlValue>> hasSubscribers) {
     this.statements = statements;
-this.plan = plan;
+    this.plan = plan;
     this.before = before;
     this.after = after;
     this.hasSubscribers = hasSubscribers;
@@ -99,8 +103,8 @@ this.plan = plan;
 
   private void lookUp(
       Snapshot snapshot, String sql, List<SqlValue> key, int columns, Set<List<SqlValue>> found) {
-snapshot.read(statements, sql, key, row -> found.add(Snapshot.values(row, columns)));
-}
+    snapshot.read(statements, sql, key, row -> found.add(Snapshot.values(row, columns)));
+  }
 
   private List<SqlValue> routingValues(List<SqlValue> key) {
     return key.size() == plan.routingValueCount()
@@ -153,12 +157,16 @@ snapshot.read(statements, sql, key, row -> found.add(Snapshot.values(row, column
       JsonBytes json,
       Map<ResultRow.Bytes, ResultRow> into,
       MemoryBudget budget) {
-snapshot.read(statements, slice.rows().sql(), slice.key(), found -> {
-ResultRow row = ResultRow.read(slice.rows(), found, json);
-budget.charge(row);
-into.put(row.identity(), row);
-});
-}
+    snapshot.read(
+        statements,
+        slice.rows().sql(),
+        slice.key(),
+        found -> {
+          ResultRow row = ResultRow.read(slice.rows(), found, json);
+          budget.charge(row);
+          into.put(row.identity(), row);
+        });
+  }
 
   private static List<Difference> differences(
       Map<ResultRow.Bytes, ResultRow> old, Map<ResultRow.Bytes, ResultRow> current) {

@@ -496,7 +496,8 @@ final class LiveEngine implements AutoCloseable {
     long started = System.nanoTime();
     try {
       var evaluator =
-          new IncrementalEvaluator(store.statements(), 
+          new IncrementalEvaluator(
+              store.statements(),
               template.plan(),
               before,
               after,
@@ -570,8 +571,12 @@ final class LiveEngine implements AutoCloseable {
       return;
     }
     var evaluator =
-        new IncrementalEvaluator(store.statements(), 
-            template.plan(), entry.snapshot(), after, query.routingValues()::equals);
+        new IncrementalEvaluator(
+            store.statements(),
+            template.plan(),
+            entry.snapshot(),
+            after,
+            query.routingValues()::equals);
     var differences = new ArrayList<Difference>();
     try {
       writtenDuringRun

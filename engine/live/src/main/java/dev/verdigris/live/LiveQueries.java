@@ -1,11 +1,11 @@
 package dev.verdigris.live;
 
-import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.live.SubscriptionRejectedException.Reason;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.StatementOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -235,7 +235,8 @@ public final class LiveQueries implements AutoCloseable {
     var query =
         new LiveQuery(
             UUID.randomUUID(),
-            text, origin,
+            text,
+            origin,
             config.nanoClock().getAsLong(),
             current.registry.bufferedBytes());
     current.live.submit(engine -> engine.start(query));
@@ -248,8 +249,13 @@ public final class LiveQueries implements AutoCloseable {
   }
 
   private static void awaitAccepted(
-      Session current, LiveQuery query, QueryStream stream, Start start, BooleanSupplier isDisconnected) {
-    BooleanSupplier ended = () -> query.channel().isEnded() || current.live.isEnded() || isDisconnected.getAsBoolean();
+      Session current,
+      LiveQuery query,
+      QueryStream stream,
+      Start start,
+      BooleanSupplier isDisconnected) {
+    BooleanSupplier ended =
+        () -> query.channel().isEnded() || current.live.isEnded() || isDisconnected.getAsBoolean();
     try {
       query.accepted().get(ended);
       if (start instanceof Start.Changes) {

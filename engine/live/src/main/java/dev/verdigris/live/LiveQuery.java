@@ -1,9 +1,9 @@
 package dev.verdigris.live;
 
-import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.store.StatementOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -45,8 +45,9 @@ final class LiveQuery {
   private long spentNanos;
 
   /// Creates a new query.
-  LiveQuery(UUID id, String sql, StatementOrigin origin, long nowNanos, BufferedBytes bufferedBytes) {
- this.origin = origin;
+  LiveQuery(
+      UUID id, String sql, StatementOrigin origin, long nowNanos, BufferedBytes bufferedBytes) {
+    this.origin = origin;
     this.id = id;
     this.sql = sql;
     this.channel = new EventChannel(0, false, EventChannel.LAG_BYTES_MAX, bufferedBytes);
@@ -56,7 +57,7 @@ final class LiveQuery {
   /// Restores a query that was loaded from disk at startup.
   LiveQuery(ResultWriter.StoredQuery stored, BufferedBytes bufferedBytes) {
     this.id = stored.id();
-this.origin = NO_CLIENT;
+    this.origin = NO_CLIENT;
     this.sql = stored.sql();
     this.channel =
         new EventChannel(stored.lastChange(), true, EventChannel.LAG_BYTES_MAX, bufferedBytes);

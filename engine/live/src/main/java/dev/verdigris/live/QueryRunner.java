@@ -1,8 +1,5 @@
 package dev.verdigris.live;
 
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.store.StatementInfo;
-import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.RowQuery;
@@ -10,9 +7,12 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.ReaderActivity;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.TrackedStatement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Fully evaluates queries on its own thread and snapshot, both for the initial result and whenever
 /// changes cannot be computed incrementally.
@@ -68,7 +68,10 @@ final class QueryRunner implements WorkerPool.Resources {
         .stopWhen(
             () ->
                 live.isClosing()
-                    || activity.isInterrupted() || snapshot.isStopped() || tracked != null && tracked.isStopped() || checkAbandoned()
+                    || activity.isInterrupted()
+                    || snapshot.isStopped()
+                    || tracked != null && tracked.isStopped()
+                    || checkAbandoned()
                     || System.nanoTime() - startedNanos > RUN_TIMEOUT.toNanos());
   }
 
@@ -214,7 +217,7 @@ final class QueryRunner implements WorkerPool.Resources {
     List<Difference> rest = batch.drain();
     long spent = System.nanoTime() - startedNanos;
     stopTracking(); // The live thread uses the snapshot from here on.
-live.call(engine -> engine.finishRun(run, rest, snapshot, spent));
+    live.call(engine -> engine.finishRun(run, rest, snapshot, spent));
   }
 
   /// Differences that have not been passed to the engine yet.

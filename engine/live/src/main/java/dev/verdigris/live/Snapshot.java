@@ -1,19 +1,19 @@
 package dev.verdigris.live;
 
-import java.util.function.Consumer;
-import dev.verdigris.store.StatementInfo;
-import dev.verdigris.store.StatementRegistry;
-import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.StatementInfo;
+import dev.verdigris.store.StatementRegistry;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A read-only connection to the main database that sees one consistent state from [#begin] to
@@ -51,7 +51,7 @@ final class Snapshot implements AutoCloseable {
     this.statementsMax = statementsMax;
     this.connection = connection;
     this.internalSql = new PreparedStatements(connection);
- connection.stopWhen(this::isStopped);
+    connection.stopWhen(this::isStopped);
   }
 
   Connection connection() {

@@ -1,9 +1,9 @@
 package dev.verdigris.store;
 
 import dev.verdigris.sqlite.Connection;
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// When a caller stops waiting: at a `System.nanoTime` instant, on a condition, on either, or
 /// never.
@@ -17,7 +17,11 @@ public final class Deadline {
   private final BooleanSupplier condition;
   private final @Nullable TrackedStatement statement;
 
-  private Deadline(boolean isTimed, long nanos, BooleanSupplier condition, @Nullable TrackedStatement statement) {
+  private Deadline(
+      boolean isTimed,
+      long nanos,
+      BooleanSupplier condition,
+      @Nullable TrackedStatement statement) {
     this.statement = statement;
     this.isTimed = isTimed;
     this.nanos = nanos;
@@ -35,7 +39,8 @@ public final class Deadline {
   /// @param other polled often and from any thread; it must be fast and, once true, stay true
   public Deadline orWhen(BooleanSupplier other) {
     BooleanSupplier current = condition;
-    return new Deadline(isTimed, nanos, () -> current.getAsBoolean() || other.getAsBoolean(), statement);
+    return new Deadline(
+        isTimed, nanos, () -> current.getAsBoolean() || other.getAsBoolean(), statement);
   }
 
   /// Returns a deadline that also passes once `tracked` is stopped. The store applies its limits to
@@ -74,7 +79,9 @@ public final class Deadline {
   }
 
   public boolean hasPassed() {
-    return isTimed && System.nanoTime() - nanos >= 0 || statement != null && statement.isStopped() || condition.getAsBoolean();
+    return isTimed && System.nanoTime() - nanos >= 0
+        || statement != null && statement.isStopped()
+        || condition.getAsBoolean();
   }
 
   /// Returns false if this deadline never passes.

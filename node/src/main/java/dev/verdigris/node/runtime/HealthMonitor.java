@@ -1,6 +1,5 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.store.StatementInfo;
 import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
@@ -8,6 +7,7 @@ import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.health.Sampler;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.Store;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -87,7 +87,7 @@ final class HealthMonitor implements AutoCloseable {
     reportStall(
         ProblemCode.WRITER_STALLED,
         writerPolls >= WRITER_STALL_POLLS,
-writerStallMessage(period.multipliedBy(writerPolls)));
+        writerStallMessage(period.multipliedBy(writerPolls)));
     DiskSpace space = store.diskSpace();
     report(
         ProblemCode.DISK_NEARLY_FULL,

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.TrackedStatement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ final class Interruption {
         new PgException(
             SqlStates.CANCELED, "interrupted: canceling statement due to user request")),
     DISCONNECTED(PgException.fatal("08006", "terminating connection: the client has disconnected")),
-SHUTDOWN(
+    SHUTDOWN(
         PgException.fatal(SqlStates.SHUTDOWN, "terminating connection: the node is shutting down")),
     REVOKED(
         PgException.fatal(
@@ -54,7 +54,7 @@ SHUTDOWN(
   /// @param timeout zero for no limit
   void begin(Duration timeout) {
     stopReason = null;
-hasTimeout = !timeout.isZero();
+    hasTimeout = !timeout.isZero();
     if (hasTimeout) {
       deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
@@ -97,7 +97,9 @@ hasTimeout = !timeout.isZero();
     if (statement != null) {
       clientCheck.run();
     }
-    return statement != null && statement.isStopped() || pending.get() != null || hasTimeout && System.nanoTime() - deadlineNanos >= 0;
+    return statement != null && statement.isStopped()
+        || pending.get() != null
+        || hasTimeout && System.nanoTime() - deadlineNanos >= 0;
   }
 
   Deadline deadline() {

@@ -39,7 +39,7 @@ final class Session implements SessionState {
   private final Preparer preparer;
   private final Executor executor;
   private final Commands commands;
-private final StatementTracker tracker;
+  private final StatementTracker tracker;
   private boolean skipsToSync;
   private boolean isOnWriterThread;
 
@@ -54,7 +54,9 @@ private final StatementTracker tracker;
     this.in = client.wire().in();
     this.out = client.wire().out();
     this.interruption = backend.interruption();
-this.tracker = new StatementTracker(services.store().statements(), backend, client.wire(), reader.connection());
+    this.tracker =
+        new StatementTracker(
+            services.store().statements(), backend, client.wire(), reader.connection());
     this.transaction = new Transaction(services.store(), interruption, services.listener());
     this.variables =
         new Variables(
@@ -258,8 +260,8 @@ this.tracker = new StatementTracker(services.store().statements(), backend, clie
     Iterator<PostgresCommand> remaining = preparer.inOrder(text, statements, this::refresh);
     while (remaining.hasNext()) {
       PostgresCommand command = remaining.next();
-try (StatementTracker.Scope _ = tracker.track(command, text);
- var portal = new Portal(command, List.of(), Formats.TEXT, null)) {
+      try (StatementTracker.Scope _ = tracker.track(command, text);
+          var portal = new Portal(command, List.of(), Formats.TEXT, null)) {
         Execution execution = commands.start(portal, isOnlyStatement);
         portal.start(execution);
         if (!execution.columns().isEmpty()) {

@@ -30,7 +30,8 @@ final class StatementTracker {
   private final Thread sessionThread = Thread.currentThread();
   private long checkedNanos; // confined to the session's thread
 
-  StatementTracker(StatementRegistry registry, BackendHandle backend, Wire wire, Connection reader) {
+  StatementTracker(
+      StatementRegistry registry, BackendHandle backend, Wire wire, Connection reader) {
     this.registry = registry;
     this.interruption = backend.interruption();
     this.origin =
@@ -57,7 +58,9 @@ final class StatementTracker {
     }
     TrackedStatement statement = registry.begin(origin, sql);
     // The time that a write spends waiting for the writer or for its data is not limited.
-    boolean reads = !(command instanceof PostgresCommand.Run run && Executor.writes(run) || command instanceof PostgresCommand.CopyIn);
+    boolean reads =
+        !(command instanceof PostgresCommand.Run run && Executor.writes(run)
+            || command instanceof PostgresCommand.CopyIn);
     if (reads) {
       statement.attach(reader, StatementInfo.State.READING);
     }
@@ -66,8 +69,8 @@ final class StatementTracker {
     return () -> {
       interruption.endTracking();
       if (reads) {
-statement.detach();
-}
+        statement.detach();
+      }
       statement.close();
     };
   }

@@ -51,9 +51,8 @@ public final class BlockingResult<T extends @Nullable Object> {
           break;
         }
         if (deadline.hasPassed() && tryStart()) {
-          thrown =
-              deadline.expiredWhileWaiting("the database");
-break;
+          thrown = deadline.expiredWhileWaiting("the database");
+          break;
         }
       } catch (InterruptedException e) {
         interrupted = true;

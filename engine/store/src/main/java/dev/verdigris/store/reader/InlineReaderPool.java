@@ -1,10 +1,10 @@
 package dev.verdigris.store.reader;
 
-import dev.verdigris.store.TrackedStatement;
+import dev.verdigris.store.QueryWork;
 import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StatementRegistry;
-import dev.verdigris.store.QueryWork;
+import dev.verdigris.store.TrackedStatement;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -44,16 +44,17 @@ final class InlineReaderPool implements AutoCloseable {
 
   private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.HTTP);
 
-private final ReaderFactory factory;
- private final StatementRegistry statements;
+  private final ReaderFactory factory;
+  private final StatementRegistry statements;
   private final LongSupplier schemaGeneration;
   private final List<Slot> slots = Stream.generate(Slot::new).limit(SLOT_COUNT).toList();
   private volatile long disabledUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
   /// @param schemaGeneration a counter that increases after each committed schema change
-  InlineReaderPool(ReaderFactory factory, LongSupplier schemaGeneration, StatementRegistry statements) {
- this.statements = statements;
+  InlineReaderPool(
+      ReaderFactory factory, LongSupplier schemaGeneration, StatementRegistry statements) {
+    this.statements = statements;
     this.factory = factory;
     this.schemaGeneration = schemaGeneration;
   }
@@ -98,13 +99,14 @@ private final ReaderFactory factory;
       reader.authorizer().enable();
       return work.run(new ReadSession(reader));
     } catch (Exception failure) {
-      if (slot.isStopped || tracked.isStopped()) { return null;
+      if (slot.isStopped || tracked.isStopped()) {
+        return null;
       }
       throw failure;
     } finally {
       tracked.detach();
-tracked.close();
-reader.authorizer().disable();
+      tracked.close();
+      reader.authorizer().disable();
       long now = System.nanoTime();
       boolean isSlow = now - slot.startedNanos >= NANOS_MAX;
       if (isSlow && slot.wasSlow) {

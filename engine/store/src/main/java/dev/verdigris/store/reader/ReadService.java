@@ -1,6 +1,5 @@
 package dev.verdigris.store.reader;
 
-import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.Changeset;
@@ -12,6 +11,7 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QueryWork;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
@@ -70,10 +70,10 @@ public final class ReadService implements AutoCloseable {
   }
 
   public StatementRegistry statements() {
- return statements;
-}
+    return statements;
+  }
 
-/// Applies a new page cache size to the pools and to connections that are opened later.
+  /// Applies a new page cache size to the pools and to connections that are opened later.
   public void reconfigure(StoreConfig config) {
     cacheKib = cacheKibPerReader(config);
     clientPool.setCacheSize(cacheKib);
@@ -177,6 +177,6 @@ public final class ReadService implements AutoCloseable {
     internalPool.close();
     inlinePool.close();
     verifyReader.close();
- statements.close();
+    statements.close();
   }
 }

@@ -1,10 +1,5 @@
 package dev.verdigris.store.reader;
 
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.Condition;
-import java.util.ArrayDeque;
-import dev.verdigris.store.StatementInfo;
-import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.MemberTable;
@@ -13,15 +8,20 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaderActivity;
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.concurrent.BlockingResult;
 import dev.verdigris.store.concurrent.Threads;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -261,7 +261,9 @@ public final class ReaderPool implements AutoCloseable {
         try {
           reader = reader != null ? reader : Reader.open(activity, factory, appliedCacheKib);
         } catch (SqliteException e) {
-          job.result.fail(new StoreException(StoreException.Reason.BUSY,
+          job.result.fail(
+              new StoreException(
+                  StoreException.Reason.BUSY,
                   "cannot open another database connection: " + e.getMessage(),
                   e));
           continue;

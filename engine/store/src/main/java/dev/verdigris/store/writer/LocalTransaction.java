@@ -1,12 +1,12 @@
 package dev.verdigris.store.writer;
 
-import dev.verdigris.store.StatementInfo;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalWork;
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.BlockingResult;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
@@ -81,11 +81,11 @@ public final class LocalTransaction<T extends @Nullable Object, X extends Except
               : () -> deadline.hasPassed() || shouldYield.getAsBoolean());
     }
     deadline.attach(connection, StatementInfo.State.WRITING);
-try {
+    try {
       result = WrappedCheckedException.run(() -> group.run(work));
     } finally {
- deadline.detach();
- if (stoppable) {
+      deadline.detach();
+      if (stoppable) {
         connection.stopWhen(null);
       }
     }

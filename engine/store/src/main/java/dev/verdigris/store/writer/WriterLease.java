@@ -1,8 +1,8 @@
 package dev.verdigris.store.writer;
 
-import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.concurrent.BlockingResult;
 import dev.verdigris.store.replica.WriteSession;
@@ -53,7 +53,7 @@ final class WriterLease {
       }
       session.interruptAt(deadline);
       try {
- result.complete(runAttached(session));
+        result.complete(runAttached(session));
       } catch (Throwable e) {
         result.fail(e);
         if (Writer.isFatal(e)) {

@@ -67,7 +67,8 @@ public final class BackupSection implements ComponentType<BackupConfig> {
 
   @Override
   public Component<BackupConfig> create(ComponentContext context, BackupConfig config) {
-    return new BackupComponent(context.node().settings().storage().database(), context.latestConfig(BackupConfig.class));
+    return new BackupComponent(
+        context.node().settings().storage().database(), context.latestConfig(BackupConfig.class));
   }
 
   @Override

@@ -16,7 +16,7 @@ public final class ExpandedQuery {
   /// @throws dev.verdigris.sqlite.SqliteException if there are more values than parameters
   public static String of(Statement statement, Parameters parameters) {
     var query = new ParameterExpander(statement);
-var arrays = new ByteArrays(statement);
+    var arrays = new ByteArrays(statement);
     switch (parameters) {
       case Parameters.Positional(var values) -> {
         for (int i = 0; i < values.size(); i++) {

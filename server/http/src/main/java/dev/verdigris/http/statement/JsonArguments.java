@@ -23,7 +23,11 @@ final class JsonArguments {
 
   private static final Set<TokenKind> ITEM_STARTS =
       EnumSet.of(
-          TokenKind.LEFT_PAREN, TokenKind.COMMA, TokenKind.SELECT, TokenKind.DISTINCT, TokenKind.ALL);
+          TokenKind.LEFT_PAREN,
+          TokenKind.COMMA,
+          TokenKind.SELECT,
+          TokenKind.DISTINCT,
+          TokenKind.ALL);
 
   private static final Set<TokenKind> ITEM_ENDS =
       EnumSet.of(
@@ -57,7 +61,8 @@ final class JsonArguments {
     for (int i = 0; i < tokens.size(); i++) {
       TokenKind kind = kind(i);
       if (!open.isEmpty()
-          && kind == (kind(open.peek()) == TokenKind.CASE ? TokenKind.END : TokenKind.RIGHT_PAREN)) {
+          && kind
+              == (kind(open.peek()) == TokenKind.CASE ? TokenKind.END : TokenKind.RIGHT_PAREN)) {
         partner[i] = open.pop();
         partner[partner[i]] = i;
         position = item[partner[i]];

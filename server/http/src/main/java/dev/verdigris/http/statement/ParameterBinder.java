@@ -29,13 +29,14 @@ public final class ParameterBinder {
           "Wrong number of parameters passed to query. Got " + got + ", needed " + needed);
     }
     var arrays = new ByteArrays(statement);
-for (int i = 0; i < needed; i++) { bind(statement, i + 1, arrays.resolve(i + 1, values.get(i)));
+    for (int i = 0; i < needed; i++) {
+      bind(statement, i + 1, arrays.resolve(i + 1, values.get(i)));
     }
   }
 
   private static void bindNamed(Statement statement, List<NamedValue> values) {
     var arrays = new ByteArrays(statement);
-for (NamedValue named : values) {
+    for (NamedValue named : values) {
       int parameter = index(statement, named.name());
       if (parameter == 0) {
         throw SqlFailureException.parameters("Invalid parameter name: " + named.name());
