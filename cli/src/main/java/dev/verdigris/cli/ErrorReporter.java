@@ -12,6 +12,7 @@ import dev.verdigris.config.ConfigException;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.node.storage.BackupRejectedException;
+import dev.verdigris.pki.PkiException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,7 @@ final class ErrorReporter {
           ConfigException _,
           AgentException _,
           TlsException _,
+          PkiException _,
           InputException _,
           TopologyException _,
           NodeFailedException _,

@@ -57,6 +57,18 @@ final class Examples {
                   "verdigris service list web",
                   "verdigris service maintenance on web --reason deploy",
                   "verdigris service deregister web")),
+          Map.entry(
+              "init",
+              List.of("verdigris init", "verdigris init --advertise 10.0.0.7 --uses 2 --ttl 15m")),
+          Map.entry(
+              "join",
+              List.of(
+                  "verdigris join \"$TOKEN\"",
+                  "verdigris join --advertise db2.example - < token.txt")),
+          Map.entry(
+              "join-token",
+              List.of("verdigris join-token create --uses 1", "verdigris join-token list")),
+          Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
           Map.entry("reload", List.of("verdigris reload", "verdigris reload --allow-destructive")),
           Map.entry("cluster", List.of("verdigris cluster members", "verdigris cluster set-id 7")),
           Map.entry("sync", List.of("verdigris sync lag", "verdigris sync generate | jq .heads")),

@@ -208,9 +208,7 @@ class ConfigReloaderTest {
   void restartAsNewActorKeepsReloadedConfiguration() throws IOException {
     try (Store store = store();
         ConfigReloader reloader = newReloader(store)) {
-      reloader.on(
-          List.of("api", "backup", "consul", "db", "gossip", "perf", "reaper", "telemetry"),
-          _ -> {});
+      reloader.on(key -> !key.startsWith("log."), _ -> {});
       write("log.level = 'debug'");
       reloader.start(Config.load(file, Map.of()));
       assertThat(levels).containsExactly("debug");

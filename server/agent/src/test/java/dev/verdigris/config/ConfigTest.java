@@ -38,12 +38,17 @@ class ConfigTest {
         .singleElement()
         .asString()
         .startsWith("gossip.tls has no effect because gossip.plaintext (verdigris.toml");
-    String withTls = MINIMAL.replace("plaintext = true", "") + tls;
+    String oneWay = MINIMAL.replace("plaintext = true", "") + tls;
+    assertThat(parse(oneWay).warnings())
+        .singleElement()
+        .asString()
+        .startsWith("gossip.tls.client is missing, so this node does not verify connecting peers");
+    String withTls = oneWay + "client = { cert_file = 'c', key_file = 'k' }\n";
     assertThat(parse(withTls).warnings()).isEmpty();
     assertThat(parse(withTls + "insecure = true").warnings())
         .singleElement()
         .asString()
-        .startsWith("gossip.tls.insecure (verdigris.toml line 12) has no effect because");
+        .startsWith("gossip.tls.insecure (verdigris.toml line 13) has no effect because");
   }
 
   @Test

@@ -2,9 +2,12 @@ package dev.verdigris.pki;
 
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.CertificateNames;
+import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
 import java.nio.file.Files;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,6 +36,17 @@ public final class Enrollment {
     Grant grant = signer.admitSelf(first, keys.getPublic());
     CertificateFiles.writeCertificateAndKey(files.node(), grant.certificate(), keys.getPrivate());
     return signer.createToken(first.endpoint(), limits);
+  }
+
+  /// Returns the name and host in a node's present certificate.
+  public static Applicant applicantOf(PkiFiles files, int gossipPort)
+      throws PkiException, TlsException {
+    X509Certificate certificate = CertificateFiles.readCertificates(files.node()).getFirst();
+    NodeSubject subject =
+        NodeSubject.of(certificate)
+            .orElseThrow(
+                () -> new PkiException(files.node() + " is not the certificate of a joined node"));
+    return new Applicant(subject.name(), Endpoint.of(CertificateNames.of(certificate), gossipPort));
   }
 
   /// Obtains a certificate from the signer, stores it in an existing directory, and returns the

@@ -14,7 +14,9 @@ import java.util.HexFormat;
 public record JoinToken(Endpoint signer, String pin, String secret) {
   static final int SECRET_BYTES = 24;
 
-  private static final String PREFIX = "verdigris_join_";
+  /// The start of every token, which people and secret scanners can recognize.
+  public static final String PREFIX = "verdigris_join_";
+
   private static final int PIN_BYTES = 32;
   private static final int CHECKSUM_BYTES = 4;
   private static final int CHARS_MAX = 1_024;

@@ -21,8 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +35,15 @@ final class ManagedNode implements AutoCloseable {
   private final NodeContext node;
   private final PkiFiles files;
   private final RevocationStore revocations;
-  private final RevocationTable table;
+  private final RevocationExchange exchange;
   private final @Nullable Signer signer;
   private final Supplier<Endpoint> signerAddress;
   private final LongAdder failedRenewals = new LongAdder();
   private final Object renewalLock = new Object();
   private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal thread
   private final List<Thread> threads = new ArrayList<>();
+  private final Semaphore recordsChanged = new Semaphore(1);
+  private Runnable removeListener = () -> {};
   private volatile X509Certificate certificate;
   private int appliedRevocations; // guarded by this
   private @Nullable String lastExchangeFailure; // confined to the revocation thread
@@ -57,7 +59,7 @@ final class ManagedNode implements AutoCloseable {
     this.node = node;
     this.files = files;
     this.revocations = revocations;
-    this.table = new RevocationTable(node.store(), revocations);
+    this.exchange = new RevocationExchange(node.store().protectedRecords(), revocations);
     this.signer = signer;
     this.signerAddress = signerAddress;
     this.certificate = files.loadNode().certificate();
@@ -72,6 +74,8 @@ final class ManagedNode implements AutoCloseable {
 
   /// Starts two threads, so that an unreachable signer does not delay revocations.
   void start() {
+    removeListener = node.store().protectedRecords().onChange(recordsChanged::release);
+    node.catchUp().whenReady(recordsChanged::release);
     threads.add(repeat("certificate-renewal", this::renewIfDue));
     threads.add(repeat("revocations", this::pollRevocations));
   }
@@ -178,8 +182,11 @@ final class ManagedNode implements AutoCloseable {
   }
 
   private void pollRevocations() {
+    if (recordsChanged.drainPermits() == 0) {
+      return;
+    }
     try {
-      // A node that is still catching up would write the rows that it is about to receive.
+      // A node that is still catching up would write the records that it is about to receive.
       exchangeRevocations(node.catchUp().isReady());
       lastExchangeFailure = null;
     } catch (TlsException
@@ -195,18 +202,19 @@ final class ManagedNode implements AutoCloseable {
             failure.getMessage());
       }
       lastExchangeFailure = failure.getMessage();
+      recordsChanged.release();
     }
   }
 
-  /// Applies new revocations from the table and the file.
+  /// Applies new revocations from the records and the file.
   ///
-  /// @param publishes whether to also write the revocations that the table lacks
+  /// @param publishes whether to also write the revocations that the records lack
   synchronized void exchangeRevocations(boolean publishes)
       throws TlsException, GeneralSecurityException, ReloadFailedException {
     try {
-      Map<String, byte @Nullable []> repairs = table.receive();
+      exchange.receive();
       if (publishes) {
-        table.repair(repairs);
+        exchange.publish();
       }
     } finally { // a failing database must not keep a revoked node connected
       int count = revocations.byNode().size();
@@ -220,6 +228,7 @@ final class ManagedNode implements AutoCloseable {
 
   @Override
   public void close() {
+    removeListener.run();
     threads.forEach(Thread::interrupt);
     try {
       for (Thread thread : threads) {

@@ -8,7 +8,6 @@ import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
-import dev.verdigris.schema.SchemaText;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,13 +60,6 @@ public final class PkiSection implements ComponentType<PkiConfig> {
         values.find(SIGNER).orElse(null),
         values.find(BIND_ADDR).orElse(null),
         values.get(LIFETIME));
-  }
-
-  @Override
-  public List<SchemaText> tables(PkiConfig config) {
-    return config.files() == null
-        ? List.of()
-        : List.of(new SchemaText("[pki]", RevocationTable.DEFINITION));
   }
 
   @Override

@@ -3,7 +3,7 @@
 ///
 /// Start with [Enrollment] for those commands, and with `PkiComponent` for a running node. One node,
 /// the signer, has the CA's key and a `Ledger` of tokens and nodes; the others reach it through
-/// `SignerClient`. Revocations spread through a replicated table. `Signer` and `RevocationStore`
+/// `SignerClient`. Revocations spread through replicated records. `Signer` and `RevocationStore`
 /// serialize their callers, and the public types are immutable. See
 /// `docs/adr/0072-one-signer-and-join-tokens.md`.
 @NullMarked

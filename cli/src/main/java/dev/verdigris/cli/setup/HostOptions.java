@@ -1,0 +1,114 @@
+package dev.verdigris.cli.setup;
+
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.net.HostAddresses;
+import dev.verdigris.pki.Applicant;
+import dev.verdigris.pki.Endpoint;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that describe a new node's host.
+final class HostOptions {
+  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+  @Option(
+      names = "--advertise",
+      paramLabel = "HOST[:PORT]",
+      description =
+          "IP address or DNS name at which peers reach this node (default: detected, port 8787).")
+  private @Nullable String advertise;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "Unique name of this node (default: the host name).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description =
+          "Directory for the database and the keys (default: /var/lib/verdigris, or with --config,"
+              + " data next to that file).")
+  @Nullable Path dataDirectory;
+
+  @Option(names = "--no-start", description = "Write the files, but do not start the node.")
+  boolean skipsStart;
+
+  /// Returns this host's name and address.
+  ///
+  /// @param signer the host whose route selects the default address; null on the first host
+  Applicant applicant(@Nullable Endpoint signer) throws IOException {
+    return applicant(
+        name == null ? hostName() : name, advertise == null ? detect(signer) : advertise);
+  }
+
+  /// Returns `previous`, with the values that options replace.
+  Applicant applicantLike(Applicant previous) {
+    return applicant(
+        Objects.requireNonNullElse(name, previous.name()),
+        Objects.requireNonNullElse(advertise, previous.endpoint().toString()));
+  }
+
+  private static Applicant applicant(String nodeName, String address) {
+    try {
+      return new Applicant(nodeName, Endpoint.parse(address));
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailedException(
+          "cannot use the name "
+              + nodeName
+              + " and the address "
+              + address
+              + ": "
+              + invalid.getMessage());
+    }
+  }
+
+  private static String hostName() throws IOException {
+    return Files.exists(HOST_NAME)
+        ? Files.readString(HOST_NAME).strip()
+        : InetAddress.getLocalHost().getHostName();
+  }
+
+  private static String detect(@Nullable Endpoint signer) throws IOException {
+    if (signer == null) {
+      return onlyAddress(HostAddresses.current());
+    }
+    try (var probe = new DatagramSocket()) {
+      probe.connect(
+          new InetSocketAddress(signer.host(), signer.port())); // selects a route, sends nothing
+      return probe.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
+    } catch (SocketException failure) {
+      throw new CommandFailedException(
+          "cannot find a route to the signer at " + signer + ": " + failure.getMessage());
+    }
+  }
+
+  /// Returns the only address that is neither loopback nor link-local, preferring IPv4.
+  static String onlyAddress(Set<InetAddress> all) {
+    List<InetAddress> routable =
+        all.stream()
+            .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+            .toList();
+    List<InetAddress> ipv4 = routable.stream().filter(Inet4Address.class::isInstance).toList();
+    List<String> candidates =
+        (ipv4.isEmpty() ? routable : ipv4).stream().map(InetAddress::getHostAddress).toList();
+    if (candidates.size() != 1) {
+      throw new CommandFailedException(
+          "specify with --advertise the address at which peers reach this host; it has "
+              + (candidates.isEmpty() ? "only loopback addresses" : String.join(", ", candidates)));
+    }
+    return candidates.getFirst();
+  }
+}

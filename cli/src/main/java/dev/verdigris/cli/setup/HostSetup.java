@@ -1,0 +1,224 @@
+package dev.verdigris.cli.setup;
+
+import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.agent.NodeLauncher;
+import dev.verdigris.cli.support.ApiAddress;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.Target;
+import dev.verdigris.component.HttpUrls;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.ConfigException;
+import dev.verdigris.net.HostAddresses;
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.pki.Applicant;
+import dev.verdigris.pki.Endpoint;
+import dev.verdigris.pki.PkiConfig;
+import dev.verdigris.pki.PkiFiles;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// The steps that `init` and `join` share: check the host, write the files and start the node.
+final class HostSetup {
+  private static final int TOKEN_BYTES = 32;
+  private static final String SERVICE = "verdigris.service";
+
+  private final CommandSpec spec;
+  private final Target target;
+  private final NodeLayout layout;
+  private final boolean skipsStart;
+
+  HostSetup(CommandSpec spec, HostOptions options) {
+    this.spec = spec;
+    this.target = GlobalOptions.of(spec).target();
+    this.layout = NodeLayout.of(target, options.dataDirectory);
+    this.skipsStart = options.skipsStart;
+  }
+
+  NodeLayout layout() {
+    return layout;
+  }
+
+  /// Returns the present configuration if it is that of a node that has joined a cluster.
+  Optional<Config> memberConfig() {
+    try {
+      return Optional.of(target.config())
+          .filter(config -> config.get(PkiConfig.class).files() != null);
+    } catch (ConfigException _) {
+      return Optional.empty(); // `prepare` decides whether the file may be replaced
+    }
+  }
+
+  /// Checks everything that can fail locally, before a token is used, and creates the directories.
+  ConfigText prepare(Applicant node, boolean replacesConfig) throws IOException {
+    if (!replacesConfig && isConfigEdited()) {
+      throw new CommandFailedException(
+          layout.config()
+              + " has settings that would be lost; add --force to replace it and keep a copy");
+    }
+    var text = new ConfigText(layout, node, bindAddress(node.endpoint()), apiAddress());
+    Files.createDirectories(layout.schema());
+    if (!Files.isDirectory(layout.data())) {
+      Files.createDirectories(layout.data());
+      Files.setPosixFilePermissions(layout.data(), PosixFilePermissions.fromString("rwxr-x---"));
+    }
+    Files.createDirectories(
+        layout.pki().directory(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    for (Path directory :
+        List.of(Objects.requireNonNull(layout.config().getParent()), layout.pki().directory())) {
+      if (!Files.isWritable(directory)) {
+        throw new CommandFailedException(
+            "cannot write to "
+                + directory
+                + "; run the command as root, or specify another --config");
+      }
+    }
+    return text;
+  }
+
+  private String apiAddress() {
+    ApiAddress api = target.apiAddress();
+    if (api != null && HttpUrls.port(api.node()) < 0) {
+      throw new CommandFailedException("the API needs a port; use --api-addr HOST:PORT");
+    }
+    return api == null ? "127.0.0.1:8080" : api.node().getRawAuthority();
+  }
+
+  private boolean isConfigEdited() throws IOException {
+    return Files.exists(layout.config())
+        && !ConfigText.isUnedited(Files.readString(layout.config(), StandardCharsets.ISO_8859_1));
+  }
+
+  /// Returns the advertised address if it is local. Otherwise the host is behind NAT.
+  private static String bindAddress(Endpoint advertised) {
+    try {
+      InetAddress address = InetAddress.getByName(advertised.host());
+      return HostAddresses.isBindable(address)
+          ? advertised.toString()
+          : (address instanceof Inet4Address ? "0.0.0.0:" : "[::]:") + advertised.port();
+    } catch (UnknownHostException _) {
+      throw new CommandFailedException(
+          "the name "
+              + advertised.host()
+              + " does not resolve; correct --advertise, or wait for its DNS record");
+    }
+  }
+
+  /// Writes the admin token and, last, the configuration.
+  void writeConfig(String text) throws IOException, TlsException {
+    var secret = new byte[TOKEN_BYTES];
+    new SecureRandom().nextBytes(secret);
+    String token =
+        "verdigris_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret) + "\n";
+    CertificateFiles.writeSecret(layout.adminToken(), token.getBytes(StandardCharsets.UTF_8));
+    transferOwnership(layout.pki());
+    writePublic(layout.publicAuthority(), Files.readAllBytes(layout.pki().authority()));
+    if (isConfigEdited()) {
+      Path copy =
+          layout
+              .config()
+              .resolveSibling(
+                  layout.config().getFileName() + "." + Instant.now().getEpochSecond() + ".bak");
+      Files.copy(layout.config(), copy, StandardCopyOption.COPY_ATTRIBUTES);
+      report("Kept the previous configuration in " + copy + ".");
+    }
+    writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
+    report("Wrote " + layout.config() + ". The admin token is in " + layout.adminToken() + ".");
+  }
+
+  private static void writePublic(Path file, byte[] content) throws IOException, TlsException {
+    CertificateFiles.writeSecret(file, content);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  /// Gives the keys to the owner of the data directory, so that root can set up the service's user.
+  static void transferOwnership(PkiFiles pki) throws IOException {
+    if (!isRoot()) {
+      return;
+    }
+    PosixFileAttributes data =
+        Files.readAttributes(
+            pki.directory().toAbsolutePath().resolve(".."), PosixFileAttributes.class);
+    try (Stream<Path> files = Files.walk(pki.directory(), 1)) {
+      for (Path file : files.toList()) {
+        var view =
+            Files.getFileAttributeView(
+                file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        view.setOwner(data.owner());
+        view.setGroup(data.group());
+      }
+    }
+  }
+
+  private static boolean isRoot() {
+    return "root".equals(System.getProperty("user.name"));
+  }
+
+  /// Restarts the systemd service if there is one. Otherwise runs the node until the process ends.
+  void start() throws IOException, InterruptedException, AgentException {
+    String agent =
+        "verdigris agent" + (layout.isSystemWide() ? "" : " --config " + layout.config());
+    if (skipsStart) {
+      report("Start the node with: " + agent);
+    } else if (layout.isSystemWide()
+        && Files.isDirectory(Path.of("/run/systemd/system"))
+        && systemctl("cat", Redirect.DISCARD)) {
+      if (!systemctl("enable", Redirect.DISCARD) || !systemctl("restart", Redirect.INHERIT)) {
+        throw new CommandFailedException(
+            "the files are complete, but the service did not start; see `journalctl -u verdigris`,"
+                + " then run `systemctl enable --now verdigris`");
+      }
+      report("The service is running. Check it with: verdigris status");
+    } else if (isRoot() && !Files.getOwner(layout.data()).getName().equals("root")) {
+      // As root, the node would create files that this user cannot open later.
+      report(
+          "Start the node as the user "
+              + Files.getOwner(layout.data()).getName()
+              + " with: "
+              + agent);
+    } else {
+      report("Running the node. Press Ctrl-C to stop it, and start it again with: " + agent);
+      var node = new NodeLauncher(target, false, false, null);
+      node.run(node.config(), spec.commandLine().getOut());
+    }
+  }
+
+  private static boolean systemctl(String verb, Redirect errors)
+      throws IOException, InterruptedException {
+    return new ProcessBuilder("systemctl", verb, SERVICE)
+            .redirectOutput(Redirect.DISCARD)
+            .redirectError(errors)
+            .start()
+            .waitFor()
+        == 0;
+  }
+
+  /// Prints to standard error, because standard output is for the join command.
+  void report(String line) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(line);
+    err.flush();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.verdigris.cli.setup;
+
+import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.pki.Applicant;
+import dev.verdigris.pki.Enrollment;
+import dev.verdigris.pki.JoinToken;
+import dev.verdigris.pki.PkiConfig;
+import dev.verdigris.pki.PkiException;
+import dev.verdigris.pki.PkiFiles;
+import dev.verdigris.pki.TokenLimits;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// Sets up and starts the first node of a cluster, which is also its signer.
+@Command(
+    name = "init",
+    description =
+        "Create a cluster with mutual TLS, start its first node, and print the command with which"
+            + " other hosts join.")
+public final class InitCommand implements Callable<Integer> {
+  @Mixin private HostOptions host = new HostOptions();
+  @Mixin private TokenOptions token = new TokenOptions();
+
+  @Option(names = "--force", description = "Replace an edited configuration file, and keep a copy.")
+  private boolean force;
+
+  @Spec private CommandSpec spec;
+
+  InitCommand() {}
+
+  @Override
+  public Integer call()
+      throws IOException, TlsException, PkiException, AgentException, InterruptedException {
+    var setup = new HostSetup(spec, host);
+    PkiFiles pki =
+        setup
+            .memberConfig()
+            .map(config -> config.get(PkiConfig.class).files())
+            .orElse(setup.layout().pki());
+    if (Files.exists(pki.authority()) || Files.exists(pki.authorityKey())) {
+      throw new CommandFailedException(
+          "this host already belongs to a cluster; add hosts with `verdigris join-token create`, or"
+              + " delete "
+              + pki.directory()
+              + " to give up its keys and create another cluster");
+    }
+    TokenLimits limits = token.limits();
+    Applicant first = host.applicant(null);
+    ConfigText config = setup.prepare(first, force);
+    JoinToken created = Enrollment.init(setup.layout().pki(), first, limits);
+    setup.writeConfig(config.render(first.endpoint(), List.of()));
+    setup.report(
+        "Created a cluster with the node "
+            + first.name()
+            + " at "
+            + first.endpoint()
+            + ". Back up "
+            + setup.layout().pki().directory()
+            + ", which has the CA's key.\n"
+            + token.describe()
+            + " On each of them, run:");
+    PrintWriter out = spec.commandLine().getOut();
+    out.print("verdigris join " + created.text() + "\n");
+    out.flush();
+    setup.start();
+    return ExitCode.OK;
+  }
+}

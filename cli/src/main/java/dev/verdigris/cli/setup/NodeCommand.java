@@ -1,0 +1,33 @@
+package dev.verdigris.cli.setup;
+
+import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.pki.PkiRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// The `node` command, which manages the certificates that `init` and `join` have issued.
+@Command(name = "node", description = "List, revoke or renew the certificates of nodes.")
+public final class NodeCommand extends CommandGroup {
+  NodeCommand() {}
+
+  @Command(
+      name = "list",
+      description = "List the nodes with unexpired certificates. Run it on the signer.")
+  void list() {
+    send(new PkiRequest.ListNodes());
+  }
+
+  @Command(
+      name = "revoke",
+      description =
+          "Disconnect a node from the whole cluster, and stop its renewals. Run it on the signer.")
+  void revoke(
+      @Parameters(paramLabel = "NODE", description = "The node's name or ID.") String node) {
+    send(new PkiRequest.RevokeNode(node));
+  }
+
+  @Command(name = "renew", description = "Replace this node's key and certificate now.")
+  void renew() {
+    send(new PkiRequest.Renew());
+  }
+}

@@ -1,0 +1,58 @@
+package dev.verdigris.cli.setup;
+
+import dev.verdigris.cli.support.Target;
+import dev.verdigris.config.Config;
+import dev.verdigris.pki.PkiFiles;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Where a new node keeps its files. All paths are absolute.
+///
+/// @param isSystemWide whether `config` is the default file, which the systemd service reads
+/// @param adminSocket null for the default
+record NodeLayout(
+    Path config, boolean isSystemWide, Path data, Path database, @Nullable Path adminSocket) {
+  private static final Path SYSTEM_DATA = Path.of("/var/lib/verdigris");
+
+  static NodeLayout of(Target target, @Nullable Path dataDirectory) {
+    Path config =
+        absolute(Objects.requireNonNullElse(target.configFile(), target.context().defaultConfig()));
+    boolean isSystemWide = config.equals(Config.DEFAULT_FILE);
+    Path data =
+        absolute(
+            Objects.requireNonNullElse(
+                dataDirectory, isSystemWide ? SYSTEM_DATA : config.resolveSibling("data")));
+    Path socket =
+        target.adminPath() == null && !isSystemWide
+            ? data.resolve("admin.sock")
+            : target.adminPath();
+    return new NodeLayout(
+        config,
+        isSystemWide,
+        data,
+        absolute(Objects.requireNonNullElse(target.databasePath(), data.resolve("state.db"))),
+        socket == null ? null : absolute(socket));
+  }
+
+  private static Path absolute(Path path) {
+    return path.toAbsolutePath().normalize();
+  }
+
+  PkiFiles pki() {
+    return new PkiFiles(data.resolve("pki"));
+  }
+
+  Path adminToken() {
+    return pki().directory().resolve("admin-token");
+  }
+
+  Path schema() {
+    return config.resolveSibling("schema");
+  }
+
+  /// Returns a copy of the CA's certificate that clients of any user can read.
+  Path publicAuthority() {
+    return config.resolveSibling("cluster-ca.pem");
+  }
+}
