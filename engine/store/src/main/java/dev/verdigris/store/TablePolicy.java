@@ -13,4 +13,17 @@ public record TablePolicy(String user, Predicate<String> mayRead, Predicate<Stri
   /// The name that is tested for objects that expose the data of every table, such as
   /// `crsql_changes`.
   public static final String ALL_TABLES = "*";
+
+  private static final String DENIED = "permission denied for ";
+
+  /// Returns whether the reason for which a statement was denied is a missing grant.
+  public static boolean isMissingGrant(String denialReason) {
+    return denialReason.startsWith(DENIED);
+  }
+
+  /// Returns whether a client with these grants may read a table, which may be an internal one.
+  public static boolean mayRead(String table, Predicate<String> grants) {
+    return table.equals(SqlNames.DOWN_NODES)
+        || grants.test(SqlNames.isInternal(table) ? ALL_TABLES : table);
+  }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.access;
 
+import java.util.HashMap;
 import dev.verdigris.access.Login.Credential;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -10,38 +11,49 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// The configured users. Authenticates credentials and returns the user's role.
+/// The users of a node. Authenticates credentials and returns the user's role.
 ///
 /// Thread-safe. The users can be replaced at any time.
 public final class Identities {
-  private record TokenEntry(byte[] hash, User user, TokenHash token) {}
+  
 
   private record Registry(
-      Map<String, User> users, List<TokenEntry> tokens, DecoyCredentials decoys) {}
+      Map<String, User> users, Map<TokenHash, User> tokens, DecoyCredentials decoys, boolean requiresToken) {}
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private volatile Registry registry;
+  private final LoginGuard guard = new LoginGuard(this, System::nanoTime);
+private volatile Registry registry;
 
   public Identities(List<User> users) {
-    registry = index(users);
+    registry = index(users, false);
+  }
+
+  /// Returns the guard through which listeners authenticate their clients.
+  public LoginGuard guard() {
+    return guard;
   }
 
   /// Replaces the users and notifies the listeners.
   public void replaceUsers(List<User> users) {
-    registry = index(users);
+    replaceUsers(users, false);
+  }
+
+  /// @param requiresToken whether clients need a token even if no user has one
+  public void replaceUsers(List<User> users, boolean requiresToken) {
+    registry = index(users, requiresToken);
     listeners.forEach(Runnable::run);
   }
 
-  private static Registry index(List<User> users) {
+  private static Registry index(List<User> users, boolean requiresToken) {
     var byName = new LinkedHashMap<String, User>();
-    var tokens = new ArrayList<TokenEntry>();
+    var tokens = new HashMap<TokenHash, User>();
     for (User user : users) {
       if (byName.put(user.name(), user) != null) {
         throw new IllegalArgumentException("duplicate user name: " + user.name());
       }
-      user.tokens().forEach(token -> tokens.add(new TokenEntry(token.bytes(), user, token)));
+      user.tokens().forEach(token -> tokens.putIfAbsent(token, user));
     }
-    return new Registry(byName, List.copyOf(tokens), DecoyCredentials.forUsers(users));
+    return new Registry(byName, tokens, DecoyCredentials.forUsers(users), requiresToken || !tokens.isEmpty());
   }
 
   /// Registers `listener`, which runs after each change on the thread that made it, and must not
@@ -79,25 +91,19 @@ public final class Identities {
     };
   }
 
-  /// Returns whether any user has a token. If not, clients cannot be required to send one.
-  public boolean hasTokens() {
-    return !registry.tokens().isEmpty();
+  /// Returns whether clients of the HTTP APIs need a token.
+  public boolean requiresToken() {
+    return registry.requiresToken();
   }
 
-  /// Authenticates a token. The comparison takes constant time.
+  /// Authenticates a token. Only its hash is compared, so the timing reveals nothing that helps to
+  /// construct one.
   ///
   /// @return null if no user has this token
   public @Nullable Login byToken(String token) {
-    byte[] sent = PasswordHash.sha256(token.getBytes(StandardCharsets.UTF_8));
-    TokenEntry found = null;
-    for (TokenEntry each : registry.tokens()) {
-      if (MessageDigest.isEqual(each.hash(), sent)) {
-        found = each;
-      }
-    }
-    return found == null
-        ? null
-        : new Login(found.user().identity(), new Credential.Token(found.token()));
+    TokenHash hash = TokenHash.of(token);
+    User found = registry.tokens().get(hash);
+    return found == null ? null : new Login(found.identity(), new Credential.Token(hash));
   }
 
   /// Authenticates `user` with a client certificate.

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 /// @param hex the SHA-256 hash in lowercase hexadecimal
 public record TokenHash(String hex) {
   private static final String PREFIX = "sha256:";
-  private static final Pattern HEX = Pattern.compile("[0-9a-f]{64}");
+  private static final int HEX_CHARS = 64;
 
   /// @throws IllegalArgumentException if `hex` is not a hash; the message does not quote it
   public TokenHash {
-    if (!HEX.matcher(hex).matches()) {
+    if (!isHash(hex)) {
       throw new IllegalArgumentException("not a valid token hash");
     }
   }
@@ -38,8 +38,14 @@ public record TokenHash(String hex) {
     return PREFIX + hex;
   }
 
-  byte[] bytes() {
-    return HexFormat.of().parseHex(hex);
+  private static boolean isHash(String hex) {
+    for (int i = 0; i < hex.length(); i++) {
+      char c = hex.charAt(i);
+      if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+        return false;
+      }
+    }
+    return hex.length() == HEX_CHARS;
   }
 
   /// Keeps the hash out of logs, because a human-chosen token can be guessed from it.

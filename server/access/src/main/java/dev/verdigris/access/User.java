@@ -1,20 +1,25 @@
 package dev.verdigris.access;
 
+import org.jspecify.annotations.Nullable;
 import java.util.List;
 
-/// A configured user with all of their credentials. Any one of them authenticates the user.
+/// A user with all of their credentials. Any one of them authenticates the user.
 ///
 /// @param passwords hashes with the same salt and iteration count; see [PasswordHash#isAlike]
 /// @param certificates the common names of client certificates
 /// @param mayRegister whether the user may register services and checks, whatever their role
+/// @param grants the tables to which the user is limited; null if the role applies to all tables
 public record User(
     String name,
     Role role,
     List<PasswordHash> passwords,
     List<TokenHash> tokens,
     List<String> certificates,
-    boolean mayRegister) {
+    boolean mayRegister, @Nullable Grants grants) {
   public User {
+    if (grants != null) {
+      grants.checkRole(role);
+    }
     passwords = List.copyOf(passwords);
     tokens = List.copyOf(tokens);
     certificates = List.copyOf(certificates);
@@ -24,6 +29,17 @@ public record User(
             "the passwords of " + name + " must have the same salt and iteration count");
       }
     }
+  }
+
+  /// Creates a user whose role applies to all tables.
+  public User(
+      String name,
+      Role role,
+      List<PasswordHash> passwords,
+      List<TokenHash> tokens,
+      List<String> certificates,
+      boolean mayRegister) {
+    this(name, role, passwords, tokens, certificates, mayRegister, null);
   }
 
   /// Creates a user who may register services only if they are an admin.
@@ -42,6 +58,6 @@ public record User(
   }
 
   Identity identity() {
-    return new Identity(name, role, mayRegister);
+    return new Identity(name, role, mayRegister, grants);
   }
 }

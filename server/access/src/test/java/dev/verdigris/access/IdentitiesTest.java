@@ -55,7 +55,7 @@ class IdentitiesTest {
   void listenersRunAfterTheChangeTakesEffect() {
     var tokens = new AtomicInteger();
     Runnable removeListener =
-        identities.onChange(() -> tokens.addAndGet(identities.hasTokens() ? 1 : 10));
+        identities.onChange(() -> tokens.addAndGet(identities.requiresToken() ? 1 : 10));
 
     identities.replaceUsers(List.of());
     removeListener.run();

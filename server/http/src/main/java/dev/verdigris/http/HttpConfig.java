@@ -1,5 +1,7 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.transport.OriginPolicy;
+import dev.verdigris.http.transport.ListenerTls;
 import dev.verdigris.access.Identities;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -14,12 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// @param spillDirectory where results are buffered for slow clients. The files are unlinked once
 ///     open and are readable only by the owner. It should be on the database's disk rather than in
 ///     memory, and is created if missing
+/// @param tls like `origins`, may be changed while the server runs
 public record HttpConfig(
     List<InetSocketAddress> bindAddresses,
     @Nullable String endpointName,
     Identities identities,
     Path spillDirectory,
-    HttpLimits limits) {
+    HttpLimits limits, ListenerTls tls, OriginPolicy origins) {
+  /// Creates the configuration of a server without TLS that allows no web page.
+  public HttpConfig(List<InetSocketAddress> bindAddresses, @Nullable String endpointName, Identities identities, Path spillDirectory, HttpLimits limits) {
+    this(bindAddresses, endpointName, identities, spillDirectory, limits, new ListenerTls(), new OriginPolicy());
+  }
+
   public HttpConfig {
     bindAddresses = List.copyOf(bindAddresses);
     if (bindAddresses.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.verdigris.http;
 
+import dev.verdigris.store.TablePolicy;
 import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.ErrorFormat;
@@ -106,7 +107,8 @@ final class QueryHandler implements Route.InlineHandler {
       byte[] result =
           store.tryQueryInline(
               session -> {
-                var lines = new ShortResult();
+                session.restrictTables(exchange.principal().tablePolicy());
+var lines = new ShortResult();
                 readInline(session, statement, lines);
                 byte[] end = RowJson.end(System.nanoTime() - started);
                 lines.append(end, end.length);
@@ -147,9 +149,10 @@ final class QueryHandler implements Route.InlineHandler {
       exchange.onDisconnect(spool::abandon);
       exchange.setExtraHeaders(lagHeaders.current());
       ErrorFormat errorFormat = exchange.head().errorFormat();
-      Thread.ofVirtual()
+      TablePolicy policy = exchange.principal().tablePolicy();
+Thread.ofVirtual()
           .name("http-query")
-          .start(() -> run(deadline, statement, spool, errorFormat));
+          .start(() -> run(deadline, statement, policy, spool, errorFormat));
       deliver(exchange, memory, spool, errorFormat, permit);
     } finally {
       streams.release();
@@ -189,10 +192,10 @@ final class QueryHandler implements Route.InlineHandler {
     exchange.end();
   }
 
-  private void run(Deadline deadline, SqlStatement request, Spool spool, ErrorFormat errorFormat) {
+  private void run(Deadline deadline, SqlStatement request, @Nullable TablePolicy policy, Spool spool, ErrorFormat errorFormat) {
     long started = System.nanoTime();
     try {
-      boolean hasSucceeded = fill(spool, deadline, request, errorFormat, started);
+      boolean hasSucceeded = fill(spool, deadline, request, policy, errorFormat, started);
       listener.queried(System.nanoTime() - started, hasSucceeded);
     } catch (ClientDisconnectedException _) {
       spool.abandon();
@@ -201,12 +204,13 @@ final class QueryHandler implements Route.InlineHandler {
 
   /// @return whether the query succeeded; if not, the error has been passed to the spool
   private boolean fill(
-      Spool spool, Deadline deadline, SqlStatement request, ErrorFormat errorFormat, long started) {
+      Spool spool, Deadline deadline, SqlStatement request, @Nullable TablePolicy policy, ErrorFormat errorFormat, long started) {
     try {
       store.query(
           deadline.orWhen(spool::isAbandoned),
           session -> {
-            read(session, request, spool);
+            session.restrictTables(policy);
+read(session, request, spool);
             return true;
           });
       spool.end(RowJson.end(System.nanoTime() - started));

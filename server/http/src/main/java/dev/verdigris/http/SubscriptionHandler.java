@@ -1,5 +1,9 @@
 package dev.verdigris.http;
 
+import java.util.function.Function;
+import java.util.List;
+import dev.verdigris.store.SqlNames;
+import dev.verdigris.live.LiveInfo;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.PathParameter;
@@ -48,11 +52,13 @@ final class SubscriptionHandler {
               + "([0-9a-f]{8})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{12})\\}?");
 
   private final LiveQueries live;
+private final StreamAuthorizer authorizer;
   private final HttpLimits.Streams limits;
   private final Semaphore streamPermits;
 
-  SubscriptionHandler(LiveQueries live, HttpLimits.Streams limits) {
+  SubscriptionHandler(LiveQueries live, StreamAuthorizer authorizer, HttpLimits.Streams limits) {
     this.live = live;
+this.authorizer = authorizer;
     this.limits = limits;
     this.streamPermits = new Semaphore(limits.openMax());
   }
@@ -67,7 +73,8 @@ final class SubscriptionHandler {
         exchange,
         () -> {
           try {
-            return live.subscribe(
+            authorizer.check(exchange.principal(), request.sql());
+return live.subscribe(
                 request.sql(),
                 statement -> ExpandedQuery.of(statement, request.parameters()),
                 start);
@@ -84,7 +91,11 @@ final class SubscriptionHandler {
     stream(
         exchange,
         () -> {
-          Subscription subscription = live.subscribeExisting(id, start);
+          LiveInfo query = live.info(id);
+          if (query != null) {
+            authorize(exchange, query.sql());
+          }
+          Subscription subscription = query == null ? null : live.subscribeExisting(id, start);
           if (subscription == null) {
             throw new HttpStatusException(
                 Response.json(404, RowJson.error("could not find subscription with id " + id)));
@@ -96,7 +107,26 @@ final class SubscriptionHandler {
   /// Handles `POST /v1/updates/{table}`.
   void updates(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     String table = PathParameter.of(UPDATES_PATH, exchange.head().uri());
-    stream(exchange, () -> live.updates(table));
+    stream(
+        exchange,
+        () -> {
+          String protectedName = SqlNames.checkProtected(table);
+          if (protectedName != null) {
+            throw toHttpError(ErrorFormat.PLAIN, SqlFailureException.notAllowed(protectedName));
+          }
+          authorize(exchange, "SELECT * FROM " + SqlNames.quoted(table));
+          return live.updates(table);
+        },
+        _ -> List.of(table));
+  }
+
+  private void authorize(Exchange exchange, String sql) {
+    try {
+      authorizer.check(exchange.principal(), sql);
+    } catch (SqliteException failure) {
+      // Without the SQL text, which may be another user's.
+      throw toHttpError(ErrorFormat.PLAIN, SqlFailureException.of(failure, "", null));
+    }
   }
 
   private static Start start(Exchange exchange) {
@@ -122,6 +152,17 @@ final class SubscriptionHandler {
   }
 
   private void stream(Exchange exchange, Supplier<Subscription> opener) {
+    stream(
+        exchange,
+        opener,
+        id -> {
+          LiveInfo query = live.info(id);
+          return query == null ? List.of() : query.tables();
+        });
+  }
+
+  /// @param tables returns the tables that the subscription with a given ID currently reads
+  private void stream(Exchange exchange, Supplier<Subscription> opener, Function<UUID, List<String>> tables) {
     Duration heartbeat = heartbeat(exchange);
     if (!streamPermits.tryAcquire()) {
       throw HttpStatusException.text(503, "too many streams are open");
@@ -134,7 +175,7 @@ final class SubscriptionHandler {
           subscription.events(),
           limits.stallTimeout(),
           heartbeat,
-          streamPermits::release);
+          streamPermits::release, user -> StreamAuthorizer.mayContinue(user, () -> tables.apply(subscription.id())));
       isStreaming = true;
     } catch (SubscriptionRejectedException rejection) {
       throw new HttpStatusException(

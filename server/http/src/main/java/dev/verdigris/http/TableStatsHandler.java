@@ -1,5 +1,10 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.result.RowJson;
+import dev.verdigris.http.message.ErrorFormat;
+import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.statement.SqlFailureException;
+import java.lang.System.Logger.Level;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.http.statement.StatementReader;
@@ -19,7 +24,9 @@ import java.util.List;
 final class TableStatsHandler implements Route.Handler {
   static final String PATH = "/v1/table_stats";
 
-  private record RowCounts(long rows, List<String> unknown) {}
+  private static final System.Logger LOG = System.getLogger(TableStatsHandler.class.getName());
+
+private record RowCounts(long rows, List<String> unknown) {}
 
   private final QueryExecutor store;
 
@@ -35,9 +42,17 @@ final class TableStatsHandler implements Route.Handler {
     Response response;
     try {
       RowCounts counts =
-          store.query(deadline.orWhen(exchange::isDisconnected), session -> count(session, tables));
+          store.query(deadline.orWhen(exchange::isDisconnected), session -> {
+session.restrictTables(exchange.principal().tablePolicy());
+return count(session, tables);
+});
       response = response(200, counts);
-    } catch (SqliteException | StoreException _) {
+    } catch (SqliteException | StoreException failure) {
+      if (failure instanceof SqliteException denied && denied.isDenied()) {
+        SqlFailureException error = SqlFailureException.of(denied, "", null);
+        throw new HttpStatusException(Response.json(error.kind().queryStatus, RowJson.error(error.queryMessage(ErrorFormat.PLAIN))));
+      }
+      LOG.log(Level.WARNING, "cannot count the rows of tables reason={0}", failure.getMessage());
       response = response(500, new RowCounts(0, List.of()));
     }
     exchange.send(response);

@@ -172,7 +172,8 @@ final class TransactionHandler implements Route.InlineHandler {
       RequestPrincipal principal,
       RequestMemory.Reservation memory) {
     long started = System.nanoTime();
-    String schemaChangeDenial = principal.schemaChangeDenial();
+    session.restrictTables(principal.tablePolicy());
+String schemaChangeDenial = principal.schemaChangeDenial();
     if (schemaChangeDenial != null) {
       session.forbidSchemaChanges(schemaChangeDenial);
     }

@@ -30,7 +30,16 @@ public final class AccessKeys {
           .secret()
           .reloadable();
 
+  /// Whether clients need a token even if no user has one. If it is not set, they need one once the
+  /// cluster has had a user.
+  public static final Key<Boolean> REQUIRED = Key.of("access.required", Types.FLAG).reloadable();
+
   private AccessKeys() {}
+
+  /// Returns whether the configuration alone makes clients of the HTTP APIs send a token.
+  public static boolean requiresToken(Values values) {
+    return values.find(REQUIRED).orElse(false) || values.isSet(BEARER_TOKEN) || anyUserHas(TOKENS, values);
+  }
 
   /// @param command the command that prints such a hash
   private static <T> Type<T> hash(Function<String, T> parser, String command) {

@@ -45,7 +45,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
     }
     String listener = ADDR.path() + " (" + values.origin(ADDR) + ")";
     boolean hasTokens =
-        values.isSet(AccessKeys.BEARER_TOKEN) || AccessKeys.anyUserHas(AccessKeys.TOKENS, values);
+        AccessKeys.requiresToken(values);
     AnonymousAccess anonymous = values.find(ANONYMOUS).orElse(AnonymousAccess.NONE);
     if (anonymous == AnonymousAccess.AUTO && !hasTokens) {
       values.reject(

@@ -1,5 +1,11 @@
 package dev.verdigris.http.component;
 
+import dev.verdigris.component.config.InvalidValueException;
+import java.util.regex.Pattern;
+import java.util.Locale;
+import java.util.Set;
+import java.nio.file.Path;
+import dev.verdigris.net.tls.KeyFiles;
 import static dev.verdigris.component.config.AccessKeys.BEARER_TOKEN;
 
 import dev.verdigris.component.Component;
@@ -20,6 +26,25 @@ public final class ApiSection implements ComponentType<ApiSettings> {
   private static final Key<String> ENDPOINT_NAME =
       Key.of("api.endpoint_name", Types.TEXT).reloadable();
 
+  private static final Key<List<String>> CORS_ORIGINS =
+      Key.of("api.cors_origins", Types.listOf(ApiSection::origin)).orElse(List.of()).reloadable();
+  private static final Key<Path> CERT_FILE = Key.of("api.tls.cert_file", Types.PATH).reloadable();
+  private static final Key<Path> KEY_FILE = Key.of("api.tls.key_file", Types.PATH).reloadable();
+  private static final Key<String> KEY_PASSWORD = Key.of("api.tls.key_password", Types.TEXT).secret().reloadable();
+  private static final Key<Path> CA_FILE = Key.of("api.tls.ca_file", Types.PATH).reloadable();
+
+  private static final Pattern ORIGIN =
+      Pattern.compile("[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\\[[0-9a-f:]+])(:\\d{1,5})?");
+
+  /// Returns an origin as browsers send it: in lowercase, without a path or the default port.
+  private static String origin(Setting setting) throws InvalidValueException {
+    String origin = Types.TEXT.read(setting).toLowerCase(Locale.ROOT).replaceFirst("/$", "");
+    if (!ORIGIN.matcher(origin).matches()) {
+      throw new InvalidValueException(setting, "an origin such as https://app.example or http://localhost:3000, without a path or wildcard");
+    }
+    return origin.replaceFirst("^(http://.*):80$", "$1").replaceFirst("^(https://.*):443$", "$1");
+  }
+
   @Override
   public Class<ApiSettings> type() {
     return ApiSettings.class;
@@ -32,7 +57,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(BIND_ADDR, ENDPOINT_NAME, BEARER_TOKEN);
+    return List.of(BIND_ADDR, ENDPOINT_NAME, BEARER_TOKEN, CORS_ORIGINS, CERT_FILE, KEY_FILE, KEY_PASSWORD, CA_FILE);
   }
 
   /// Rejects a misspelled token key, which would leave the API unauthenticated.
@@ -47,12 +72,15 @@ public final class ApiSection implements ComponentType<ApiSettings> {
               + ") is not a known key, so the API would be unauthenticated: write "
               + BEARER_TOKEN.path());
     }
+    if (values.has("api.tls")) {
+      values.require(CERT_FILE);
+      values.require(KEY_FILE);
+    }
     boolean isLocal =
         values.find(BIND_ADDR).orElse(List.of()).stream()
             .allMatch(address -> address.getAddress().isLoopbackAddress());
     if (!isLocal
-        && !values.isSet(BEARER_TOKEN)
-        && !AccessKeys.anyUserHas(AccessKeys.TOKENS, values)) {
+        && !AccessKeys.requiresToken(values)) {
       values.warn(
           "any client that can reach "
               + BIND_ADDR.path()
@@ -68,6 +96,8 @@ public final class ApiSection implements ComponentType<ApiSettings> {
     return new ApiSettings(
         values.get(BIND_ADDR),
         values.find(ENDPOINT_NAME).orElse(null),
-        values.find(BEARER_TOKEN).orElse(null));
+        values.find(BEARER_TOKEN).orElse(null),
+ values.find(CERT_FILE).map(certificate -> new KeyFiles(certificate, values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null))).orElse(null),
+ values.find(CA_FILE).orElse(null), Set.copyOf(values.get(CORS_ORIGINS)));
   }
 }

@@ -1,5 +1,8 @@
 package dev.verdigris.http.component;
 
+import java.util.Set;
+import java.nio.file.Path;
+import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param endpointName the name that requests must specify; null if they need not
 /// @param bearerToken Corrosion's single token; null if there is none
+/// @param tls the certificate of the API; null for plain HTTP
+/// @param caFile the CA with which the command line verifies that certificate
 public record ApiSettings(
     List<InetSocketAddress> bindAddresses,
     @Nullable String endpointName,
-    @Nullable String bearerToken) {
+    @Nullable String bearerToken, @Nullable KeyFiles tls, @Nullable Path caFile, Set<String> corsOrigins) {
   /// Omits the token, so that it cannot reach a log.
   @Override
   public String toString() {

@@ -1,5 +1,10 @@
 package dev.verdigris.http.component;
 
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.http.transport.OriginPolicy;
+import dev.verdigris.http.transport.ListenerTls;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -22,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class HttpComponent implements Component<ApiSettings> {
   private final ComponentContext context;
   private final ApiSettings settings;
+private final ListenerTls tls = new ListenerTls();
+private final OriginPolicy origins = new OriginPolicy();
+private final ApiCertificate certificate = new ApiCertificate(tls);
   private volatile @Nullable HttpServer server;
 
   HttpComponent(ComponentContext context, ApiSettings settings) {
@@ -30,14 +38,17 @@ final class HttpComponent implements Component<ApiSettings> {
   }
 
   @Override
-  public void start() throws IOException {
+  public void start() throws IOException, TlsException {
+    ApiSettings latest = context.latestConfig(ApiSettings.class);
+    origins.setAllowed(latest.corsOrigins());
+    startTls(latest.tls());
     var config =
         new HttpConfig(
             settings.bindAddresses(),
-            context.latestConfig(ApiSettings.class).endpointName(),
+            latest.endpointName(),
             context.identities(),
             context.spillDirectory(),
-            HttpLimits.DEFAULT);
+            HttpLimits.DEFAULT, tls, origins);
     NodeContext node = context.node();
     server =
         HttpServer.start(
@@ -48,13 +59,42 @@ final class HttpComponent implements Component<ApiSettings> {
             new ObserverAdapter(context.clientObserver()));
   }
 
+  /// Unusable files in a reloaded configuration must neither stop a restart as a new actor nor
+  /// bring back plain HTTP. The reload that follows every restart reports them.
+  private void startTls(@Nullable KeyFiles latest) throws TlsException {
+    try {
+      certificate.use(latest);
+    } catch (TlsException unusable) {
+      if (latest == null || latest.equals(settings.tls())) {
+        throw unusable;
+      }
+      if (settings.tls() == null) {
+        certificate.rejectUntilUsable(latest);
+      } else {
+        certificate.use(settings.tls());
+      }
+    }
+  }
+
   private HttpServer server() {
     return Objects.requireNonNull(server);
   }
 
   @Override
-  public void reload(ApiSettings next) {
+  public void reload(ApiSettings next) throws ReloadFailedException {
     server().setEndpointName(next.endpointName());
+    origins.setAllowed(next.corsOrigins());
+    try {
+      certificate.use(next.tls());
+    } catch (TlsException problem) {
+      throw new ReloadFailedException(
+          "the certificate of api.tls cannot be used, so the previous one remains in effect: " + problem.getMessage(), problem);
+    }
+  }
+
+  @Override
+  public void close() {
+    certificate.close();
   }
 
   @Override

@@ -1,5 +1,8 @@
 package dev.verdigris.http.message;
 
+import dev.verdigris.store.TablePolicy;
+import dev.verdigris.access.Grants;
+import java.util.function.Supplier;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Role;
 import java.util.function.BooleanSupplier;
@@ -7,8 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The user that a request was authenticated as.
 ///
-/// @param isAuthorized whether the credential is still valid; may be called from any thread
-public record RequestPrincipal(Identity identity, BooleanSupplier isAuthorized) {
+/// @param current returns the user as they are now, or null if the credential is no longer valid;
+///     may be called from any thread
+public record RequestPrincipal(Identity identity, Supplier<@Nullable Identity> current) {
+  /// Returns the tables to which the user is limited, or null if there is no limit.
+  public @Nullable TablePolicy tablePolicy() {
+    Grants grants = identity.grants();
+    return grants == null ? null : new TablePolicy(identity.name(), grants::mayRead, grants::mayWrite);
+  }
+
   public boolean hasRole(Role needed) {
     return identity.hasRole(needed);
   }

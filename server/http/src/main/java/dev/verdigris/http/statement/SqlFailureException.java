@@ -1,5 +1,6 @@
 package dev.verdigris.http.statement;
 
+import dev.verdigris.store.TablePolicy;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
@@ -24,7 +25,7 @@ public final class SqlFailureException extends RuntimeException {
     SQL(500, 400),
     /// The route does not allow this kind of statement.
     NOT_ALLOWED(400, 400),
-    /// The client's role does not allow the statement.
+    /// The client's role or grants do not allow the statement.
     FORBIDDEN(403, 403),
     /// The parameter values do not match the statement.
     PARAMETERS(500, 500),
@@ -192,7 +193,8 @@ public final class SqlFailureException extends RuntimeException {
       SqliteException failure, String sql, @Nullable String denial) {
     String message = truncate(failure.message()); // The message may quote a token of any length.
     if (failure.isDenied()) {
-      return new SqlFailureException(Kind.NOT_ALLOWED, denial == null ? message : denial, failure);
+      String reason = denial == null ? message : denial;
+      return new SqlFailureException(TablePolicy.isMissingGrant(reason) ? Kind.FORBIDDEN : Kind.NOT_ALLOWED, reason, failure);
     }
     if (RESERVED_NAME_ERROR.matcher(message).matches()) {
       return new SqlFailureException(Kind.NOT_ALLOWED, message, failure);

@@ -29,9 +29,11 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
   private final ConnectionRegistry connections;
   private final Dispatcher dispatcher;
   private final TransportLimits limits;
+private final ListenerTls tls;
 
   public ConnectionSetup(
-      ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits) {
+      ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits, ListenerTls tls) {
+this.tls = tls;
     this.connections = connections;
     this.dispatcher = dispatcher;
     this.limits = limits;
@@ -42,6 +44,10 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
     if (!connections.admit(connection)) {
       var _ = connection.close();
       return;
+    }
+    TlsSniffer tlsSniffer = tls.newHandler();
+    if (tlsSniffer != null) {
+      connection.pipeline().addLast(tlsSniffer);
     }
     connection
         .pipeline()

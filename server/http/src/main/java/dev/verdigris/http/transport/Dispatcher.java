@@ -1,5 +1,6 @@
 package dev.verdigris.http.transport;
 
+import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.PathParameter;
@@ -57,7 +58,11 @@ public final class Dispatcher {
       if (!(route.handler() instanceof Route.InlineHandler inline)) {
         return false;
       }
-      exchange.setPrincipal(authenticator.authenticate(head));
+      RequestPrincipal principal = authenticator.tryAuthenticate(exchange);
+      if (principal == null) {
+        return false;
+      }
+      exchange.setPrincipal(principal);
       route.authorize(exchange.principal());
       handler = inline;
       permit = route.acquire();
@@ -124,7 +129,7 @@ public final class Dispatcher {
 
   private void handle(Exchange exchange) {
     RequestHead head = exchange.head();
-    exchange.setPrincipal(authenticator.authenticate(head));
+    exchange.setPrincipal(authenticator.authenticate(exchange));
     Route route = route(head.method().name(), PathParameter.path(head.uri()));
     route.authorize(exchange.principal());
     try (Route.Permit permit = route.acquire();

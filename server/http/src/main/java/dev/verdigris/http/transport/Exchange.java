@@ -1,5 +1,10 @@
 package dev.verdigris.http.transport;
 
+import dev.verdigris.access.Identity;
+import java.util.function.Supplier;
+import java.util.function.Predicate;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestHead;
@@ -40,7 +45,7 @@ public final class Exchange implements ActiveExchange {
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
-  /// The `Retry-After` value of 503 responses.
+  /// The `Retry-After` value of 429 and 503 responses.
   private static final int RETRY_AFTER_SECONDS = 1;
 
   private final Channel channel;
@@ -52,7 +57,8 @@ public final class Exchange implements ActiveExchange {
   private volatile @Nullable EventSender eventSender;
   private @Nullable RequestPrincipal principal;
   private Map<String, String> extraHeaders = Map.of();
-  private boolean keepConnection;
+  private Map<String, String> corsHeaders = Map.of();
+private boolean keepConnection;
   private volatile boolean started;
   private volatile boolean inputEnded;
 
@@ -146,6 +152,17 @@ public final class Exchange implements ActiveExchange {
     // Readers and writers check their own timeouts.
   }
 
+  void setCorsHeaders(Map<String, String> headers) {
+    corsHeaders = headers;
+  }
+
+  /// Returns the client's IP address.
+  InetAddress clientAddress() {
+    return channel.remoteAddress() instanceof InetSocketAddress address
+        ? address.getAddress()
+        : InetAddress.getLoopbackAddress();
+  }
+
   /// Sets additional response headers. Must be called before the response starts.
   public void setExtraHeaders(Map<String, String> headers) {
     extraHeaders = headers;
@@ -169,7 +186,7 @@ public final class Exchange implements ActiveExchange {
   private boolean canUseFastPath(Response response) {
     return ResponseEncoder.isFastPathEligible(response)
         && keepConnection
-        && extraHeaders.isEmpty()
+        && extraHeaders.isEmpty() && corsHeaders.isEmpty()
         && !isHead()
         && head.protocolVersion().isKeepAliveDefault()
         && !(channel instanceof Http2StreamChannel);
@@ -184,7 +201,7 @@ public final class Exchange implements ActiveExchange {
     if (response.allow() != null) {
       nettyResponse.headers().set(HttpHeaderNames.ALLOW, response.allow());
     }
-    if (response.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()) {
+    if (response.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code() || response.status() == HttpResponseStatus.TOO_MANY_REQUESTS.code()) {
       nettyResponse.headers().set(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
     HttpUtil.setContentLength(nettyResponse, response.body().length);
@@ -237,12 +254,12 @@ public final class Exchange implements ActiveExchange {
   /// @param stallTimeout how long the client may read nothing while events are pending
   /// @param heartbeat the longest time without output to the client; zero disables heartbeats
   /// @param release called when the stream has ended, unless this method throws
+  /// @param mayContinue tests every second whether the user may still receive the events
   public void streamEvents(
       Map<String, String> headers,
       EventStream events,
       Duration stallTimeout,
-      Duration heartbeat,
-      Runnable release) {
+      Duration heartbeat, Runnable release, Predicate<Identity> mayContinue) {
     open(200, Response.NDJSON, headers);
     if (isHead()) {
       events.close();
@@ -250,14 +267,18 @@ public final class Exchange implements ActiveExchange {
       release.run();
       return;
     }
-    eventSender =
+    Supplier<@Nullable Identity> current = principal().current();
+eventSender =
         new EventSender(
             events,
             new ResponseStream(channel, stallTimeout, backlog),
             heartbeat,
             release,
             keepConnection,
-            principal().isAuthorized());
+            () -> {
+Identity user = current.get();
+return user != null && mayContinue.test(user);
+});
   }
 
   /// Returns whether this is a `HEAD` request.
@@ -278,6 +299,7 @@ public final class Exchange implements ActiveExchange {
     }
     headers.set(HttpHeaderNames.DATE, HttpDate.now());
     extraHeaders.forEach(headers::set);
+corsHeaders.forEach(headers::set);
     HttpUtil.setKeepAlive(headers, head.protocolVersion(), keepConnection);
   }
 }

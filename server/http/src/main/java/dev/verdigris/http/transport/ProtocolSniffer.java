@@ -38,4 +38,10 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
       preface.release();
     }
   }
+
+  /// Closes a connection that fails before its first request, as after a failed TLS handshake.
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    var _ = ctx.close();
+  }
 }

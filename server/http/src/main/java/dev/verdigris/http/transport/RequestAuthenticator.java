@@ -3,6 +3,7 @@ package dev.verdigris.http.transport;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
+import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Role;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.RequestHead;
@@ -10,19 +11,20 @@ import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that a request is addressed to this endpoint, then authenticates its bearer token. If no
-/// user has a token, every request has the admin role. Thread-safe.
+/// Checks the origin of a request and that it is addressed to this endpoint, then authenticates its
+/// bearer token. If tokens are not required, every request has the admin role. Thread-safe.
 public final class RequestAuthenticator {
-
   private final Identities identities;
+  private final OriginPolicy origins;
   private final RequestPrincipal anonymous;
   private volatile @Nullable String endpointName;
 
-  public RequestAuthenticator(@Nullable String endpointName, Identities identities) {
+  public RequestAuthenticator(@Nullable String endpointName, Identities identities, OriginPolicy origins) {
     this.endpointName = endpointName;
     this.identities = identities;
-    this.anonymous =
-        new RequestPrincipal(new Identity("anyone", Role.ADMIN), () -> !identities.hasTokens());
+    this.origins = origins;
+    var anyone = new Identity("anyone", Role.ADMIN);
+    this.anonymous = new RequestPrincipal(anyone, () -> identities.requiresToken() ? null : anyone);
   }
 
   /// Changes the endpoint name that subsequent requests must match.
@@ -30,22 +32,36 @@ public final class RequestAuthenticator {
     endpointName = newEndpointName;
   }
 
-  /// @throws HttpStatusException with 400 or 421 if the request is for another endpoint, or with
-  ///     401 if it has no valid token
-  RequestPrincipal authenticate(RequestHead head) {
+  /// Like [#tryAuthenticate], but records a failed login.
+  ///
+  /// @throws HttpStatusException with 401 or 429 if the request has no valid token
+  RequestPrincipal authenticate(Exchange exchange) {
+    RequestPrincipal principal = tryAuthenticate(exchange);
+    if (principal != null) {
+      return principal;
+    }
+    throw identities.guard().rejectToken(Protocol.HTTP, exchange.clientAddress(), exchange.head().token())
+        ? HttpStatusException.text(429, "too many failed logins from this address; retry later")
+        : new HttpStatusException(Response.empty(401));
+  }
+
+  /// @return null if the request has no valid token
+  /// @throws HttpStatusException with 400 or 421 if the request is for another endpoint, or as
+  ///     [OriginPolicy#apply] does
+  @Nullable RequestPrincipal tryAuthenticate(Exchange exchange) {
+    RequestHead head = exchange.head();
+    boolean isOpen = !identities.requiresToken();
+    origins.apply(exchange, isOpen);
     String expected = endpointName;
     String requested = head.endpoint();
     if (expected != null && requested != null && !requested.equals(expected)) {
       throw new HttpStatusException(Response.empty(isVisibleAscii(requested) ? 421 : 400));
     }
-    if (!identities.hasTokens()) {
+    if (isOpen) {
       return anonymous;
     }
-    Login login = identities.byToken(head.token());
-    if (login == null) {
-      throw new HttpStatusException(Response.empty(401));
-    }
-    return new RequestPrincipal(login.identity(), () -> identities.revalidate(login) != null);
+    Login login = identities.guard().byToken(exchange.clientAddress(), head.token());
+    return login == null ? null : new RequestPrincipal(login.identity(), () -> identities.revalidate(login));
   }
 
   private static boolean isVisibleAscii(String value) {

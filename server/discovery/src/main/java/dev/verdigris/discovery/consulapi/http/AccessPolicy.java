@@ -1,5 +1,10 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.access.LoginGuard.Protocol;
+import dev.verdigris.access.Grants;
+import java.util.List;
+import java.net.InetAddress;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
@@ -15,14 +20,16 @@ import java.util.Locale;
 public final class AccessPolicy {
   private static final AsciiString TOKEN_HEADER = AsciiString.cached("x-consul-token");
   private static final String BEARER = "Bearer ";
+private static final List<String> KV_TABLES = List.of(CatalogTables.KV);
+private static final List<String> CATALOG_TABLES = List.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS);
 
   private final Identities identities;
   private final boolean isLoopback;
   private final AnonymousAccess anonymous;
 
   /// What a request says about its sender. An absent value is empty.
-  record Client(String token, String host, boolean hasOrigin) {
-    static Client of(HttpHeaders headers, Request request) {
+  record Client(InetAddress address, String token, String host, boolean hasOrigin) {
+    static Client of(InetAddress address, HttpHeaders headers, Request request) {
       String token = request.text("token");
       if (token.isEmpty()) {
         token = headers.get(TOKEN_HEADER, "");
@@ -31,7 +38,7 @@ public final class AccessPolicy {
       if (token.isEmpty() && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
         token = authorization.substring(BEARER.length()).strip();
       }
-      return new Client(
+      return new Client(address, 
           token, headers.get(HttpHeaderNames.HOST, ""), headers.contains(HttpHeaderNames.ORIGIN));
     }
   }
@@ -43,7 +50,8 @@ public final class AccessPolicy {
   }
 
   /// @throws ApiException with status 403 if the client does not have the permission
-  void authorize(Client client, Permission permission) {
+  void authorize(Client client, Route route) {
+Permission permission = route.permission();
     if (permission == Permission.NONE) {
       return;
     }
@@ -52,13 +60,15 @@ public final class AccessPolicy {
       throw denied("a web page may not write; send the request without an Origin header");
     }
     // Like Consul without ACLs, a node without tokens accepts clients that still send one.
-    if (client.token().isEmpty() || !identities.hasTokens()) {
+    if (client.token().isEmpty() || !identities.requiresToken()) {
       authorizeAnonymous(client, permission);
       return;
     }
-    Login login = identities.byToken(client.token());
+    Login login = identities.guard().byToken(client.address(), client.token());
     if (login == null) {
-      throw new ApiException(403, "ACL not found: no user of this node has that token");
+      throw identities.guard().rejectToken(Protocol.CONSUL, client.address(), client.token())
+ ? new ApiException(429, "too many failed logins from this address; retry later")
+ : new ApiException(403, "ACL not found: no user of this node has that token");
     }
     Identity user = login.identity();
     if (permission == Permission.WRITE && !user.hasRole(Role.WRITE)) {
@@ -67,17 +77,27 @@ public final class AccessPolicy {
     if (permission == Permission.REGISTER && !user.mayRegister()) {
       throw denied("the user " + user.name() + " needs register = true, or the role admin");
     }
+    Grants grants = user.grants();
+    if (grants != null && permission != Permission.REGISTER) {
+      for (String table : route.path().startsWith("kv/") ? KV_TABLES : CATALOG_TABLES) {
+        boolean writes = permission == Permission.WRITE;
+        if (!(writes ? grants.mayWrite(table) : grants.mayRead(table))) {
+          throw denied("the user " + user.name() + " has no grant to " + (writes ? "write " : "read ") + table);
+        }
+      }
+    }
   }
 
   private void authorizeAnonymous(Client client, Permission permission) {
     boolean isAllowed =
         switch (anonymous) {
-          case AUTO -> isLoopback && !identities.hasTokens();
+          case AUTO -> isLoopback && !identities.requiresToken();
           case NONE -> false;
           case READ -> permission == Permission.READ;
           case WRITE -> true;
         };
     if (!isAllowed) {
+identities.guard().rejectToken(Protocol.CONSUL, client.address(), "");
       throw denied("send a user's token in the header X-Consul-Token");
     }
     if (anonymous == AnonymousAccess.AUTO && isPublicName(client.host())) {

@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import dev.verdigris.component.Component;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -125,12 +127,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
+  private InetAddress clientAddress() {
+    return channel.remoteAddress() instanceof InetSocketAddress address
+        ? address.getAddress()
+        : InetAddress.getLoopbackAddress();
+  }
+
   private void begin(HttpRequest head) {
     isHead = head.method().equals(HttpMethod.HEAD);
     isLastRequest = !HttpUtil.isKeepAlive(head);
     boolean isClientWaiting = HttpUtil.is100ContinueExpected(head);
     try {
-      exchange = new Exchange(shared, head);
+      exchange = new Exchange(shared, clientAddress(), head);
       if (isClientWaiting) {
         var _ = channel.writeAndFlush(Unpooled.copiedBuffer(CONTINUE, StandardCharsets.US_ASCII));
       }

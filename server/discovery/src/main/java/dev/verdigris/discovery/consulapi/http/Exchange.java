@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import java.net.InetAddress;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
@@ -25,14 +26,14 @@ final class Exchange {
   private @Nullable Watcher watcher;
 
   /// @throws ApiException if the head alone rejects the request
-  Exchange(Listener.Shared shared, HttpRequest head) {
+  Exchange(Listener.Shared shared, InetAddress address, HttpRequest head) {
     this.shared = shared;
     request = new Request(head.uri());
     Router.Match match = shared.router().match(request.path());
     request.setArgument(match.argument());
     route = route(match, head.method().name());
-    client = AccessPolicy.Client.of(head.headers(), request);
-    shared.access().authorize(client, route.permission());
+    client = AccessPolicy.Client.of(address, head.headers(), request);
+    shared.access().authorize(client, route);
     isPretty = request.flag("pretty");
     requireBodySize(HttpUtil.getContentLength(head, 0L));
   }
@@ -100,7 +101,7 @@ final class Exchange {
   private void resume(Reply.Blocking query, Consumer<Response> respond) {
     try {
       // The token may have been revoked while the query waited.
-      shared.access().authorize(client, route.permission());
+      shared.access().authorize(client, route);
       read(query.read(), respond);
     } catch (RuntimeException failure) {
       respond.accept(ReplyRunner.errorResponse(failure));

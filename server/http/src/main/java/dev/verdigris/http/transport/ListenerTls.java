@@ -1,0 +1,65 @@
+package dev.verdigris.http.transport;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// Whether new connections need TLS, and with which certificate. Thread-safe.
+public final class ListenerTls {
+  private record State(boolean isRequired, @Nullable SSLContext context) {}
+
+  private volatile State state = new State(false, null);
+
+  /// Serves plain HTTP, which is the initial state.
+  public void disable() {
+    state = new State(false, null);
+  }
+
+  /// Rejects all connections, because TLS is required and there is no usable certificate.
+  public void rejectAll() {
+    state = new State(true, null);
+  }
+
+  /// Requires TLS with this certificate.
+  ///
+  /// @throws GeneralSecurityException if it cannot be used; the previous state then remains
+  public void enable(PrivateKey key, List<X509Certificate> chain) throws GeneralSecurityException {
+    char[] noPassword = {};
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    try {
+      store.load(null, null);
+    } catch (IOException impossible) {
+      throw new GeneralSecurityException(impossible); // An empty key store performs no I/O.
+    }
+    store.setKeyEntry("server", key, noPassword, chain.toArray(X509Certificate[]::new));
+    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, noPassword);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), new TrustManager[0], null);
+    state = new State(true, context);
+  }
+
+  /// Returns the first handler of a new connection, or null for plain HTTP.
+  @Nullable TlsSniffer newHandler() {
+    State current = state;
+    if (current.context() == null) {
+      return current.isRequired() ? new TlsSniffer(null) : null;
+    }
+    SSLEngine engine = current.context().createSSLEngine();
+    engine.setUseClientMode(false);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1", "http/1.0"});
+    engine.setSSLParameters(parameters);
+    return new TlsSniffer(engine);
+  }
+}

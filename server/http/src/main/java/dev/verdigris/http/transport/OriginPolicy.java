@@ -1,0 +1,60 @@
+package dev.verdigris.http.transport;
+
+import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.RequestHead;
+import dev.verdigris.http.message.Response;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/// Decides which web pages may use the API, and supplies the CORS headers for them. Thread-safe.
+///
+/// Sources: fetch.spec.whatwg.org, "CORS protocol".
+public final class OriginPolicy {
+  private static final String PREFLIGHT_CACHE_SECONDS = "600";
+
+  private volatile Set<String> allowed = Set.of();
+
+  /// @param origins in the form that browsers send, such as `https://app.example`
+  public void setAllowed(Set<String> origins) {
+    allowed = Set.copyOf(origins);
+  }
+
+  /// Checks the `Origin` of a request, and adds the CORS headers to its response.
+  ///
+  /// @param isOpen whether the API accepts requests without a token. It then rejects every origin
+  ///     that is not listed, because after DNS rebinding a browser considers the request same-origin
+  ///     and does not apply CORS
+  /// @throws HttpStatusException with 403 for a rejected origin, or with 204 to complete a preflight
+  ///     request, which has no credentials
+  void apply(Exchange exchange, boolean isOpen) {
+    RequestHead head = exchange.head();
+    String origin = head.origin();
+    if (origin == null) {
+      return;
+    }
+    boolean isPreflight = head.method().equals(HttpMethod.OPTIONS);
+    if (!allowed.contains(origin.toLowerCase(Locale.ROOT))) {
+      if (isOpen || isPreflight) {
+        throw HttpStatusException.text(
+            403, "the origin " + origin + " may not use this API: add it to api.cors_origins");
+      }
+    } else if (isPreflight) {
+      exchange.setCorsHeaders(
+          Map.of(
+              "access-control-allow-origin", origin,
+              "access-control-allow-methods", "GET, POST",
+              "access-control-allow-headers", "authorization, *", // The wildcard excludes it.
+              "access-control-max-age", PREFLIGHT_CACHE_SECONDS,
+              "vary", "origin"));
+      throw new HttpStatusException(Response.empty(204));
+    } else {
+      exchange.setCorsHeaders(
+          Map.of(
+              "access-control-allow-origin", origin,
+              "access-control-expose-headers", "*",
+              "vary", "origin"));
+    }
+  }
+}
