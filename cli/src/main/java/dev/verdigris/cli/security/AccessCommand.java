@@ -36,7 +36,7 @@ public final class AccessCommand extends CommandGroup {
 
   @Spec private CommandSpec spec;
 
-  private final SecureRandom random = new SecureRandom();
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   AccessCommand() {}
 
@@ -54,19 +54,7 @@ public final class AccessCommand extends CommandGroup {
                       + " passwords remain valid.")
           @Nullable String user)
       throws IOException {
-    PasswordHash existing = user == null ? null : existingPasswordHash(user);
-    String password = readPassword();
-    PasswordHash hash;
-    try {
-      hash =
-          existing == null
-              ? PasswordHash.of(
-                  password, randomBytes(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
-              : PasswordHash.of(
-                  password, Base64.getDecoder().decode(existing.salt()), existing.iterations());
-    } catch (IllegalArgumentException invalid) {
-      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
-    }
+    PasswordHash hash = readPasswordHash(user == null ? null : existingPasswordHash(user));
     print(
         hash.text() + "\n",
         "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris"
@@ -87,7 +75,24 @@ public final class AccessCommand extends CommandGroup {
             + "; check the name in access.users, or omit --user for a new user");
   }
 
-  private static String readPassword() throws IOException {
+  /// Prompts for a password and hashes it.
+  ///
+  /// @param existing a hash whose salt and iteration count to reuse
+  static PasswordHash readPasswordHash(@Nullable PasswordHash existing) throws IOException {
+    String password = readPassword();
+    try {
+      return
+          existing == null
+              ? PasswordHash.of(
+                  password, randomBytes(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
+              : PasswordHash.of(
+                  password, Base64.getDecoder().decode(existing.salt()), existing.iterations());
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
+    }
+}
+
+private static String readPassword() throws IOException {
     Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
     if (console.isPresent()) {
       return promptTwice(console.get());
@@ -117,18 +122,20 @@ public final class AccessCommand extends CommandGroup {
           "Generate a token, and print the token for the client and its hash for the configuration"
               + " file.")
   void token() {
-    String token =
-        TOKEN_PREFIX
-            + Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(TOKEN_BYTES));
+    String token = newToken();
     print(
         token + "\n" + TokenHash.of(token).text() + "\n",
         "The first line is the token; it is shown only once. Add the second line to the user's"
             + " `tokens` in [[access.users]], then run `verdigris reload`.");
   }
 
-  private byte[] randomBytes(int length) {
+  static String newToken() {
+return TOKEN_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(TOKEN_BYTES));
+}
+
+private static byte[] randomBytes(int length) {
     var bytes = new byte[length];
-    random.nextBytes(bytes);
+    RANDOM.nextBytes(bytes);
     return bytes;
   }
 

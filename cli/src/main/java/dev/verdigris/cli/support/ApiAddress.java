@@ -57,7 +57,7 @@ public record ApiAddress(URI node) {
   InetSocketAddress toBindAddress() {
     if (node.getScheme().equals("https") || HttpUrls.port(node) < 0) {
       throw new CommandFailedException(
-          "a node serves plain HTTP and needs an explicit port; use --api-addr HOST:PORT");
+          "a listening address needs a port and no https://; use --api-addr HOST:PORT");
     }
     try {
       URI url = HttpUrls.connectable(node);

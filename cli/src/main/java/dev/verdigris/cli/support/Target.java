@@ -1,5 +1,7 @@
 package dev.verdigris.cli.support;
 
+import java.net.URI;
+import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
@@ -31,6 +33,9 @@ public record Target(
   public static final String API_VARIABLE = "VERDIGRIS_API_ADDR";
 
   public static final String ADMIN_VARIABLE = "VERDIGRIS_ADMIN_PATH";
+
+  /// The variable that specifies the CA file with which an `https://` API is verified.
+  public static final String CA_VARIABLE = "VERDIGRIS_API_CA_FILE";
 
   /// The variable that holds the API token.
   public static final String TOKEN_VARIABLE = "VERDIGRIS_API_TOKEN";
@@ -110,7 +115,8 @@ public record Target(
   public VerdigrisClient api() {
     ApiAddress specified = apiAddress == null ? apiFromEnvironment() : apiAddress;
     if (specified != null) {
-      return new VerdigrisClient(specified.node(), token());
+      Config config = configIfReadable();
+      return withTrust(new VerdigrisClient(specified.node(), token()), config == null ? null : config.get(ApiSettings.class));
     }
     if (configFile == null && !Files.exists(context.defaultConfig())) {
       if (DevNode.existsIn(context.directory())) {
@@ -121,8 +127,21 @@ public record Target(
               + context.defaultConfig()
               + " does not exist; use --api-addr HOST:PORT or --config FILE");
     }
-    Config.Api api = read(List.of()).api();
-    return client(api.bindAddrs().getFirst(), token(api));
+    Config config = read(List.of());
+    ApiSettings settings = config.get(ApiSettings.class);
+    String token = token(config.api());
+    VerdigrisClient plain = client(settings.bindAddresses().getFirst(), token);
+    return settings.tls() == null
+        ? plain
+        : withTrust(new VerdigrisClient(URI.create("https://" + plain.node().getRawAuthority()), token), settings);
+  }
+
+  /// Makes an HTTPS client trust the CA from the environment or the configuration, if there is one.
+  private VerdigrisClient withTrust(VerdigrisClient client, @Nullable ApiSettings settings) {
+    String specified = context.environment().get(CA_VARIABLE);
+    Path configured = settings == null ? null : settings.caFile();
+    Path caFile = specified == null || specified.isBlank() ? configured : Path.of(specified);
+    return caFile != null && client.node().getScheme().equals("https") ? client.trusting(caFile) : client;
   }
 
   /// Returns the API token, or null if there is none.

@@ -1,5 +1,7 @@
 package dev.verdigris.client;
 
+import org.jspecify.annotations.Nullable;
+import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -15,14 +17,14 @@ interface Call {
   InputStream execute() throws IOException;
 
   /// Reuses an idle connection to the node, or opens a new one.
-  static Call open(URI node, Request request) throws IOException {
-    var endpoint = Endpoint.of(node, !isVirtual(Thread.currentThread()));
+  static Call open(URI node, @Nullable SSLSocketFactory tls, Request request) throws IOException {
+    var endpoint = Endpoint.of(node, tls, !isVirtual(Thread.currentThread()));
     Connection idle = IdleConnections.GLOBAL.take(endpoint, System.nanoTime());
     if (idle != null) {
       return () -> send(idle, request);
     }
     if (JdkCall.isRequired(node)) {
-      return JdkCall.open(node, request);
+      return JdkCall.open(node, tls, request);
     }
     var connection = new Connection(endpoint);
     connection.open(request.readTimeoutMillis());

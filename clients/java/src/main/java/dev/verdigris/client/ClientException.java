@@ -1,5 +1,7 @@
 package dev.verdigris.client;
 
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import tools.jackson.core.JacksonException;
@@ -17,6 +19,9 @@ public final class ClientException extends RuntimeException {
   }
 
   static ClientException noResponse(URI node, Exception cause) {
+    if (cause instanceof SSLException failure) {
+      return new ClientException(0, "cannot communicate with " + node + ": " + describe(failure));
+    }
     String reason =
         cause instanceof UnknownHostException
             ? "unknown host"
@@ -28,6 +33,21 @@ public final class ClientException extends RuntimeException {
         0, "cannot communicate with " + node + ": " + (reason == null ? cause : reason));
   }
 
+  private static String describe(SSLException failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    String detail = String.valueOf(root.getMessage());
+    if (detail.contains("unable to find valid certification path")) {
+      return "the node's certificate was not issued by a trusted CA; specify the CA's certificate file";
+    }
+    if (detail.contains("nrecognized SSL message") || detail.contains("plaintext connection")) {
+      return "the node does not use TLS; use an http:// address, or configure api.tls on the node";
+    }
+    return (failure.getCause() instanceof CertificateException ? "the node's certificate is not valid: " : "TLS failed: ") + detail;
+  }
+
   /// Returns the HTTP status code, or 0 if no response was received.
   public int status() {
     return status;
@@ -35,7 +55,7 @@ public final class ClientException extends RuntimeException {
 
   /// Returns whether the same request may succeed later or on another node.
   boolean isRetryable() {
-    return status == 0 || status >= 500;
+    return status == 0 || status == 429 || status >= 500;
   }
 
   /// Returns whether a [client that requires a ready node][VerdigrisClient#requiringReadyNode] has

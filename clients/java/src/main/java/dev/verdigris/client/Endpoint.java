@@ -26,13 +26,18 @@ record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean i
 
   /// Returns the endpoint for `node`, with the TLS settings that `HttpsURLConnection` would use.
   static Endpoint of(URI node, boolean isUninterruptible) {
+    return of(node, null, isUninterruptible);
+  }
+
+  /// @param tls replaces the default TLS settings, unless it is null
+  static Endpoint of(URI node, @Nullable SSLSocketFactory tls, boolean isUninterruptible) {
     boolean isHttps = isHttps(node);
     URL url = toUrl(node);
     int port = url.getPort() >= 0 ? url.getPort() : isHttps ? HTTPS_PORT : HTTP_PORT;
     return new Endpoint(
         url.getHost(),
         port,
-        isHttps ? HttpsURLConnection.getDefaultSSLSocketFactory() : null,
+        !isHttps ? null : tls == null ? HttpsURLConnection.getDefaultSSLSocketFactory() : tls,
         isUninterruptible);
   }
 

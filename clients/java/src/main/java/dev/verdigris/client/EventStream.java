@@ -1,5 +1,6 @@
 package dev.verdigris.client;
 
+import javax.net.ssl.SSLSocketFactory;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -28,6 +29,7 @@ final class EventStream implements AutoCloseable {
 
   private final URI node;
   private final @Nullable String bearerToken;
+private final @Nullable SSLSocketFactory tls;
   private volatile @Nullable Connection connection;
   private volatile boolean closed;
   private @Nullable Response response;
@@ -39,7 +41,8 @@ final class EventStream implements AutoCloseable {
 
   private volatile SharedStream.@Nullable Cursor cursor;
 
-  EventStream(URI node, @Nullable String bearerToken) {
+  EventStream(URI node, @Nullable String bearerToken, @Nullable SSLSocketFactory tls) {
+this.tls = tls;
     this.node = node;
     this.bearerToken = bearerToken;
   }
@@ -54,7 +57,7 @@ final class EventStream implements AutoCloseable {
   /// @throws ClientException if the node rejects the request
   void post(String path, String parameters, byte[] content) throws IOException {
     closeConnection();
-    var next = new Connection(Endpoint.of(node, false));
+    var next = new Connection(Endpoint.of(node, tls, false));
     connection = next; // lets `close` abort the connection attempt
     if (closed) {
       throw new IOException("the stream is closed");
@@ -117,7 +120,7 @@ final class EventStream implements AutoCloseable {
   }
 
   private EventStream transferConnection() {
-    var recipient = new EventStream(node, bearerToken);
+    var recipient = new EventStream(node, bearerToken, tls);
     recipient.connection = connection;
     recipient.response = response;
     recipient.events = events;

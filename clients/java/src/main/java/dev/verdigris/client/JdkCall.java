@@ -1,5 +1,7 @@
 package dev.verdigris.client;
 
+import org.jspecify.annotations.Nullable;
+import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -42,9 +44,12 @@ final class JdkCall {
   }
 
   /// Connects to the node. Nothing is sent until the call is executed.
-  static Call open(URI node, Request request) throws IOException {
+  static Call open(URI node, @Nullable SSLSocketFactory tls, Request request) throws IOException {
     var connection = (HttpURLConnection) node.resolve(request.target()).toURL().openConnection();
-    connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
+    if (tls != null && connection instanceof HttpsURLConnection https) {
+https.setSSLSocketFactory(tls);
+}
+connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
     connection.setReadTimeout(request.readTimeoutMillis());
     connection.setRequestMethod("POST");
     connection.setRequestProperty("content-type", "application/json");

@@ -1,5 +1,6 @@
 package dev.verdigris.client;
 
+import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class ReconnectingStream implements AutoCloseable {
 
   private final List<URI> nodes;
   private final @Nullable String bearerToken;
+private final @Nullable SSLSocketFactory tls;
   private final StreamOptions options;
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -37,7 +39,8 @@ final class ReconnectingStream implements AutoCloseable {
   private long openedNanos;
   private long disconnectedNanos;
 
-  ReconnectingStream(List<URI> nodes, @Nullable String bearerToken, StreamOptions options) {
+  ReconnectingStream(List<URI> nodes, @Nullable String bearerToken, @Nullable SSLSocketFactory tls, StreamOptions options) {
+this.tls = tls;
     this.nodes = nodes;
     this.bearerToken = bearerToken;
     this.options = options;
@@ -95,7 +98,7 @@ final class ReconnectingStream implements AutoCloseable {
   }
 
   private void openCurrentNode(Opener opener) throws IOException {
-    var next = new EventStream(nodes.get(nodeIndex), bearerToken);
+    var next = new EventStream(nodes.get(nodeIndex), bearerToken, tls);
     stream = next; // lets `close` abort the connection attempt
     boolean opened = false;
     try {

@@ -1,5 +1,8 @@
 package dev.verdigris.client;
 
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -37,6 +40,7 @@ public final class VerdigrisClient {
 
   private final List<URI> nodes;
   private final @Nullable String bearerToken;
+private final @Nullable SSLSocketFactory tls;
   private final Duration grace;
   private final boolean requiresReady;
   private volatile int currentNode;
@@ -58,11 +62,12 @@ public final class VerdigrisClient {
   }
 
   VerdigrisClient(List<URI> nodes, @Nullable String bearerToken, Duration grace) {
-    this(nodes, bearerToken, grace, false);
+    this(nodes, bearerToken, grace, false, null);
   }
 
   private VerdigrisClient(
-      List<URI> nodes, @Nullable String bearerToken, Duration grace, boolean requiresReady) {
+      List<URI> nodes, @Nullable String bearerToken, Duration grace, boolean requiresReady, @Nullable SSLSocketFactory tls) {
+this.tls = tls;
     this.requiresReady = requiresReady;
     this.grace = grace;
     this.nodes = List.copyOf(nodes);
@@ -78,7 +83,25 @@ public final class VerdigrisClient {
   /// still catching up after its start, instead of returning incomplete results. Nodes before 0.2.0
   /// ignore this.
   public VerdigrisClient requiringReadyNode() {
-    return new VerdigrisClient(nodes, bearerToken, grace, true);
+    return new VerdigrisClient(nodes, bearerToken, grace, true, tls);
+  }
+
+  /// Returns a client that accepts a node only if its certificate was issued by a CA in `caFile`,
+  /// instead of one that the JVM trusts. Keep the client, because its connections are not shared.
+  ///
+  /// @param caFile certificates in PEM or DER form
+  /// @throws ClientException if the file cannot be read or contains no certificate
+  /// @throws IllegalStateException if a node's URI does not start with `https`
+  public VerdigrisClient trusting(Path caFile) {
+    return withTls(TrustedCertificates.read(caFile));
+  }
+
+  /// Like [#trusting], with arbitrary TLS settings. The node's host name is always verified.
+  public VerdigrisClient withTls(SSLContext context) {
+    if (!nodes.stream().allMatch(Endpoint::isHttps)) {
+      throw new IllegalStateException("TLS needs https:// node URIs, but got " + nodes);
+    }
+    return new VerdigrisClient(nodes, bearerToken, grace, requiresReady, context.getSocketFactory());
   }
 
   /// Returns the node that the next request is sent to first.
@@ -95,14 +118,14 @@ public final class VerdigrisClient {
   ///
   /// @throws ClientException if a node rejects the query or no node is reachable
   public Subscription subscribe(Statement query, StreamOptions options) {
-    return new Subscription(query, options, new ReconnectingStream(nodes, bearerToken, options));
+    return new Subscription(query, options, new ReconnectingStream(nodes, bearerToken, tls, options));
   }
 
   /// Subscribes to the primary keys of the rows that change in `table` from now on.
   ///
   /// @throws ClientException if the table does not exist or no node is reachable
   public TableUpdates updates(String table, StreamOptions options) {
-    return new TableUpdates(table, new ReconnectingStream(nodes, bearerToken, options));
+    return new TableUpdates(table, new ReconnectingStream(nodes, bearerToken, tls, options));
   }
 
   /// Runs the statements in one transaction.
@@ -242,7 +265,7 @@ public final class VerdigrisClient {
     for (int i = 0; ; i++) {
       int node = (first + i) % nodes.size();
       try {
-        Call call = Call.open(nodes.get(node), request);
+        Call call = Call.open(nodes.get(node), tls, request);
         currentNode = node;
         return call;
       } catch (IOException failure) {

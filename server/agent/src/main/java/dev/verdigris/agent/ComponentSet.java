@@ -1,5 +1,6 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.agent.users.UserDirectory;
 import dev.verdigris.access.Identities;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
@@ -38,14 +39,14 @@ final class ComponentSet implements ComponentContext {
   }
 
   private final NodeContext node;
-  private final Identities identities;
+  private final UserDirectory users;
   private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
   private volatile Supplier<Config> latestConfig;
   private volatile @Nullable ClientObserver clientObserver;
 
   private ComponentSet(NodeContext node, Config latest) {
     this.node = node;
-    this.identities = new Identities(latest.get(AccessConfig.class).users());
+    this.users = new UserDirectory(node.store().protectedRecords(), latest.get(AccessConfig.class));
     this.latestConfig = () -> latest;
   }
 
@@ -56,6 +57,7 @@ final class ComponentSet implements ComponentContext {
   static ComponentSet create(
       NodeContext node, Config initial, Config latest, ShutdownStack resources) {
     var set = new ComponentSet(node, latest);
+resources.add("users", set.users);
     node.problems().addSource(set::componentProblems);
     for (Section<?> section : initial.schema().sections()) {
       if (section instanceof ComponentType<?> type) {
@@ -109,8 +111,12 @@ final class ComponentSet implements ComponentContext {
 
   @Override
   public Identities identities() {
-    return identities;
-  }
+    return users.identities();
+}
+
+UserDirectory users() {
+return users;
+}
 
   @Override
   public String version() {
@@ -144,7 +150,7 @@ final class ComponentSet implements ComponentContext {
   @Override
   public List<Metric> componentMetrics() {
     return Stream.concat(
-            Stream.of(ProblemCode.values()).map(this::problemGauge),
+            Stream.concat(Stream.of(ProblemCode.values()).map(this::problemGauge), users.metrics().stream()),
             all().stream().flatMap(component -> component.metrics().stream()))
         .toList();
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.agent.users.UserDirectory;
 import dev.verdigris.access.Identities;
 import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
@@ -12,7 +13,7 @@ import java.util.List;
 final class ReloadBindings {
   private ReloadBindings() {}
 
-  static void bind(ConfigReloader reloader, NodeContext node, Identities identities) {
+  static void bind(ConfigReloader reloader, NodeContext node, UserDirectory users) {
     reloader.on(List.of("log"), next -> configureLogging(next.log()));
     bind(
         reloader,
@@ -37,7 +38,7 @@ final class ReloadBindings {
     bind(reloader, node, ReloadableSettings.MEMBER_ID, "gossip.member_id");
     reloader.on(
         List.of("access", "api.authorization"),
-        next -> identities.replaceUsers(next.get(AccessConfig.class).users()));
+        next -> users.reconfigure(next.get(AccessConfig.class)));
   }
 
   private static void bind(

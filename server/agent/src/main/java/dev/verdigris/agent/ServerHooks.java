@@ -65,7 +65,7 @@ final class ServerHooks implements NodeHooks {
 
     var reloader =
         resources.add("configuration reloader", new ConfigReloader(initial, node.schema()));
-    ReloadBindings.bind(reloader, node, components.identities());
+    ReloadBindings.bind(reloader, node, components.users());
     components.bindTo(reloader);
     reloader.start(latest());
 
@@ -73,7 +73,8 @@ final class ServerHooks implements NodeHooks {
     routes.add(
         new AdminRoute<AdminCommand>(
             AdminCommand::fromJson, new Operations(components, reloader, stopRequest)));
-    components.all().forEach(component -> routes.addAll(component.adminRoutes()));
+    routes.add(components.users().adminRoute());
+components.all().forEach(component -> routes.addAll(component.adminRoutes()));
     resources.add("admin socket", AdminSocket.open(initial.admin().udsPath(), routes));
 
     LOG.log(

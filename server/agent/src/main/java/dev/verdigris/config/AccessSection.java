@@ -1,5 +1,9 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.AccessKeys;
+import java.util.Optional;
+import dev.verdigris.access.Grants;
+import org.jspecify.annotations.Nullable;
 import static dev.verdigris.component.config.AccessKeys.BEARER_TOKEN;
 import static dev.verdigris.component.config.AccessKeys.CERTIFICATES;
 import static dev.verdigris.component.config.AccessKeys.PASSWORDS;
@@ -31,6 +35,9 @@ final class AccessSection implements Section<AccessConfig> {
   private static final Key<Boolean> REGISTER =
       Key.of(USERS + ".*.register", Types.FLAG).orElse(false).reloadable();
 
+  private static final Key<List<String>> READ = Key.of(USERS + ".*.read", Types.listOf(Types.TEXT)).reloadable();
+  private static final Key<List<String>> WRITE = Key.of(USERS + ".*.write", Types.listOf(Types.TEXT)).reloadable();
+
   @Override
   public Class<AccessConfig> type() {
     return AccessConfig.class;
@@ -38,7 +45,7 @@ final class AccessSection implements Section<AccessConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(NAME, ROLE, REGISTER, PASSWORDS, TOKENS, CERTIFICATES);
+    return List.of(AccessKeys.REQUIRED, NAME, ROLE, REGISTER, READ, WRITE, PASSWORDS, TOKENS, CERTIFICATES);
   }
 
   @Override
@@ -55,7 +62,8 @@ final class AccessSection implements Section<AccessConfig> {
             user,
             USERS + " has two users named " + name + ": merge their credentials into one entry");
       }
-      List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
+      checkGrants(values, user, name);
+List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
       if (passwords.stream().anyMatch(password -> !password.isAlike(passwords.getFirst()))) {
         values.reject(
             PASSWORDS,
@@ -84,6 +92,23 @@ final class AccessSection implements Section<AccessConfig> {
     }
   }
 
+  private static void checkGrants(Values values, String user, String name) {
+    try {
+      Grants grants = grants(values, user);
+      if (grants != null) {
+        values.find(ROLE, user).ifPresent(grants::checkRole);
+      }
+    } catch (IllegalArgumentException invalid) {
+      values.reject(values.find(WRITE, user).isPresent() ? WRITE : READ, user, "the grants of " + name + " are invalid: " + invalid.getMessage());
+    }
+  }
+
+  private static @Nullable Grants grants(Values values, String user) {
+    Optional<List<String>> read = values.find(READ, user);
+    Optional<List<String>> write = values.find(WRITE, user);
+    return read.isEmpty() && write.isEmpty() ? null : new Grants(read.orElse(List.of()), write.orElse(List.of()));
+  }
+
   /// Rejects unknown keys that resemble access keys, because ignoring a misspelled user could leave
   /// the API unauthenticated.
   private static void rejectMisspelledKeys(Values values) {
@@ -97,7 +122,7 @@ final class AccessSection implements Section<AccessConfig> {
               + " of [["
               + USERS
               + "]] are name,"
-              + " role, register, passwords, tokens and certificates");
+              + " role, register, read, write, passwords, tokens and certificates");
     }
   }
 
@@ -113,8 +138,8 @@ final class AccessSection implements Section<AccessConfig> {
                         credentials(PASSWORDS, values, user),
                         credentials(TOKENS, values, user),
                         credentials(CERTIFICATES, values, user),
-                        values.get(REGISTER, user)));
+                        values.get(REGISTER, user), grants(values, user)));
     return new AccessConfig(
-        Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList());
+        Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList(), values.find(AccessKeys.REQUIRED).orElse(null));
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.logs.SafeText;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
 import java.net.InetSocketAddress;
@@ -57,7 +58,7 @@ public record EffectiveSetting(
   /// Omits secrets, so that they cannot reach a log.
   @Override
   public String toString() {
-    return key + " = " + (isSecret ? "…" : value) + " (" + origin + ")";
+    return key + " = " + (isSecret ? "…" : SafeText.redactUrls(value.toString())) + " (" + origin + ")";
   }
 
   private static String literal(Object value) {
@@ -68,7 +69,7 @@ public record EffectiveSetting(
           list.stream().map(EffectiveSetting::literal).collect(Collectors.joining(", ", "[", "]"));
       case Enum<?> choice -> '"' + Types.written(choice) + '"';
       case InetSocketAddress address -> Types.quoted(address);
-      default -> '"' + Toml.tomlEscape(value.toString()).toString() + '"';
+      default -> '"' + Toml.tomlEscape(SafeText.redactUrls(value.toString())).toString() + '"';
     };
   }
 }

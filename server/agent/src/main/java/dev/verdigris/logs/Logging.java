@@ -39,7 +39,7 @@ public final class Logging {
     var console = new ConsoleAppender<ILoggingEvent>();
     console.setContext(context);
     console.setEncoder(
-        json ? json(context) : text(colors == null ? wantsColors() : colors, context));
+        json ? SafeEncoders.json(context) : SafeEncoders.text(colors == null ? wantsColors() : colors, context));
     console.start();
     context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(console);
     set(filter);
@@ -70,27 +70,5 @@ public final class Logging {
 
   private static Level level(LogFilter.Level level) {
     return Level.toLevel(level.name());
-  }
-
-  /// Returns a JSON encoder that omits constant fields and those that repeat the message.
-  private static Encoder<ILoggingEvent> json(LoggerContext context) {
-    var encoder = new JsonEncoder();
-    encoder.setWithSequenceNumber(false);
-    encoder.setWithNanoseconds(false);
-    encoder.setWithContext(false);
-    encoder.setWithMDC(false);
-    encoder.setWithArguments(false);
-    encoder.setContext(context);
-    encoder.start();
-    return encoder;
-  }
-
-  private static Encoder<ILoggingEvent> text(boolean colors, LoggerContext context) {
-    var encoder = new PatternLayoutEncoder();
-    encoder.setContext(context);
-    String level = colors ? "%highlight(%-5level)" : "%-5level";
-    encoder.setPattern("%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} " + level + " %logger{0}: %msg%n%ex");
-    encoder.start();
-    return encoder;
   }
 }

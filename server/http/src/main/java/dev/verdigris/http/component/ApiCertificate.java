@@ -54,7 +54,7 @@ final class ApiCertificate implements AutoCloseable {
     try {
       tls.enable(credentials.key(), credentials.chain());
     } catch (GeneralSecurityException invalid) {
-      throw new TlsException(files.certificate() + " cannot be used for TLS: " + invalid, invalid);
+      throw new IllegalStateException("the JDK rejects a key pair that was validated", invalid);
     }
   }
 
@@ -85,7 +85,7 @@ final class ApiCertificate implements AutoCloseable {
     try {
       load(files);
       LOG.log(Level.INFO, "reloaded the certificate of api.tls");
-    } catch (TlsException problem) {
+    } catch (TlsException | IllegalStateException problem) {
       LOG.log(
           Level.WARNING,
           "cannot reload the certificate of api.tls, keeping the previous one reason={0}",

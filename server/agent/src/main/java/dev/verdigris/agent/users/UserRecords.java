@@ -1,0 +1,219 @@
+package dev.verdigris.agent.users;
+
+import dev.verdigris.access.Grants;
+import dev.verdigris.access.PasswordHash;
+import dev.verdigris.access.Role;
+import dev.verdigris.access.TokenHash;
+import dev.verdigris.access.User;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and edits the protected records that hold the cluster's users.
+///
+/// Every property and credential is a record of its own, so that concurrent changes on different
+/// nodes do not undo each other. They belong to an account ID rather than to the name, so that a
+/// credential that is added concurrently with a removal does not come back with the name.
+///
+/// | Record | Value |
+/// |---|---|
+/// | `enabled` | present once the cluster has had a user |
+/// | `name/NAME` | the account ID |
+/// | `ID/role`, `ID/register` | the role; `true` or `false` |
+/// | `ID/grants` | `all`, or one line per pattern that starts with `read ` or `write ` |
+/// | `ID/password`, `ID/token/RANDOM` | a hash |
+/// | `ID/certificate/COMMON_NAME` | `true` |
+final class UserRecords {
+  static final String SPACE = "users";
+
+  /// Limits the work of each change, which reads all records.
+  private static final int RECORDS_MAX = 50_000;
+
+  private static final String ENABLED = "enabled";
+  private static final String NAME = "name/";
+  private static final String ALL_TABLES = "all";
+  private static final String READ = "read ";
+  private static final String WRITE = "write ";
+  private static final int TOKEN_ID_CHARS = 12;
+  private static final Pattern VALID_NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.@-]{0,62}");
+
+  private final SortedMap<String, String> records;
+
+  UserRecords(SortedMap<String, String> records) {
+    this.records = records;
+  }
+
+  /// Returns the ID by which operators refer to a token.
+  static String idOf(TokenHash token) {
+    return token.hex().substring(0, TOKEN_ID_CHARS);
+  }
+
+  /// Returns whether the cluster has ever had a user.
+  boolean isEnabled() {
+    return records.containsKey(ENABLED);
+  }
+
+  List<String> names() {
+    return below(NAME).keySet().stream().map(key -> key.substring(NAME.length())).toList();
+  }
+
+  /// @throws IllegalArgumentException if there is no such user, or the records are incomplete or
+  ///     invalid
+  User user(String name) {
+    String id = accountOf(name);
+    String password = records.get(id + "password");
+    String certificates = id + "certificate/";
+    Role role = role(required(id + "role"));
+    Grants grants = grants(required(id + "grants"));
+    if (grants != null && role == Role.ADMIN) {
+      role = Role.WRITE; // Concurrent changes can combine these. The narrower one wins.
+    } else if (grants != null && role == Role.READ) {
+      var tables = new ArrayList<>(grants.read());
+      tables.addAll(grants.write());
+      grants = new Grants(tables, List.of());
+    }
+    return new User(
+        name,
+        role,
+        password == null ? List.of() : List.of(PasswordHash.parse(password)),
+        below(id + "token/").values().stream().map(TokenHash::parse).toList(),
+        below(certificates).keySet().stream().map(key -> key.substring(certificates.length())).toList(),
+        Boolean.parseBoolean(records.get(id + "register")),
+        grants);
+  }
+
+  void add(String name, UserRequest.Changes changes) {
+    if (!VALID_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "'" + name + "' is not a valid user name: use 1 to 63 letters, digits and _ . @ -");
+    }
+    if (records.containsKey(NAME + name)) {
+      throw new IllegalArgumentException(
+          "the user " + name + " exists; change it with `verdigris user set`");
+    }
+    if (changes.role() == null) {
+      throw new IllegalArgumentException("a new user needs a role: read, write or admin");
+    }
+    records.put(ENABLED, "true");
+    records.put(NAME + name, UUID.randomUUID().toString());
+    records.put(accountOf(name) + "grants", ALL_TABLES);
+    set(name, changes);
+  }
+
+  void set(String name, UserRequest.Changes changes) {
+    String id = accountOf(name);
+    setPermissions(id, changes);
+    if (changes.register() != null) {
+      records.put(id + "register", changes.register().toString());
+    }
+    if (changes.revoke() != null) {
+      revoke(name, changes.revoke());
+    }
+    if (changes.token() != null) {
+      TokenHash token = TokenHash.parse(changes.token());
+      if (records.containsValue(token.text())) {
+        throw new IllegalArgumentException("a user already has this token");
+      }
+      records.put(id + "token/" + UUID.randomUUID(), token.text());
+    }
+    if (changes.password() != null) {
+      records.put(id + "password", PasswordHash.parse(changes.password()).text());
+    }
+    if (changes.certificate() != null) {
+      records.put(id + "certificate/" + changes.certificate(), "true");
+    }
+    if (records.size() > RECORDS_MAX && changes.revoke() == null) {
+      throw new IllegalArgumentException(
+          "the limit of " + RECORDS_MAX + " user records is reached; remove unused users or tokens");
+    }
+  }
+
+  private void setPermissions(String id, UserRequest.Changes changes) {
+    if (changes.role() != null) {
+      records.put(id + "role", role(changes.role()).name().toLowerCase(Locale.ROOT));
+    }
+    if (changes.read() != null || changes.write() != null) {
+      if (changes.allTables()) {
+        throw new IllegalArgumentException("specify either all tables or a list of tables");
+      }
+      var lines = new ArrayList<String>();
+      Objects.requireNonNullElse(changes.read(), List.of()).forEach(table -> lines.add(READ + table));
+      Objects.requireNonNullElse(changes.write(), List.of()).forEach(table -> lines.add(WRITE + table));
+      if (lines.stream().anyMatch(line -> line.chars().anyMatch(Character::isISOControl))) {
+        throw new IllegalArgumentException("a table name must not contain control characters");
+      }
+      records.put(id + "grants", String.join("\n", lines));
+    } else if (changes.allTables()) {
+      records.put(id + "grants", ALL_TABLES);
+    } else if (changes.role() == null) {
+      return;
+    }
+    Grants grants = grants(required(id + "grants"));
+    if (grants != null) {
+      grants.checkRole(role(required(id + "role")));
+    }
+  }
+
+  private void revoke(String name, String credential) {
+    String id = accountOf(name);
+    boolean wasRemoved =
+        below(id + "token/").values().removeIf(hash -> idOf(TokenHash.parse(hash)).equals(credential))
+            || credential.equals("password") && records.remove(id + "password") != null
+            || records.remove(id + "certificate/" + credential) != null;
+    if (!wasRemoved) {
+      throw new IllegalArgumentException(
+          "the user " + name + " has no such credential; `verdigris user list` shows their IDs");
+    }
+  }
+
+  void remove(String name) {
+    below(accountOf(name)).clear();
+    records.remove(NAME + name);
+  }
+
+  /// Returns the prefix of a user's records.
+  private String accountOf(String name) {
+    String id = records.get(NAME + name);
+    if (id == null) {
+      throw new IllegalArgumentException(
+          "the cluster has no user " + name + "; `verdigris user list` shows the users");
+    }
+    return id + "/";
+  }
+
+  private String required(String key) {
+    String value = records.get(key);
+    if (value == null) {
+      throw new IllegalArgumentException("the record " + key + " has not been replicated yet");
+    }
+    return value;
+  }
+
+  /// @param prefix ends with a slash, which `0` follows in ASCII
+  private SortedMap<String, String> below(String prefix) {
+    return records.subMap(prefix, prefix.substring(0, prefix.length() - 1) + "0");
+  }
+
+  private static Role role(String text) {
+    return switch (text) {
+      case "read" -> Role.READ;
+      case "write" -> Role.WRITE;
+      case "admin" -> Role.ADMIN;
+      default ->
+          throw new IllegalArgumentException("'" + text + "' is not a role: use read, write or admin");
+    };
+  }
+
+  private static @Nullable Grants grants(String text) {
+    return text.equals(ALL_TABLES) ? null : new Grants(patterns(text, READ), patterns(text, WRITE));
+  }
+
+  private static List<String> patterns(String text, String kind) {
+    return text.lines().filter(line -> line.startsWith(kind)).map(line -> line.substring(kind.length())).toList();
+  }
+}
