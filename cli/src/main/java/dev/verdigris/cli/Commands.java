@@ -28,6 +28,7 @@ import dev.verdigris.cli.query.ExecCommand;
 import dev.verdigris.cli.query.QueryCommand;
 import dev.verdigris.cli.security.AccessCommand;
 import dev.verdigris.cli.security.TlsCommand;
+import dev.verdigris.cli.security.UserCommand;
 import dev.verdigris.cli.sim.SimCommand;
 import dev.verdigris.cli.template.TemplateCommand;
 import java.util.Arrays;
@@ -72,6 +73,7 @@ final class Commands {
               Map.entry("config", ConfigCommand.class),
               Map.entry("log", LogCommand.class),
               Map.entry("tls", TlsCommand.class),
+              Map.entry("user", UserCommand.class),
               Map.entry("access", AccessCommand.class),
               Map.entry("sim", SimCommand.class),
               Map.entry("reload-dicts", ReloadDictsCommand.class),

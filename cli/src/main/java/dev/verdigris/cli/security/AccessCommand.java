@@ -81,18 +81,16 @@ public final class AccessCommand extends CommandGroup {
   static PasswordHash readPasswordHash(@Nullable PasswordHash existing) throws IOException {
     String password = readPassword();
     try {
-      return
-          existing == null
-              ? PasswordHash.of(
-                  password, randomBytes(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
-              : PasswordHash.of(
-                  password, Base64.getDecoder().decode(existing.salt()), existing.iterations());
+      return existing == null
+          ? PasswordHash.of(password, randomBytes(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
+          : PasswordHash.of(
+              password, Base64.getDecoder().decode(existing.salt()), existing.iterations());
     } catch (IllegalArgumentException invalid) {
       throw new CommandFailedException(String.valueOf(invalid.getMessage()));
     }
-}
+  }
 
-private static String readPassword() throws IOException {
+  private static String readPassword() throws IOException {
     Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
     if (console.isPresent()) {
       return promptTwice(console.get());
@@ -130,10 +128,11 @@ private static String readPassword() throws IOException {
   }
 
   static String newToken() {
-return TOKEN_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(TOKEN_BYTES));
-}
+    return TOKEN_PREFIX
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(TOKEN_BYTES));
+  }
 
-private static byte[] randomBytes(int length) {
+  private static byte[] randomBytes(int length) {
     var bytes = new byte[length];
     RANDOM.nextBytes(bytes);
     return bytes;

@@ -1,11 +1,11 @@
 package dev.verdigris.cli.security;
 
-import dev.verdigris.cli.sql.Format;
-import dev.verdigris.cli.sql.RowPrinter;
-import dev.verdigris.cli.output.PrettyJson;
-import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.agent.users.UserRequest;
+import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.sql.RowPrinter;
+import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.client.AdminClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,26 +38,48 @@ public final class UserCommand extends CommandGroup {
     @Option(names = "--role", paramLabel = "ROLE", description = "One of read, write and admin.")
     @Nullable String role;
 
-    @Option(names = "--read", paramLabel = "TABLE", split = ",", description = "Tables that the user may read. With --write, replaces all grants. A trailing * matches any suffix.")
+    @Option(
+        names = "--read",
+        paramLabel = "TABLE",
+        split = ",",
+        description =
+            "Tables that the user may read. With --write, replaces all grants. A trailing * matches"
+                + " any suffix.")
     @Nullable List<String> read;
 
-    @Option(names = "--write", paramLabel = "TABLE", split = ",", description = "Tables that the user may read and write.")
+    @Option(
+        names = "--write",
+        paramLabel = "TABLE",
+        split = ",",
+        description = "Tables that the user may read and write.")
     @Nullable List<String> write;
 
-    @Option(names = "--register", negatable = true, description = "Allow the user to register services and checks.")
+    @Option(
+        names = "--register",
+        negatable = true,
+        description = "Allow the user to register services and checks.")
     @Nullable Boolean register;
 
     @Option(names = "--token", description = "Generate a token and print it.")
     boolean token;
 
-    @Option(names = "--password", description = "Prompt for a PostgreSQL password, or read it from standard input.")
+    @Option(
+        names = "--password",
+        description = "Prompt for a PostgreSQL password, or read it from standard input.")
     boolean password;
 
-    @Option(names = "--certificate", paramLabel = "NAME", description = "Accept PostgreSQL client certificates with this common name.")
+    @Option(
+        names = "--certificate",
+        paramLabel = "NAME",
+        description = "Accept PostgreSQL client certificates with this common name.")
     @Nullable String certificate;
   }
 
-  @Command(name = "add", description = "Create a user on all nodes. Prints a token, unless only --password or --certificate is given.")
+  @Command(
+      name = "add",
+      description =
+          "Create a user on all nodes. Prints a token, unless only --password or --certificate is"
+              + " given.")
   void add(
       @Parameters(paramLabel = "NAME", description = "Name of the user.") String name,
       @Mixin UserOptions options)
@@ -75,9 +96,15 @@ public final class UserCommand extends CommandGroup {
   void set(
       @Parameters(paramLabel = "NAME", description = "Name of the user.") String name,
       @Mixin UserOptions options,
-      @Option(names = "--all-tables", description = "Remove all grants, so that the role applies to every table.")
+      @Option(
+              names = "--all-tables",
+              description = "Remove all grants, so that the role applies to every table.")
           boolean allTables,
-      @Option(names = "--revoke", paramLabel = "ID", description = "Remove a credential: a token's ID, a certificate's name, or `password`.")
+      @Option(
+              names = "--revoke",
+              paramLabel = "ID",
+              description =
+                  "Remove a credential: a token's ID, a certificate's name, or `password`.")
           @Nullable String revoke)
       throws IOException {
     submit(options, allTables, revoke, changes -> new UserRequest.Set(name, changes));
@@ -118,7 +145,9 @@ public final class UserCommand extends CommandGroup {
     report("removed user " + name, false);
   }
 
-  @Command(name = "list", description = "List the users of the cluster and of this node's configuration.")
+  @Command(
+      name = "list",
+      description = "List the users of the cluster and of this node's configuration.")
   void list(@Option(names = "--json", description = "Print JSON.") boolean json) {
     List<@Nullable Object> users = call(new UserRequest.ListUsers());
     if (json) {
@@ -134,7 +163,9 @@ public final class UserCommand extends CommandGroup {
                   user.get("source"),
                   user.get("role"),
                   Boolean.TRUE.equals(user.get("register")) ? "yes" : "no",
-                  user.get("read") == null ? "all" : labelled(user, "read", "read ", "write", "write "),
+                  user.get("read") == null
+                      ? "all"
+                      : labelled(user, "read", "read ", "write", "write "),
                   credentials(user)));
         }
       }
@@ -145,11 +176,14 @@ public final class UserCommand extends CommandGroup {
 
   private static String credentials(Map<?, ?> user) {
     String others = labelled(user, "tokens", "token ", "certificates", "certificate ");
-    return !Boolean.TRUE.equals(user.get("password")) ? others : others.isEmpty() ? "password" : "password, " + others;
+    return !Boolean.TRUE.equals(user.get("password"))
+        ? others
+        : others.isEmpty() ? "password" : "password, " + others;
   }
 
   /// Joins the elements of two lists, each with the label of its list.
-  private static String labelled(Map<?, ?> user, String first, String firstLabel, String second, String secondLabel) {
+  private static String labelled(
+      Map<?, ?> user, String first, String firstLabel, String second, String secondLabel) {
     var parts = new ArrayList<String>();
     if (user.get(first) instanceof List<?> list) {
       list.forEach(each -> parts.add(firstLabel + each));

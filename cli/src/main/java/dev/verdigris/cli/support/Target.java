@@ -1,16 +1,16 @@
 package dev.verdigris.cli.support;
 
-import java.net.URI;
-import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.config.ConfigSource.Option;
+import dev.verdigris.http.component.ApiSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,7 +116,9 @@ public record Target(
     ApiAddress specified = apiAddress == null ? apiFromEnvironment() : apiAddress;
     if (specified != null) {
       Config config = configIfReadable();
-      return withTrust(new VerdigrisClient(specified.node(), token()), config == null ? null : config.get(ApiSettings.class));
+      return withTrust(
+          new VerdigrisClient(specified.node(), token()),
+          config == null ? null : config.get(ApiSettings.class));
     }
     if (configFile == null && !Files.exists(context.defaultConfig())) {
       if (DevNode.existsIn(context.directory())) {
@@ -133,7 +135,9 @@ public record Target(
     VerdigrisClient plain = client(settings.bindAddresses().getFirst(), token);
     return settings.tls() == null
         ? plain
-        : withTrust(new VerdigrisClient(URI.create("https://" + plain.node().getRawAuthority()), token), settings);
+        : withTrust(
+            new VerdigrisClient(URI.create("https://" + plain.node().getRawAuthority()), token),
+            settings);
   }
 
   /// Makes an HTTPS client trust the CA from the environment or the configuration, if there is one.
@@ -141,7 +145,9 @@ public record Target(
     String specified = context.environment().get(CA_VARIABLE);
     Path configured = settings == null ? null : settings.caFile();
     Path caFile = specified == null || specified.isBlank() ? configured : Path.of(specified);
-    return caFile != null && client.node().getScheme().equals("https") ? client.trusting(caFile) : client;
+    return caFile != null && client.node().getScheme().equals("https")
+        ? client.trusting(caFile)
+        : client;
   }
 
   /// Returns the API token, or null if there is none.

@@ -1,11 +1,11 @@
 package dev.verdigris.client;
 
-import org.jspecify.annotations.Nullable;
-import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// A request whose connection is open but that has not been sent yet.
 @FunctionalInterface

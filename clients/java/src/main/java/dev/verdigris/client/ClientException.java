@@ -1,9 +1,9 @@
 package dev.verdigris.client;
 
-import java.security.cert.CertificateException;
-import javax.net.ssl.SSLException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
 import tools.jackson.core.JacksonException;
 
 /// Thrown when a node cannot be reached or rejects a request.
@@ -40,12 +40,16 @@ public final class ClientException extends RuntimeException {
     }
     String detail = String.valueOf(root.getMessage());
     if (detail.contains("unable to find valid certification path")) {
-      return "the node's certificate was not issued by a trusted CA; specify the CA's certificate file";
+      return "the node's certificate was not issued by a trusted CA; specify the CA's certificate"
+                 + " file";
     }
     if (detail.contains("nrecognized SSL message") || detail.contains("plaintext connection")) {
       return "the node does not use TLS; use an http:// address, or configure api.tls on the node";
     }
-    return (failure.getCause() instanceof CertificateException ? "the node's certificate is not valid: " : "TLS failed: ") + detail;
+    return (failure.getCause() instanceof CertificateException
+            ? "the node's certificate is not valid: "
+            : "TLS failed: ")
+        + detail;
   }
 
   /// Returns the HTTP status code, or 0 if no response was received.

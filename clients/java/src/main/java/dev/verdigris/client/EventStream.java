@@ -1,6 +1,5 @@
 package dev.verdigris.client;
 
-import javax.net.ssl.SSLSocketFactory;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -8,6 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -29,7 +29,7 @@ final class EventStream implements AutoCloseable {
 
   private final URI node;
   private final @Nullable String bearerToken;
-private final @Nullable SSLSocketFactory tls;
+  private final @Nullable SSLSocketFactory tls;
   private volatile @Nullable Connection connection;
   private volatile boolean closed;
   private @Nullable Response response;
@@ -42,7 +42,7 @@ private final @Nullable SSLSocketFactory tls;
   private volatile SharedStream.@Nullable Cursor cursor;
 
   EventStream(URI node, @Nullable String bearerToken, @Nullable SSLSocketFactory tls) {
-this.tls = tls;
+    this.tls = tls;
     this.node = node;
     this.bearerToken = bearerToken;
   }

@@ -1,7 +1,5 @@
 package dev.verdigris.client;
 
-import org.jspecify.annotations.Nullable;
-import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +11,8 @@ import java.net.ProxySelector;
 import java.net.URI;
 import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests with the JDK's `HttpURLConnection`, for programs that use settings which only
 /// that class honors. Every transaction after the first on a connection takes an extra millisecond,
@@ -47,9 +47,9 @@ final class JdkCall {
   static Call open(URI node, @Nullable SSLSocketFactory tls, Request request) throws IOException {
     var connection = (HttpURLConnection) node.resolve(request.target()).toURL().openConnection();
     if (tls != null && connection instanceof HttpsURLConnection https) {
-https.setSSLSocketFactory(tls);
-}
-connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
+      https.setSSLSocketFactory(tls);
+    }
+    connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
     connection.setReadTimeout(request.readTimeoutMillis());
     connection.setRequestMethod("POST");
     connection.setRequestProperty("content-type", "application/json");

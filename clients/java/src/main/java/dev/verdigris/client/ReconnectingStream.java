@@ -1,6 +1,5 @@
 package dev.verdigris.client;
 
-import javax.net.ssl.SSLSocketFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// An event stream that reconnects after a failure. It retries the same node first and then fails
@@ -27,7 +27,7 @@ final class ReconnectingStream implements AutoCloseable {
 
   private final List<URI> nodes;
   private final @Nullable String bearerToken;
-private final @Nullable SSLSocketFactory tls;
+  private final @Nullable SSLSocketFactory tls;
   private final StreamOptions options;
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -39,8 +39,12 @@ private final @Nullable SSLSocketFactory tls;
   private long openedNanos;
   private long disconnectedNanos;
 
-  ReconnectingStream(List<URI> nodes, @Nullable String bearerToken, @Nullable SSLSocketFactory tls, StreamOptions options) {
-this.tls = tls;
+  ReconnectingStream(
+      List<URI> nodes,
+      @Nullable String bearerToken,
+      @Nullable SSLSocketFactory tls,
+      StreamOptions options) {
+    this.tls = tls;
     this.nodes = nodes;
     this.bearerToken = bearerToken;
     this.options = options;

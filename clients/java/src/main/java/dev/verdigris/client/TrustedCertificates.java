@@ -1,7 +1,9 @@
 package dev.verdigris.client;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,8 +12,6 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -29,7 +29,8 @@ final class TrustedCertificates {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
       for (Certificate each :
-          CertificateFactory.getInstance("X.509").generateCertificates(withoutBom(in.readNBytes(FILE_BYTES_MAX)))) {
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(withoutBom(in.readNBytes(FILE_BYTES_MAX)))) {
         store.setCertificateEntry("ca-" + store.size(), each);
       }
       if (store.size() == 0) {
@@ -46,7 +47,8 @@ final class TrustedCertificates {
       throw new ClientException(0, "cannot read the CA file " + file + ": " + failure);
     } catch (GeneralSecurityException invalid) {
       throw new ClientException(
-          0, "the CA file " + file + " must contain PEM or DER certificates: " + invalid.getMessage());
+          0,
+          "the CA file " + file + " must contain PEM or DER certificates: " + invalid.getMessage());
     }
   }
 
@@ -56,7 +58,8 @@ final class TrustedCertificates {
     if (first < 0xef) {
       return new ByteArrayInputStream(bytes);
     }
-    String text = new String(bytes, first == 0xef ? StandardCharsets.UTF_8 : StandardCharsets.UTF_16);
+    String text =
+        new String(bytes, first == 0xef ? StandardCharsets.UTF_8 : StandardCharsets.UTF_16);
     return new ByteArrayInputStream(text.replace("\uFEFF", "").getBytes(StandardCharsets.US_ASCII));
   }
 }

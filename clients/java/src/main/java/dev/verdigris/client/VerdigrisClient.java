@@ -1,8 +1,5 @@
 package dev.verdigris.client;
 
-import java.nio.file.Path;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,11 +8,14 @@ import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -40,7 +40,7 @@ public final class VerdigrisClient {
 
   private final List<URI> nodes;
   private final @Nullable String bearerToken;
-private final @Nullable SSLSocketFactory tls;
+  private final @Nullable SSLSocketFactory tls;
   private final Duration grace;
   private final boolean requiresReady;
   private volatile int currentNode;
@@ -66,8 +66,12 @@ private final @Nullable SSLSocketFactory tls;
   }
 
   private VerdigrisClient(
-      List<URI> nodes, @Nullable String bearerToken, Duration grace, boolean requiresReady, @Nullable SSLSocketFactory tls) {
-this.tls = tls;
+      List<URI> nodes,
+      @Nullable String bearerToken,
+      Duration grace,
+      boolean requiresReady,
+      @Nullable SSLSocketFactory tls) {
+    this.tls = tls;
     this.requiresReady = requiresReady;
     this.grace = grace;
     this.nodes = List.copyOf(nodes);
@@ -101,7 +105,8 @@ this.tls = tls;
     if (!nodes.stream().allMatch(Endpoint::isHttps)) {
       throw new IllegalStateException("TLS needs https:// node URIs, but got " + nodes);
     }
-    return new VerdigrisClient(nodes, bearerToken, grace, requiresReady, context.getSocketFactory());
+    return new VerdigrisClient(
+        nodes, bearerToken, grace, requiresReady, context.getSocketFactory());
   }
 
   /// Returns the node that the next request is sent to first.
@@ -118,7 +123,8 @@ this.tls = tls;
   ///
   /// @throws ClientException if a node rejects the query or no node is reachable
   public Subscription subscribe(Statement query, StreamOptions options) {
-    return new Subscription(query, options, new ReconnectingStream(nodes, bearerToken, tls, options));
+    return new Subscription(
+        query, options, new ReconnectingStream(nodes, bearerToken, tls, options));
   }
 
   /// Subscribes to the primary keys of the rows that change in `table` from now on.

@@ -2,6 +2,7 @@ package dev.verdigris.store;
 
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A read connection dedicated to one client session. Queries run on the session's own platform
@@ -32,8 +33,8 @@ public interface ClientReader extends AutoCloseable {
   @Override
   void close();
 
-  /// Rejects later statements of this session that use a table for which `policy` has no grant.
+  /// Rejects later statements that use a table for which the client has no grant.
   ///
-  /// @param policy null allows all tables, which is the default
-  void restrictTables(@Nullable TablePolicy policy);
+  /// @param policy called for each statement; a null result allows all tables
+  void restrictTables(Supplier<@Nullable TablePolicy> policy);
 }

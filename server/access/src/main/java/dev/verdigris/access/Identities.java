@@ -1,10 +1,7 @@
 package dev.verdigris.access;
 
-import java.util.HashMap;
 import dev.verdigris.access.Login.Credential;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +12,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. The users can be replaced at any time.
 public final class Identities {
-  
 
   private record Registry(
-      Map<String, User> users, Map<TokenHash, User> tokens, DecoyCredentials decoys, boolean requiresToken) {}
+      Map<String, User> users,
+      Map<TokenHash, User> tokens,
+      DecoyCredentials decoys,
+      boolean requiresToken) {}
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final LoginGuard guard = new LoginGuard(this, System::nanoTime);
-private volatile Registry registry;
+  private volatile Registry registry;
 
   public Identities(List<User> users) {
     registry = index(users, false);
@@ -53,7 +52,8 @@ private volatile Registry registry;
       }
       user.tokens().forEach(token -> tokens.putIfAbsent(token, user));
     }
-    return new Registry(byName, tokens, DecoyCredentials.forUsers(users), requiresToken || !tokens.isEmpty());
+    return new Registry(
+        byName, tokens, DecoyCredentials.forUsers(users), requiresToken || !tokens.isEmpty());
   }
 
   /// Registers `listener`, which runs after each change on the thread that made it, and must not

@@ -1,6 +1,7 @@
 package dev.verdigris.access;
 
 import org.jspecify.annotations.Nullable;
+
 /// An authenticated user.
 ///
 /// @param name the user's name

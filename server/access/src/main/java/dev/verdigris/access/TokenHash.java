@@ -2,7 +2,6 @@ package dev.verdigris.access;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 
 /// The stored form of a token. A token is long and random, so its hash needs no salt.
 ///

@@ -1,7 +1,7 @@
 package dev.verdigris.access;
 
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A user with all of their credentials. Any one of them authenticates the user.
 ///
@@ -15,7 +15,8 @@ public record User(
     List<PasswordHash> passwords,
     List<TokenHash> tokens,
     List<String> certificates,
-    boolean mayRegister, @Nullable Grants grants) {
+    boolean mayRegister,
+    @Nullable Grants grants) {
   public User {
     if (grants != null) {
       grants.checkRole(role);

@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.agent.users.UserDirectory;
 import dev.verdigris.access.Identities;
+import dev.verdigris.agent.users.UserDirectory;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -57,7 +57,7 @@ final class ComponentSet implements ComponentContext {
   static ComponentSet create(
       NodeContext node, Config initial, Config latest, ShutdownStack resources) {
     var set = new ComponentSet(node, latest);
-resources.add("users", set.users);
+    resources.add("users", set.users);
     node.problems().addSource(set::componentProblems);
     for (Section<?> section : initial.schema().sections()) {
       if (section instanceof ComponentType<?> type) {
@@ -112,11 +112,11 @@ resources.add("users", set.users);
   @Override
   public Identities identities() {
     return users.identities();
-}
+  }
 
-UserDirectory users() {
-return users;
-}
+  UserDirectory users() {
+    return users;
+  }
 
   @Override
   public String version() {
@@ -150,7 +150,8 @@ return users;
   @Override
   public List<Metric> componentMetrics() {
     return Stream.concat(
-            Stream.concat(Stream.of(ProblemCode.values()).map(this::problemGauge), users.metrics().stream()),
+            Stream.concat(
+                Stream.of(ProblemCode.values()).map(this::problemGauge), users.metrics().stream()),
             all().stream().flatMap(component -> component.metrics().stream()))
         .toList();
   }

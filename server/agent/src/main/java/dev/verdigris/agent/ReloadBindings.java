@@ -1,19 +1,18 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.agent.users.UserDirectory;
-import dev.verdigris.access.Identities;
 import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.settings.ReloadableSettings;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Connects the reloadable keys that belong to no component to the code that applies them.
 final class ReloadBindings {
   private ReloadBindings() {}
 
-  static void bind(ConfigReloader reloader, NodeContext node, UserDirectory users) {
+  static void bind(ConfigReloader reloader, NodeContext node, Consumer<AccessConfig> users) {
     reloader.on(List.of("log"), next -> configureLogging(next.log()));
     bind(
         reloader,
@@ -37,8 +36,7 @@ final class ReloadBindings {
     bind(reloader, node, ReloadableSettings.BOOTSTRAP, "gossip.bootstrap");
     bind(reloader, node, ReloadableSettings.MEMBER_ID, "gossip.member_id");
     reloader.on(
-        List.of("access", "api.authorization"),
-        next -> users.reconfigure(next.get(AccessConfig.class)));
+        List.of("access", "api.authorization"), next -> users.accept(next.get(AccessConfig.class)));
   }
 
   private static void bind(

@@ -65,7 +65,7 @@ final class ServerHooks implements NodeHooks {
 
     var reloader =
         resources.add("configuration reloader", new ConfigReloader(initial, node.schema()));
-    ReloadBindings.bind(reloader, node, components.users());
+    ReloadBindings.bind(reloader, node, components.users()::reconfigure);
     components.bindTo(reloader);
     reloader.start(latest());
 
@@ -74,7 +74,7 @@ final class ServerHooks implements NodeHooks {
         new AdminRoute<AdminCommand>(
             AdminCommand::fromJson, new Operations(components, reloader, stopRequest)));
     routes.add(components.users().adminRoute());
-components.all().forEach(component -> routes.addAll(component.adminRoutes()));
+    components.all().forEach(component -> routes.addAll(component.adminRoutes()));
     resources.add("admin socket", AdminSocket.open(initial.admin().udsPath(), routes));
 
     LOG.log(

@@ -1,8 +1,8 @@
 package dev.verdigris.config;
 
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.access.User;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The users who may access the node.
 ///

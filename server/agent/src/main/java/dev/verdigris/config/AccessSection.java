@@ -1,9 +1,5 @@
 package dev.verdigris.config;
 
-import dev.verdigris.component.config.AccessKeys;
-import java.util.Optional;
-import dev.verdigris.access.Grants;
-import org.jspecify.annotations.Nullable;
 import static dev.verdigris.component.config.AccessKeys.BEARER_TOKEN;
 import static dev.verdigris.component.config.AccessKeys.CERTIFICATES;
 import static dev.verdigris.component.config.AccessKeys.PASSWORDS;
@@ -11,10 +7,12 @@ import static dev.verdigris.component.config.AccessKeys.TOKENS;
 import static dev.verdigris.component.config.AccessKeys.USERS;
 import static dev.verdigris.component.config.AccessKeys.credentials;
 
+import dev.verdigris.access.Grants;
 import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
+import dev.verdigris.component.config.AccessKeys;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.component.config.Setting;
@@ -22,7 +20,9 @@ import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `[[access.users]]`: the users, their credentials and their roles.
 final class AccessSection implements Section<AccessConfig> {
@@ -35,8 +35,10 @@ final class AccessSection implements Section<AccessConfig> {
   private static final Key<Boolean> REGISTER =
       Key.of(USERS + ".*.register", Types.FLAG).orElse(false).reloadable();
 
-  private static final Key<List<String>> READ = Key.of(USERS + ".*.read", Types.listOf(Types.TEXT)).reloadable();
-  private static final Key<List<String>> WRITE = Key.of(USERS + ".*.write", Types.listOf(Types.TEXT)).reloadable();
+  private static final Key<List<String>> READ =
+      Key.of(USERS + ".*.read", Types.listOf(Types.TEXT)).reloadable();
+  private static final Key<List<String>> WRITE =
+      Key.of(USERS + ".*.write", Types.listOf(Types.TEXT)).reloadable();
 
   @Override
   public Class<AccessConfig> type() {
@@ -45,7 +47,8 @@ final class AccessSection implements Section<AccessConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(AccessKeys.REQUIRED, NAME, ROLE, REGISTER, READ, WRITE, PASSWORDS, TOKENS, CERTIFICATES);
+    return List.of(
+        AccessKeys.REQUIRED, NAME, ROLE, REGISTER, READ, WRITE, PASSWORDS, TOKENS, CERTIFICATES);
   }
 
   @Override
@@ -63,7 +66,7 @@ final class AccessSection implements Section<AccessConfig> {
             USERS + " has two users named " + name + ": merge their credentials into one entry");
       }
       checkGrants(values, user, name);
-List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
+      List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
       if (passwords.stream().anyMatch(password -> !password.isAlike(passwords.getFirst()))) {
         values.reject(
             PASSWORDS,
@@ -99,14 +102,19 @@ List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
         values.find(ROLE, user).ifPresent(grants::checkRole);
       }
     } catch (IllegalArgumentException invalid) {
-      values.reject(values.find(WRITE, user).isPresent() ? WRITE : READ, user, "the grants of " + name + " are invalid: " + invalid.getMessage());
+      values.reject(
+          values.find(WRITE, user).isPresent() ? WRITE : READ,
+          user,
+          "the grants of " + name + " are invalid: " + invalid.getMessage());
     }
   }
 
   private static @Nullable Grants grants(Values values, String user) {
     Optional<List<String>> read = values.find(READ, user);
     Optional<List<String>> write = values.find(WRITE, user);
-    return read.isEmpty() && write.isEmpty() ? null : new Grants(read.orElse(List.of()), write.orElse(List.of()));
+    return read.isEmpty() && write.isEmpty()
+        ? null
+        : new Grants(read.orElse(List.of()), write.orElse(List.of()));
   }
 
   /// Rejects unknown keys that resemble access keys, because ignoring a misspelled user could leave
@@ -138,8 +146,10 @@ List<PasswordHash> passwords = credentials(PASSWORDS, values, user);
                         credentials(PASSWORDS, values, user),
                         credentials(TOKENS, values, user),
                         credentials(CERTIFICATES, values, user),
-                        values.get(REGISTER, user), grants(values, user)));
+                        values.get(REGISTER, user),
+                        grants(values, user)));
     return new AccessConfig(
-        Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList(), values.find(AccessKeys.REQUIRED).orElse(null));
+        Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList(),
+        values.find(AccessKeys.REQUIRED).orElse(null));
   }
 }

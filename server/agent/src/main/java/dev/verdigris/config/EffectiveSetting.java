@@ -1,8 +1,8 @@
 package dev.verdigris.config;
 
-import dev.verdigris.logs.SafeText;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
+import dev.verdigris.logs.SafeText;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,12 @@ public record EffectiveSetting(
   /// Omits secrets, so that they cannot reach a log.
   @Override
   public String toString() {
-    return key + " = " + (isSecret ? "…" : SafeText.redactUrls(value.toString())) + " (" + origin + ")";
+    return key
+        + " = "
+        + (isSecret ? "…" : SafeText.redactUrls(value.toString()))
+        + " ("
+        + origin
+        + ")";
   }
 
   private static String literal(Object value) {

@@ -23,7 +23,8 @@ final class SafeEncoders {
           @Override
           public byte[] encode(ILoggingEvent event) {
             String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
-            return (SafeText.oneLine(SafeText.redactUrls(line)) + "\n").getBytes(StandardCharsets.UTF_8);
+            return (SafeText.oneLine(SafeText.redactUrls(line)) + "\n")
+                .getBytes(StandardCharsets.UTF_8);
           }
         };
     encoder.setWithSequenceNumber(false);

@@ -27,7 +27,9 @@ public final class SafeText {
       redacted = USER_INFO.matcher(redacted).replaceAll(REDACTED);
       redacted = PASSWORD.matcher(redacted).replaceAll(REDACTED);
     }
-    return text.indexOf('?') < 0 ? redacted : SECRET_PARAMETER.matcher(redacted).replaceAll("$1" + REDACTED);
+    return text.indexOf('?') < 0
+        ? redacted
+        : SECRET_PARAMETER.matcher(redacted).replaceAll("$1" + REDACTED);
   }
 
   /// Escapes the characters that could end a line, control a terminal or reorder the text.
@@ -43,7 +45,8 @@ public final class SafeText {
                 case '\n' -> line.append("\\n");
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
-                default -> line.append(needsEscape(c) ? "\\u%04x".formatted(c) : Character.toString(c));
+                default ->
+                    line.append(needsEscape(c) ? "\\u%04x".formatted(c) : Character.toString(c));
               }
             });
     return line.toString();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.access.Identities;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
@@ -321,7 +320,7 @@ class ConfigReloaderTest {
                 });
     try (Store store = store()) {
       ConfigReloader reloader = newReloader(store);
-      ReloadBindings.bind(reloader, node, new Identities(List.of()));
+      ReloadBindings.bind(reloader, node, _ -> {});
       var lines = new StringBuilder("log.level = 'warn'");
       Function<String, Set<ReloadableSettings>> add =
           line -> {

@@ -1,8 +1,8 @@
 package dev.verdigris.http;
 
-import dev.verdigris.http.transport.OriginPolicy;
-import dev.verdigris.http.transport.ListenerTls;
 import dev.verdigris.access.Identities;
+import dev.verdigris.http.transport.ListenerTls;
+import dev.verdigris.http.transport.OriginPolicy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,10 +22,24 @@ public record HttpConfig(
     @Nullable String endpointName,
     Identities identities,
     Path spillDirectory,
-    HttpLimits limits, ListenerTls tls, OriginPolicy origins) {
+    HttpLimits limits,
+    ListenerTls tls,
+    OriginPolicy origins) {
   /// Creates the configuration of a server without TLS that allows no web page.
-  public HttpConfig(List<InetSocketAddress> bindAddresses, @Nullable String endpointName, Identities identities, Path spillDirectory, HttpLimits limits) {
-    this(bindAddresses, endpointName, identities, spillDirectory, limits, new ListenerTls(), new OriginPolicy());
+  public HttpConfig(
+      List<InetSocketAddress> bindAddresses,
+      @Nullable String endpointName,
+      Identities identities,
+      Path spillDirectory,
+      HttpLimits limits) {
+    this(
+        bindAddresses,
+        endpointName,
+        identities,
+        spillDirectory,
+        limits,
+        new ListenerTls(),
+        new OriginPolicy());
   }
 
   public HttpConfig {

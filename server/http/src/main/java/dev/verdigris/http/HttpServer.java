@@ -88,7 +88,8 @@ public final class HttpServer implements AutoCloseable {
             transportLimits,
             new WriteBacklog(limits.requests().memoryBytes() / WRITE_BACKLOG_DIVISOR));
     List<Route> routes = routes(config, store, live, healthSource, listener);
-    var authenticator = new RequestAuthenticator(config.endpointName(), config.identities(), config.origins());
+    var authenticator =
+        new RequestAuthenticator(config.endpointName(), config.identities(), config.origins());
     HttpLimits.Requests requests = limits.requests();
     var memory =
         new RequestMemory(requests.memoryBytes(), requests.bytesMax(), requests.memoryWaitMax());
@@ -96,7 +97,8 @@ public final class HttpServer implements AutoCloseable {
     var server = new HttpServer(connections, routes, authenticator);
     try {
       for (InetSocketAddress address : config.bindAddresses()) {
-        server.listen(address, new ConnectionSetup(connections, dispatcher, transportLimits, config.tls()));
+        server.listen(
+            address, new ConnectionSetup(connections, dispatcher, transportLimits, config.tls()));
       }
     } catch (IOException failure) {
       server.close();
@@ -140,7 +142,8 @@ public final class HttpServer implements AutoCloseable {
             config.spillDirectory(),
             limits.results().spillBytesMax(),
             limits.results().totalSpillBytesMax());
-    var subscriptions = new SubscriptionHandler(live, new StreamAuthorizer(store), limits.streams());
+    var subscriptions =
+        new SubscriptionHandler(live, new StreamAuthorizer(store), limits.streams());
     int permits = limits.requests().perRouteMax();
     var probes = new ProbeHandlers(healthSource);
     return List.of(

@@ -1,6 +1,5 @@
 package dev.verdigris.http;
 
-import dev.verdigris.store.TablePolicy;
 import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.ErrorFormat;
@@ -25,6 +24,7 @@ import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TablePolicy;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -108,7 +108,7 @@ final class QueryHandler implements Route.InlineHandler {
           store.tryQueryInline(
               session -> {
                 session.restrictTables(exchange.principal().tablePolicy());
-var lines = new ShortResult();
+                var lines = new ShortResult();
                 readInline(session, statement, lines);
                 byte[] end = RowJson.end(System.nanoTime() - started);
                 lines.append(end, end.length);
@@ -150,7 +150,7 @@ var lines = new ShortResult();
       exchange.setExtraHeaders(lagHeaders.current());
       ErrorFormat errorFormat = exchange.head().errorFormat();
       TablePolicy policy = exchange.principal().tablePolicy();
-Thread.ofVirtual()
+      Thread.ofVirtual()
           .name("http-query")
           .start(() -> run(deadline, statement, policy, spool, errorFormat));
       deliver(exchange, memory, spool, errorFormat, permit);
@@ -192,7 +192,12 @@ Thread.ofVirtual()
     exchange.end();
   }
 
-  private void run(Deadline deadline, SqlStatement request, @Nullable TablePolicy policy, Spool spool, ErrorFormat errorFormat) {
+  private void run(
+      Deadline deadline,
+      SqlStatement request,
+      @Nullable TablePolicy policy,
+      Spool spool,
+      ErrorFormat errorFormat) {
     long started = System.nanoTime();
     try {
       boolean hasSucceeded = fill(spool, deadline, request, policy, errorFormat, started);
@@ -204,13 +209,18 @@ Thread.ofVirtual()
 
   /// @return whether the query succeeded; if not, the error has been passed to the spool
   private boolean fill(
-      Spool spool, Deadline deadline, SqlStatement request, @Nullable TablePolicy policy, ErrorFormat errorFormat, long started) {
+      Spool spool,
+      Deadline deadline,
+      SqlStatement request,
+      @Nullable TablePolicy policy,
+      ErrorFormat errorFormat,
+      long started) {
     try {
       store.query(
           deadline.orWhen(spool::isAbandoned),
           session -> {
             session.restrictTables(policy);
-read(session, request, spool);
+            read(session, request, spool);
             return true;
           });
       spool.end(RowJson.end(System.nanoTime() - started));

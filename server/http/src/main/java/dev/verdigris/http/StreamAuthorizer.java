@@ -43,7 +43,6 @@ final class StreamAuthorizer {
   static boolean mayContinue(Identity user, Supplier<List<String>> tables) {
     Grants grants = user.grants();
     return grants == null
-        || tables.get().stream()
-            .allMatch(table -> TablePolicy.mayRead(table, grants::mayRead));
+        || tables.get().stream().allMatch(table -> TablePolicy.mayRead(table, grants::mayRead));
   }
 }

@@ -1,9 +1,5 @@
 package dev.verdigris.http;
 
-import java.util.function.Function;
-import java.util.List;
-import dev.verdigris.store.SqlNames;
-import dev.verdigris.live.LiveInfo;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.PathParameter;
@@ -17,17 +13,21 @@ import dev.verdigris.http.statement.SqlStatement;
 import dev.verdigris.http.statement.StatementReader;
 import dev.verdigris.http.transport.Exchange;
 import dev.verdigris.http.transport.Route;
+import dev.verdigris.live.LiveInfo;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.StoreException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,13 +52,13 @@ final class SubscriptionHandler {
               + "([0-9a-f]{8})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{12})\\}?");
 
   private final LiveQueries live;
-private final StreamAuthorizer authorizer;
+  private final StreamAuthorizer authorizer;
   private final HttpLimits.Streams limits;
   private final Semaphore streamPermits;
 
   SubscriptionHandler(LiveQueries live, StreamAuthorizer authorizer, HttpLimits.Streams limits) {
     this.live = live;
-this.authorizer = authorizer;
+    this.authorizer = authorizer;
     this.limits = limits;
     this.streamPermits = new Semaphore(limits.openMax());
   }
@@ -74,7 +74,7 @@ this.authorizer = authorizer;
         () -> {
           try {
             authorizer.check(exchange.principal(), request.sql());
-return live.subscribe(
+            return live.subscribe(
                 request.sql(),
                 statement -> ExpandedQuery.of(statement, request.parameters()),
                 start);
@@ -162,7 +162,8 @@ return live.subscribe(
   }
 
   /// @param tables returns the tables that the subscription with a given ID currently reads
-  private void stream(Exchange exchange, Supplier<Subscription> opener, Function<UUID, List<String>> tables) {
+  private void stream(
+      Exchange exchange, Supplier<Subscription> opener, Function<UUID, List<String>> tables) {
     Duration heartbeat = heartbeat(exchange);
     if (!streamPermits.tryAcquire()) {
       throw HttpStatusException.text(503, "too many streams are open");
@@ -175,7 +176,8 @@ return live.subscribe(
           subscription.events(),
           limits.stallTimeout(),
           heartbeat,
-          streamPermits::release, user -> StreamAuthorizer.mayContinue(user, () -> tables.apply(subscription.id())));
+          streamPermits::release,
+          user -> StreamAuthorizer.mayContinue(user, () -> tables.apply(subscription.id())));
       isStreaming = true;
     } catch (SubscriptionRejectedException rejection) {
       throw new HttpStatusException(

@@ -1,12 +1,11 @@
 package dev.verdigris.http;
 
-import dev.verdigris.http.result.RowJson;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
-import dev.verdigris.http.statement.SqlFailureException;
-import java.lang.System.Logger.Level;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
+import dev.verdigris.http.result.RowJson;
+import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.http.statement.StatementReader;
 import dev.verdigris.http.transport.Exchange;
 import dev.verdigris.http.transport.Route;
@@ -17,6 +16,7 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.StoreException;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +26,7 @@ final class TableStatsHandler implements Route.Handler {
 
   private static final System.Logger LOG = System.getLogger(TableStatsHandler.class.getName());
 
-private record RowCounts(long rows, List<String> unknown) {}
+  private record RowCounts(long rows, List<String> unknown) {}
 
   private final QueryExecutor store;
 
@@ -42,15 +42,19 @@ private record RowCounts(long rows, List<String> unknown) {}
     Response response;
     try {
       RowCounts counts =
-          store.query(deadline.orWhen(exchange::isDisconnected), session -> {
-session.restrictTables(exchange.principal().tablePolicy());
-return count(session, tables);
-});
+          store.query(
+              deadline.orWhen(exchange::isDisconnected),
+              session -> {
+                session.restrictTables(exchange.principal().tablePolicy());
+                return count(session, tables);
+              });
       response = response(200, counts);
     } catch (SqliteException | StoreException failure) {
       if (failure instanceof SqliteException denied && denied.isDenied()) {
         SqlFailureException error = SqlFailureException.of(denied, "", null);
-        throw new HttpStatusException(Response.json(error.kind().queryStatus, RowJson.error(error.queryMessage(ErrorFormat.PLAIN))));
+        throw new HttpStatusException(
+            Response.json(
+                error.kind().queryStatus, RowJson.error(error.queryMessage(ErrorFormat.PLAIN))));
       }
       LOG.log(Level.WARNING, "cannot count the rows of tables reason={0}", failure.getMessage());
       response = response(500, new RowCounts(0, List.of()));

@@ -173,7 +173,7 @@ final class TransactionHandler implements Route.InlineHandler {
       RequestMemory.Reservation memory) {
     long started = System.nanoTime();
     session.restrictTables(principal.tablePolicy());
-String schemaChangeDenial = principal.schemaChangeDenial();
+    String schemaChangeDenial = principal.schemaChangeDenial();
     if (schemaChangeDenial != null) {
       session.forbidSchemaChanges(schemaChangeDenial);
     }

@@ -8,6 +8,7 @@ import dev.verdigris.postgres.StartupHandshake.StartupRequest;
 import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -115,7 +116,14 @@ final class Authentication {
       if (in.next(MESSAGE_BYTES_MAX) != 'p') {
         return null;
       }
+      InetAddress address = client.wire().socket().getInetAddress();
+      if (!identities.guard().admitPassword(address, user)) {
+        throw PgException.fatal(
+            INVALID_AUTHORIZATION,
+            "too many failed logins for user \"" + user + "\" from this address; retry later");
+      }
       ScramServer.Accepted accepted = scram.finish(text(in));
+      identities.guard().recordPassword(address, user, accepted != null);
       if (accepted == null) {
         throw PgException.fatal(
             WRONG_PASSWORD, "password authentication failed for user \"" + user + '"');

@@ -1,10 +1,12 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
 import dev.verdigris.postgres.StartupHandshake.Wire;
 import dev.verdigris.store.ReaderActivity;
+import dev.verdigris.store.TablePolicy;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -62,6 +64,13 @@ final class BackendHandle {
   /// Returns the client's identity with its current permissions.
   Identity identity() {
     return identity;
+  }
+
+  /// Returns the tables to which the client is currently limited, or null if there is no limit.
+  @Nullable TablePolicy tablePolicy() {
+    Identity user = identity;
+    Grants grants = user.grants();
+    return grants == null ? null : new TablePolicy(user.name(), grants::mayRead, grants::mayWrite);
   }
 
   /// Applies changed access rules to the session, and terminates it if its credential is no longer

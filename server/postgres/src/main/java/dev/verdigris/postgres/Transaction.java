@@ -4,8 +4,11 @@ import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.TablePolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's transaction state: none, implicit (one message or pipeline), or explicit (started
@@ -32,6 +35,7 @@ final class Transaction {
   }
 
   private final ClientSql store;
+  private final Supplier<@Nullable TablePolicy> tablePolicy;
   private final Interruption interruption;
   private final SessionListener listener;
   private State state = State.NONE;
@@ -42,6 +46,15 @@ final class Transaction {
   private final List<String> earlySavepoints = new ArrayList<>();
 
   Transaction(ClientSql store, Interruption interruption, SessionListener listener) {
+    this(store, interruption, listener, () -> null);
+  }
+
+  Transaction(
+      ClientSql store,
+      Interruption interruption,
+      SessionListener listener,
+      Supplier<@Nullable TablePolicy> tablePolicy) {
+    this.tablePolicy = tablePolicy;
     this.store = store;
     this.interruption = interruption;
     this.listener = listener;
@@ -81,7 +94,8 @@ final class Transaction {
   ///
   /// @param isOnlyStatement whether it is the only statement of its transaction
   <T extends @Nullable Object> T write(
-      InteractiveTransaction.Step<T> step, boolean isOnlyStatement) {
+      InteractiveTransaction.Step<T> unrestricted, boolean isOnlyStatement) {
+    var step = new RestrictedStep<T>(unrestricted, tablePolicy.get());
     if (isOnlyStatement && state == State.NONE) {
       return writeAutocommit(step);
     }
@@ -230,5 +244,26 @@ final class Transaction {
     int at = earlySavepoints.lastIndexOf(savepoint);
     earlySavepoints.subList(Math.max(at, 0), at < 0 ? 0 : earlySavepoints.size()).clear();
     return at >= 0;
+  }
+
+  /// Applies the grants that the client has when it sends a statement.
+  private record RestrictedStep<T extends @Nullable Object>(
+      InteractiveTransaction.Step<T> step, @Nullable TablePolicy policy)
+      implements InteractiveTransaction.Step<T> {
+    @Override
+    public T run(LocalSession session) {
+      session.restrictTables(policy);
+      return step.run(session);
+    }
+
+    @Override
+    public long digest(T result) {
+      return step.digest(result);
+    }
+
+    @Override
+    public long bytes() {
+      return step.bytes();
+    }
   }
 }

@@ -9,6 +9,7 @@ import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A [ClientReader] with its own read-only connection and authorizer.
@@ -23,7 +24,7 @@ final class DedicatedReader implements ClientReader {
   private final LongSupplier schemaGeneration;
   private final Runnable onClose;
   private long knownGeneration = -1;
-  private @Nullable TablePolicy policy;
+  private Supplier<@Nullable TablePolicy> policy = () -> null;
 
   DedicatedReader(
       ReaderFactory factory,
@@ -61,7 +62,7 @@ final class DedicatedReader implements ClientReader {
     activity.recordSql(sql);
     authorizer.enable();
     try {
-      authorizer.statements(connection).check(sql, policy);
+      authorizer.statements(connection).check(sql, policy.get());
       return connection.cached(sql);
     } finally {
       authorizer.disable();
@@ -72,7 +73,7 @@ final class DedicatedReader implements ClientReader {
   public Statement describe(String sql) {
     authorizer.enableForDescribe();
     try {
-      authorizer.statements(connection).check(sql, policy);
+      authorizer.statements(connection).check(sql, policy.get());
       return connection.prepare(sql);
     } finally {
       authorizer.disable();
@@ -96,7 +97,7 @@ final class DedicatedReader implements ClientReader {
   }
 
   @Override
-  public void restrictTables(@Nullable TablePolicy newPolicy) {
+  public void restrictTables(Supplier<@Nullable TablePolicy> newPolicy) {
     policy = newPolicy;
   }
 }

@@ -102,7 +102,11 @@ public final class UserDirectory implements AutoCloseable {
       try {
         users.add(stored.user(name));
       } catch (IllegalArgumentException invalid) {
-        LOG.log(Level.WARNING, "skipped a cluster user name={0} reason={1}", name, invalid.getMessage());
+        LOG.log(
+            Level.WARNING,
+            "skipped a cluster user name={0} reason={1}",
+            name,
+            invalid.getMessage());
       }
     }
     clusterUsers = users;
@@ -112,7 +116,10 @@ public final class UserDirectory implements AutoCloseable {
 
   private void publish() {
     identities.replaceUsers(
-        Stream.concat(config.users().stream(), clusterUsers.stream().filter(user -> !isConfigured(user.name()))).toList(),
+        Stream.concat(
+                config.users().stream(),
+                clusterUsers.stream().filter(user -> !isConfigured(user.name())))
+            .toList(),
         Objects.requireNonNullElse(config.required(), hasHadClusterUsers));
   }
 
@@ -189,7 +196,8 @@ public final class UserDirectory implements AutoCloseable {
   private synchronized List<Map<String, @Nullable Object>> describeAll() {
     return Stream.concat(
             config.users().stream().map(user -> describe(user, "configuration")),
-            clusterUsers.stream().map(user -> describe(user, isConfigured(user.name()) ? "overridden" : "cluster")))
+            clusterUsers.stream()
+                .map(user -> describe(user, isConfigured(user.name()) ? "overridden" : "cluster")))
         .toList();
   }
 

@@ -40,7 +40,8 @@ final class UserRecords {
   private static final String READ = "read ";
   private static final String WRITE = "write ";
   private static final int TOKEN_ID_CHARS = 12;
-  private static final Pattern VALID_NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.@-]{0,62}");
+  private static final Pattern VALID_NAME =
+      Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.@-]{0,62}");
 
   private final SortedMap<String, String> records;
 
@@ -82,7 +83,9 @@ final class UserRecords {
         role,
         password == null ? List.of() : List.of(PasswordHash.parse(password)),
         below(id + "token/").values().stream().map(TokenHash::parse).toList(),
-        below(certificates).keySet().stream().map(key -> key.substring(certificates.length())).toList(),
+        below(certificates).keySet().stream()
+            .map(key -> key.substring(certificates.length()))
+            .toList(),
         Boolean.parseBoolean(records.get(id + "register")),
         grants);
   }
@@ -129,7 +132,9 @@ final class UserRecords {
     }
     if (records.size() > RECORDS_MAX && changes.revoke() == null) {
       throw new IllegalArgumentException(
-          "the limit of " + RECORDS_MAX + " user records is reached; remove unused users or tokens");
+          "the limit of "
+              + RECORDS_MAX
+              + " user records is reached; remove unused users or tokens");
     }
   }
 
@@ -142,8 +147,10 @@ final class UserRecords {
         throw new IllegalArgumentException("specify either all tables or a list of tables");
       }
       var lines = new ArrayList<String>();
-      Objects.requireNonNullElse(changes.read(), List.of()).forEach(table -> lines.add(READ + table));
-      Objects.requireNonNullElse(changes.write(), List.of()).forEach(table -> lines.add(WRITE + table));
+      Objects.requireNonNullElse(changes.read(), List.of())
+          .forEach(table -> lines.add(READ + table));
+      Objects.requireNonNullElse(changes.write(), List.of())
+          .forEach(table -> lines.add(WRITE + table));
       if (lines.stream().anyMatch(line -> line.chars().anyMatch(Character::isISOControl))) {
         throw new IllegalArgumentException("a table name must not contain control characters");
       }
@@ -162,7 +169,9 @@ final class UserRecords {
   private void revoke(String name, String credential) {
     String id = accountOf(name);
     boolean wasRemoved =
-        below(id + "token/").values().removeIf(hash -> idOf(TokenHash.parse(hash)).equals(credential))
+        below(id + "token/")
+                .values()
+                .removeIf(hash -> idOf(TokenHash.parse(hash)).equals(credential))
             || credential.equals("password") && records.remove(id + "password") != null
             || records.remove(id + "certificate/" + credential) != null;
     if (!wasRemoved) {
@@ -205,7 +214,8 @@ final class UserRecords {
       case "write" -> Role.WRITE;
       case "admin" -> Role.ADMIN;
       default ->
-          throw new IllegalArgumentException("'" + text + "' is not a role: use read, write or admin");
+          throw new IllegalArgumentException(
+              "'" + text + "' is not a role: use read, write or admin");
     };
   }
 
@@ -214,6 +224,9 @@ final class UserRecords {
   }
 
   private static List<String> patterns(String text, String kind) {
-    return text.lines().filter(line -> line.startsWith(kind)).map(line -> line.substring(kind.length())).toList();
+    return text.lines()
+        .filter(line -> line.startsWith(kind))
+        .map(line -> line.substring(kind.length()))
+        .toList();
   }
 }

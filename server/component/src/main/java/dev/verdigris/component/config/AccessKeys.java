@@ -38,7 +38,9 @@ public final class AccessKeys {
 
   /// Returns whether the configuration alone makes clients of the HTTP APIs send a token.
   public static boolean requiresToken(Values values) {
-    return values.find(REQUIRED).orElse(false) || values.isSet(BEARER_TOKEN) || anyUserHas(TOKENS, values);
+    return values.find(REQUIRED).orElse(false)
+        || values.isSet(BEARER_TOKEN)
+        || anyUserHas(TOKENS, values);
   }
 
   /// @param command the command that prints such a hash

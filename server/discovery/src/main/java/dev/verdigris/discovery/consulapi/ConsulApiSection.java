@@ -44,8 +44,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
       return;
     }
     String listener = ADDR.path() + " (" + values.origin(ADDR) + ")";
-    boolean hasTokens =
-        AccessKeys.requiresToken(values);
+    boolean hasTokens = AccessKeys.requiresToken(values);
     AnonymousAccess anonymous = values.find(ANONYMOUS).orElse(AnonymousAccess.NONE);
     if (anonymous == AnonymousAccess.AUTO && !hasTokens) {
       values.reject(

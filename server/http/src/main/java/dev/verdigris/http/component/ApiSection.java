@@ -1,23 +1,23 @@
 package dev.verdigris.http.component;
 
-import dev.verdigris.component.config.InvalidValueException;
-import java.util.regex.Pattern;
-import java.util.Locale;
-import java.util.Set;
-import java.nio.file.Path;
-import dev.verdigris.net.tls.KeyFiles;
 import static dev.verdigris.component.config.AccessKeys.BEARER_TOKEN;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
 import dev.verdigris.component.config.AccessKeys;
+import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
+import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /// `[api]`: the HTTP API.
 public final class ApiSection implements ComponentType<ApiSettings> {
@@ -30,7 +30,8 @@ public final class ApiSection implements ComponentType<ApiSettings> {
       Key.of("api.cors_origins", Types.listOf(ApiSection::origin)).orElse(List.of()).reloadable();
   private static final Key<Path> CERT_FILE = Key.of("api.tls.cert_file", Types.PATH).reloadable();
   private static final Key<Path> KEY_FILE = Key.of("api.tls.key_file", Types.PATH).reloadable();
-  private static final Key<String> KEY_PASSWORD = Key.of("api.tls.key_password", Types.TEXT).secret().reloadable();
+  private static final Key<String> KEY_PASSWORD =
+      Key.of("api.tls.key_password", Types.TEXT).secret().reloadable();
   private static final Key<Path> CA_FILE = Key.of("api.tls.ca_file", Types.PATH).reloadable();
 
   private static final Pattern ORIGIN =
@@ -40,7 +41,10 @@ public final class ApiSection implements ComponentType<ApiSettings> {
   private static String origin(Setting setting) throws InvalidValueException {
     String origin = Types.TEXT.read(setting).toLowerCase(Locale.ROOT).replaceFirst("/$", "");
     if (!ORIGIN.matcher(origin).matches()) {
-      throw new InvalidValueException(setting, "an origin such as https://app.example or http://localhost:3000, without a path or wildcard");
+      throw new InvalidValueException(
+          setting,
+          "an origin such as https://app.example or http://localhost:3000, without a path or"
+              + " wildcard");
     }
     return origin.replaceFirst("^(http://.*):80$", "$1").replaceFirst("^(https://.*):443$", "$1");
   }
@@ -57,7 +61,15 @@ public final class ApiSection implements ComponentType<ApiSettings> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(BIND_ADDR, ENDPOINT_NAME, BEARER_TOKEN, CORS_ORIGINS, CERT_FILE, KEY_FILE, KEY_PASSWORD, CA_FILE);
+    return List.of(
+        BIND_ADDR,
+        ENDPOINT_NAME,
+        BEARER_TOKEN,
+        CORS_ORIGINS,
+        CERT_FILE,
+        KEY_FILE,
+        KEY_PASSWORD,
+        CA_FILE);
   }
 
   /// Rejects a misspelled token key, which would leave the API unauthenticated.
@@ -79,8 +91,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
     boolean isLocal =
         values.find(BIND_ADDR).orElse(List.of()).stream()
             .allMatch(address -> address.getAddress().isLoopbackAddress());
-    if (!isLocal
-        && !AccessKeys.requiresToken(values)) {
+    if (!isLocal && !AccessKeys.requiresToken(values)) {
       values.warn(
           "any client that can reach "
               + BIND_ADDR.path()
@@ -97,7 +108,14 @@ public final class ApiSection implements ComponentType<ApiSettings> {
         values.get(BIND_ADDR),
         values.find(ENDPOINT_NAME).orElse(null),
         values.find(BEARER_TOKEN).orElse(null),
- values.find(CERT_FILE).map(certificate -> new KeyFiles(certificate, values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null))).orElse(null),
- values.find(CA_FILE).orElse(null), Set.copyOf(values.get(CORS_ORIGINS)));
+        values
+            .find(CERT_FILE)
+            .map(
+                certificate ->
+                    new KeyFiles(
+                        certificate, values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)))
+            .orElse(null),
+        values.find(CA_FILE).orElse(null),
+        Set.copyOf(values.get(CORS_ORIGINS)));
   }
 }

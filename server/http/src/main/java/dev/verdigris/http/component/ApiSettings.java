@@ -1,10 +1,10 @@
 package dev.verdigris.http.component;
 
-import java.util.Set;
-import java.nio.file.Path;
 import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The `[api]` section.
@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 public record ApiSettings(
     List<InetSocketAddress> bindAddresses,
     @Nullable String endpointName,
-    @Nullable String bearerToken, @Nullable KeyFiles tls, @Nullable Path caFile, Set<String> corsOrigins) {
+    @Nullable String bearerToken,
+    @Nullable KeyFiles tls,
+    @Nullable Path caFile,
+    Set<String> corsOrigins) {
   /// Omits the token, so that it cannot reach a log.
   @Override
   public String toString() {

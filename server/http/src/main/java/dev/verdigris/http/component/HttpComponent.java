@@ -1,10 +1,5 @@
 package dev.verdigris.http.component;
 
-import dev.verdigris.node.lifecycle.ReloadFailedException;
-import dev.verdigris.http.transport.OriginPolicy;
-import dev.verdigris.http.transport.ListenerTls;
-import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -13,6 +8,11 @@ import dev.verdigris.http.HttpConfig;
 import dev.verdigris.http.HttpLimits;
 import dev.verdigris.http.HttpServer;
 import dev.verdigris.http.RequestListener;
+import dev.verdigris.http.transport.ListenerTls;
+import dev.verdigris.http.transport.OriginPolicy;
+import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.store.Commit;
 import java.io.IOException;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class HttpComponent implements Component<ApiSettings> {
   private final ComponentContext context;
   private final ApiSettings settings;
-private final ListenerTls tls = new ListenerTls();
-private final OriginPolicy origins = new OriginPolicy();
-private final ApiCertificate certificate = new ApiCertificate(tls);
+  private final ListenerTls tls = new ListenerTls();
+  private final OriginPolicy origins = new OriginPolicy();
+  private final ApiCertificate certificate = new ApiCertificate(tls);
   private volatile @Nullable HttpServer server;
 
   HttpComponent(ComponentContext context, ApiSettings settings) {
@@ -48,7 +48,9 @@ private final ApiCertificate certificate = new ApiCertificate(tls);
             latest.endpointName(),
             context.identities(),
             context.spillDirectory(),
-            HttpLimits.DEFAULT, tls, origins);
+            HttpLimits.DEFAULT,
+            tls,
+            origins);
     NodeContext node = context.node();
     server =
         HttpServer.start(
@@ -88,7 +90,9 @@ private final ApiCertificate certificate = new ApiCertificate(tls);
       certificate.use(next.tls());
     } catch (TlsException problem) {
       throw new ReloadFailedException(
-          "the certificate of api.tls cannot be used, so the previous one remains in effect: " + problem.getMessage(), problem);
+          "the certificate of api.tls cannot be used, so the previous one remains in effect: "
+              + problem.getMessage(),
+          problem);
     }
   }
 

@@ -23,7 +23,8 @@ public record RequestHead(
     String token,
     @Nullable String mediaTypeError,
     ErrorFormat errorFormat,
-    @Nullable String traceparent, @Nullable String origin) {
+    @Nullable String traceparent,
+    @Nullable String origin) {
   public static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
 
   private static final String SCHEME = "bearer ";
@@ -39,7 +40,8 @@ public record RequestHead(
         token(headers),
         mediaTypeError(headers),
         ErrorFormat.of(headers),
-        headers.get("traceparent"), headers.get(HttpHeaderNames.ORIGIN));
+        headers.get("traceparent"),
+        headers.get(HttpHeaderNames.ORIGIN));
   }
 
   /// @throws HttpStatusException with 415 if the body is not declared as JSON or is compressed

@@ -1,11 +1,10 @@
 package dev.verdigris.http.message;
 
-import dev.verdigris.store.TablePolicy;
 import dev.verdigris.access.Grants;
-import java.util.function.Supplier;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Role;
-import java.util.function.BooleanSupplier;
+import dev.verdigris.store.TablePolicy;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The user that a request was authenticated as.
@@ -16,7 +15,9 @@ public record RequestPrincipal(Identity identity, Supplier<@Nullable Identity> c
   /// Returns the tables to which the user is limited, or null if there is no limit.
   public @Nullable TablePolicy tablePolicy() {
     Grants grants = identity.grants();
-    return grants == null ? null : new TablePolicy(identity.name(), grants::mayRead, grants::mayWrite);
+    return grants == null
+        ? null
+        : new TablePolicy(identity.name(), grants::mayRead, grants::mayWrite);
   }
 
   public boolean hasRole(Role needed) {

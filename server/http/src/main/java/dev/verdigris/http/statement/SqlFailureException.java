@@ -1,12 +1,12 @@
 package dev.verdigris.http.statement;
 
-import dev.verdigris.store.TablePolicy;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TablePolicy;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -194,7 +194,8 @@ public final class SqlFailureException extends RuntimeException {
     String message = truncate(failure.message()); // The message may quote a token of any length.
     if (failure.isDenied()) {
       String reason = denial == null ? message : denial;
-      return new SqlFailureException(TablePolicy.isMissingGrant(reason) ? Kind.FORBIDDEN : Kind.NOT_ALLOWED, reason, failure);
+      return new SqlFailureException(
+          TablePolicy.isMissingGrant(reason) ? Kind.FORBIDDEN : Kind.NOT_ALLOWED, reason, failure);
     }
     if (RESERVED_NAME_ERROR.matcher(message).matches()) {
       return new SqlFailureException(Kind.NOT_ALLOWED, message, failure);

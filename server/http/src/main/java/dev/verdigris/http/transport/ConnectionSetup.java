@@ -29,11 +29,14 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
   private final ConnectionRegistry connections;
   private final Dispatcher dispatcher;
   private final TransportLimits limits;
-private final ListenerTls tls;
+  private final ListenerTls tls;
 
   public ConnectionSetup(
-      ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits, ListenerTls tls) {
-this.tls = tls;
+      ConnectionRegistry connections,
+      Dispatcher dispatcher,
+      TransportLimits limits,
+      ListenerTls tls) {
+    this.tls = tls;
     this.connections = connections;
     this.dispatcher = dispatcher;
     this.limits = limits;

@@ -1,11 +1,11 @@
 package dev.verdigris.http.transport;
 
-import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.PathParameter;
 import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.model.InvariantViolationError;

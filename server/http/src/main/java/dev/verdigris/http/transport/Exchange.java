@@ -1,10 +1,6 @@
 package dev.verdigris.http.transport;
 
 import dev.verdigris.access.Identity;
-import java.util.function.Supplier;
-import java.util.function.Predicate;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestHead;
@@ -26,9 +22,13 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.Http2StreamChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One request and its response, with a blocking API that is the same for HTTP/1.1 and HTTP/2.
@@ -58,7 +58,7 @@ public final class Exchange implements ActiveExchange {
   private @Nullable RequestPrincipal principal;
   private Map<String, String> extraHeaders = Map.of();
   private Map<String, String> corsHeaders = Map.of();
-private boolean keepConnection;
+  private boolean keepConnection;
   private volatile boolean started;
   private volatile boolean inputEnded;
 
@@ -186,7 +186,8 @@ private boolean keepConnection;
   private boolean canUseFastPath(Response response) {
     return ResponseEncoder.isFastPathEligible(response)
         && keepConnection
-        && extraHeaders.isEmpty() && corsHeaders.isEmpty()
+        && extraHeaders.isEmpty()
+        && corsHeaders.isEmpty()
         && !isHead()
         && head.protocolVersion().isKeepAliveDefault()
         && !(channel instanceof Http2StreamChannel);
@@ -201,7 +202,8 @@ private boolean keepConnection;
     if (response.allow() != null) {
       nettyResponse.headers().set(HttpHeaderNames.ALLOW, response.allow());
     }
-    if (response.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code() || response.status() == HttpResponseStatus.TOO_MANY_REQUESTS.code()) {
+    if (response.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()
+        || response.status() == HttpResponseStatus.TOO_MANY_REQUESTS.code()) {
       nettyResponse.headers().set(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
     HttpUtil.setContentLength(nettyResponse, response.body().length);
@@ -259,7 +261,9 @@ private boolean keepConnection;
       Map<String, String> headers,
       EventStream events,
       Duration stallTimeout,
-      Duration heartbeat, Runnable release, Predicate<Identity> mayContinue) {
+      Duration heartbeat,
+      Runnable release,
+      Predicate<Identity> mayContinue) {
     open(200, Response.NDJSON, headers);
     if (isHead()) {
       events.close();
@@ -268,7 +272,7 @@ private boolean keepConnection;
       return;
     }
     Supplier<@Nullable Identity> current = principal().current();
-eventSender =
+    eventSender =
         new EventSender(
             events,
             new ResponseStream(channel, stallTimeout, backlog),
@@ -276,9 +280,9 @@ eventSender =
             release,
             keepConnection,
             () -> {
-Identity user = current.get();
-return user != null && mayContinue.test(user);
-});
+              Identity user = current.get();
+              return user != null && mayContinue.test(user);
+            });
   }
 
   /// Returns whether this is a `HEAD` request.
@@ -299,7 +303,7 @@ return user != null && mayContinue.test(user);
     }
     headers.set(HttpHeaderNames.DATE, HttpDate.now());
     extraHeaders.forEach(headers::set);
-corsHeaders.forEach(headers::set);
+    corsHeaders.forEach(headers::set);
     HttpUtil.setKeepAlive(headers, head.protocolVersion(), keepConnection);
   }
 }

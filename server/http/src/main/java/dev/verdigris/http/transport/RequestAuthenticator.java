@@ -19,7 +19,8 @@ public final class RequestAuthenticator {
   private final RequestPrincipal anonymous;
   private volatile @Nullable String endpointName;
 
-  public RequestAuthenticator(@Nullable String endpointName, Identities identities, OriginPolicy origins) {
+  public RequestAuthenticator(
+      @Nullable String endpointName, Identities identities, OriginPolicy origins) {
     this.endpointName = endpointName;
     this.identities = identities;
     this.origins = origins;
@@ -40,7 +41,9 @@ public final class RequestAuthenticator {
     if (principal != null) {
       return principal;
     }
-    throw identities.guard().rejectToken(Protocol.HTTP, exchange.clientAddress(), exchange.head().token())
+    throw identities
+            .guard()
+            .rejectToken(Protocol.HTTP, exchange.clientAddress(), exchange.head().token())
         ? HttpStatusException.text(429, "too many failed logins from this address; retry later")
         : new HttpStatusException(Response.empty(401));
   }
@@ -61,7 +64,9 @@ public final class RequestAuthenticator {
       return anonymous;
     }
     Login login = identities.guard().byToken(exchange.clientAddress(), head.token());
-    return login == null ? null : new RequestPrincipal(login.identity(), () -> identities.revalidate(login));
+    return login == null
+        ? null
+        : new RequestPrincipal(login.identity(), () -> identities.revalidate(login));
   }
 
   private static boolean isVisibleAscii(String value) {

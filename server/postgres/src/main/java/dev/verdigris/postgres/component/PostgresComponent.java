@@ -7,6 +7,7 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,43 @@ final class PostgresComponent implements Component<PostgresConfig> {
       }
       // Unusable certificates in a reloaded configuration must not stop the node. The reload that
       // follows every restart reports them.
-      listeners = PostgresListeners.start(config, context);
+      listeners = PostgresListeners.start(withUsableCertificates(latest), context);
     }
+  }
+
+  /// Keeps the rules of `latest`, and replaces only what cannot be loaded. A listener with unusable
+  /// files gets its initial key pair and accepts no client certificate. Without such a key pair it
+  /// has no TLS, and rejects every client if its rules demand a certificate.
+  private PostgresConfig withUsableCertificates(PostgresConfig latest) {
+    var usable = new ArrayList<PostgresConfig.Listener>();
+    for (int i = 0; i < latest.listeners().size(); i++) {
+      PostgresConfig.Listener rules = latest.listeners().get(i);
+      PostgresConfig.Tls wanted = rules.tls();
+      if (wanted == null || PostgresListeners.isUsable(wanted)) {
+        usable.add(rules);
+        continue;
+      }
+      PostgresConfig.Tls initial = config.listeners().get(i).tls();
+      PostgresConfig.Tls fallback =
+          initial == null
+              ? null
+              : new PostgresConfig.Tls(initial.own(), null, List.of(), wanted.verifyClient());
+      if (fallback != null && !PostgresListeners.isUsable(fallback)) {
+        fallback = null;
+      }
+      usable.add(
+          new PostgresConfig.Listener(
+              rules.bindAddr(),
+              rules.readonly(),
+              rules.trust(),
+              fallback == null && wanted.verifyClient() ? List.of() : rules.databases(),
+              fallback,
+              rules.connectionsMax(),
+              rules.idleTransaction(),
+              rules.messageMaxBytes(),
+              rules.dialect()));
+    }
+    return new PostgresConfig(usable);
   }
 
   /// Returns the initial listeners, each replaced by the one in `latest` that has its address.

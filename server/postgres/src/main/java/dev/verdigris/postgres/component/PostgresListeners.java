@@ -117,6 +117,15 @@ final class PostgresListeners implements AutoCloseable {
     return configs;
   }
 
+  static boolean isUsable(Tls files) {
+    try {
+      loadCertificate(files);
+      return true;
+    } catch (TlsException | IllegalArgumentException _) {
+      return false;
+    }
+  }
+
   private static WatchedCertificate loadCertificate(Tls files) throws TlsException {
     var changes =
         new FileWatcher(

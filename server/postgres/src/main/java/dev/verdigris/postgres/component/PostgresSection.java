@@ -127,7 +127,8 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
               + ".tls");
     }
     boolean anyUserCanLogIn =
-        AccessKeys.anyUserHas(AccessKeys.PASSWORDS, values)
+        values.find(AccessKeys.REQUIRED).orElse(false) /* The users may be stored in the cluster. */
+            || AccessKeys.anyUserHas(AccessKeys.PASSWORDS, values)
             || (values.find(CA_FILE, name).isPresent()
                 && AccessKeys.anyUserHas(AccessKeys.CERTIFICATES, values));
     if (!values.get(TRUST, name) && !anyUserCanLogIn) {

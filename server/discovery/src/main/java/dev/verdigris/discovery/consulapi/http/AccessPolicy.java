@@ -1,27 +1,28 @@
 package dev.verdigris.discovery.consulapi.http;
 
-import dev.verdigris.discovery.tables.CatalogTables;
-import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Grants;
-import java.util.List;
-import java.net.InetAddress;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
+import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Role;
 import dev.verdigris.discovery.consulapi.http.Route.Permission;
+import dev.verdigris.discovery.tables.CatalogTables;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.Locale;
 
 /// Decides what a client may do. Thread-safe.
 public final class AccessPolicy {
   private static final AsciiString TOKEN_HEADER = AsciiString.cached("x-consul-token");
   private static final String BEARER = "Bearer ";
-private static final List<String> KV_TABLES = List.of(CatalogTables.KV);
-private static final List<String> CATALOG_TABLES = List.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS);
+  private static final List<String> KV_TABLES = List.of(CatalogTables.KV);
+  private static final List<String> CATALOG_TABLES =
+      List.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS);
 
   private final Identities identities;
   private final boolean isLoopback;
@@ -38,8 +39,11 @@ private static final List<String> CATALOG_TABLES = List.of(CatalogTables.NODES, 
       if (token.isEmpty() && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
         token = authorization.substring(BEARER.length()).strip();
       }
-      return new Client(address, 
-          token, headers.get(HttpHeaderNames.HOST, ""), headers.contains(HttpHeaderNames.ORIGIN));
+      return new Client(
+          address,
+          token,
+          headers.get(HttpHeaderNames.HOST, ""),
+          headers.contains(HttpHeaderNames.ORIGIN));
     }
   }
 
@@ -51,7 +55,7 @@ private static final List<String> CATALOG_TABLES = List.of(CatalogTables.NODES, 
 
   /// @throws ApiException with status 403 if the client does not have the permission
   void authorize(Client client, Route route) {
-Permission permission = route.permission();
+    Permission permission = route.permission();
     if (permission == Permission.NONE) {
       return;
     }
@@ -67,8 +71,8 @@ Permission permission = route.permission();
     Login login = identities.guard().byToken(client.address(), client.token());
     if (login == null) {
       throw identities.guard().rejectToken(Protocol.CONSUL, client.address(), client.token())
- ? new ApiException(429, "too many failed logins from this address; retry later")
- : new ApiException(403, "ACL not found: no user of this node has that token");
+          ? new ApiException(429, "too many failed logins from this address; retry later")
+          : new ApiException(403, "ACL not found: no user of this node has that token");
     }
     Identity user = login.identity();
     if (permission == Permission.WRITE && !user.hasRole(Role.WRITE)) {
@@ -82,7 +86,12 @@ Permission permission = route.permission();
       for (String table : route.path().startsWith("kv/") ? KV_TABLES : CATALOG_TABLES) {
         boolean writes = permission == Permission.WRITE;
         if (!(writes ? grants.mayWrite(table) : grants.mayRead(table))) {
-          throw denied("the user " + user.name() + " has no grant to " + (writes ? "write " : "read ") + table);
+          throw denied(
+              "the user "
+                  + user.name()
+                  + " has no grant to "
+                  + (writes ? "write " : "read ")
+                  + table);
         }
       }
     }
@@ -97,7 +106,7 @@ Permission permission = route.permission();
           case WRITE -> true;
         };
     if (!isAllowed) {
-identities.guard().rejectToken(Protocol.CONSUL, client.address(), "");
+      identities.guard().rejectToken(Protocol.CONSUL, client.address(), "");
       throw denied("send a user's token in the header X-Consul-Token");
     }
     if (anonymous == AnonymousAccess.AUTO && isPublicName(client.host())) {

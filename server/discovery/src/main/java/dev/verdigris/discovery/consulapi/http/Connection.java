@@ -1,7 +1,5 @@
 package dev.verdigris.discovery.consulapi.http;
 
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
 import dev.verdigris.component.Component;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,6 +14,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Objects;
