@@ -59,6 +59,9 @@ class CrsqliteVectorsTest {
               "0295-merge-errors",
               "0299-merge-errors",
               "0300-merge-errors"),
+          "a remote value that violates a CHECK constraint is merged and listed as a conflict",
+          Set.of(
+              "0286-merge-errors", "0287-merge-errors", "0288-merge-errors", "0290-merge-errors"),
           "a NULL for a NOT NULL column is accepted and shown as the default",
           Set.of("0293-merge-errors", "0296-merge-errors", "0297-merge-errors", "0339-alter"));
 
