@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
@@ -39,6 +40,10 @@ final class TableColumnCache implements Schema {
 
   @Override
   public @Nullable List<Column> columns(String table) {
+    List<Column> catalog = Catalogs.columns(table);
+    if (catalog != null) {
+      return catalog;
+    }
     List<Column> columns = tables.get(folded(table));
     // a view's computed columns get their types from its base tables, so those are loaded first
     if (columns == null) {

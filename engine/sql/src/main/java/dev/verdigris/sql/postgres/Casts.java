@@ -42,7 +42,7 @@ final class Casts {
   /// Object identifier types. Each has an `in` and an `out` function that convert between name and
   /// OID.
   private static final Set<String> OID_TYPES =
-      Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
+      Set.of("regclass", "regtype", "regproc", "regprocedure", "regnamespace", "regrole");
 
   private static final Pattern INTEGER = Pattern.compile("'\\s*(-?\\d{1,18})\\s*'");
   private static final Pattern LENGTHS = Pattern.compile("\\((\\d+)(?:, *(\\d+))?\\)");

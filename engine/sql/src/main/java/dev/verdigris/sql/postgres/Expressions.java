@@ -86,6 +86,16 @@ final class Expressions {
             || translator.scope().relations().isEmpty())) {
       return call(new Expression.Call(Name.of(name.folded()), List.of()));
     }
+    if (name.is("tableoid") && translator.usesCatalogs()) {
+      for (Scope.Relation relation : translator.scope().relations()) {
+        if (relation.table() != null
+            && (column.table() == null || column.table().is(relation.addCte()))) {
+          translator.markChanged();
+          return types.record(
+              Casts.call("regclassin", Literal.text(relation.table())), new TypeHint.Named("oid"));
+        }
+      }
+    }
     KnownColumn known = translator.scope().find(column);
     if (known != null && known.replacement() != null) {
       translator.markChanged();

@@ -184,7 +184,7 @@ record KnownFunction(
       pg_relation_size int8   pg_total_relation_size int8 pg_table_size int8
       pg_indexes_size int8    pg_database_size int8     pg_advisory_unlock_all text
       lastval int8            currval int8              setval int8
-      pg_advisory_unlock bool
+      pg_advisory_unlock bool pg_sequence_last_value int8   acldefault aclitem[]
       pg_advisory_lock text   pg_try_advisory_lock bool
       pg_advisory_xact_lock text pg_try_advisory_xact_lock bool
       """;

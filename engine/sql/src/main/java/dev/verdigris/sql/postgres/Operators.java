@@ -125,10 +125,14 @@ final class Operators {
 
   private Expression element(Expression array, Expression index) {
     types.expect(index, Types.INT4);
+    if (types.name(types.of(array)).equals("name")) { // a name is an array of characters from 0
+      var position = new Expression.Binary(index, BinaryOperator.PLUS, Literal.integer(1));
+      return types.record(call("substr", array, position, Literal.integer(1)), Types.TEXT);
+    }
     Expression zeroBased = types.isVector(array) ? index : toZeroBased(index);
     return types.record(
         new Expression.Binary(array, BinaryOperator.JSON_VALUE, zeroBased),
-        Types.reportedElement(types.of(array)));
+        CatalogColumns.element(array, types));
   }
 
   /// Converts PostgreSQL's 1-based index to a 0-based one. Index 0 becomes NULL, because -1 would

@@ -82,7 +82,7 @@ final class SetReturningFunctions {
   /// @return the column that replaces the function call in the select list
   Expression add(Expression array) {
     arrays.add(array);
-    return types.record(column(ALIAS, arrays.size() - 1), Types.reportedElement(types.of(array)));
+    return types.record(column(ALIAS, arrays.size() - 1), CatalogColumns.element(array, types));
   }
 
   boolean isEmpty() {

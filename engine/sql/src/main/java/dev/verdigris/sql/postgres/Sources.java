@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class Sources {
   private static final Set<String> CATALOG_SCHEMAS = Set.of("pg_catalog", "information_schema");
 
+  private static final Set<String> CATALOG_TABLE_FUNCTIONS =
+      Set.of("pg_get_keywords", "pg_options_to_table");
+
   private static final Set<String> RECORD_FUNCTIONS =
       Set.of("json_to_record", "jsonb_to_record", "json_to_recordset", "jsonb_to_recordset");
 
@@ -64,6 +67,7 @@ final class Sources {
     if (schema != null && CATALOG_SCHEMAS.contains(schema.folded())
         || unknown && name.toLowerCase(Locale.ROOT).startsWith("pg_")) {
       translator.markUsesCatalogs();
+      columns = CatalogColumns.of(translator.schema(), table);
     }
     translator.scope().add(new Relation(table.exposedName(), query == null ? name : null, columns));
     if (schema == null || !schema.is("public")) {
@@ -154,9 +158,8 @@ final class Sources {
       return rows(function.alias(), invocation, arrays, correlated);
     }
     KnownFunction known = KnownFunction.of(invocation.name);
-    boolean usesCatalogs = known != null && known.usesCatalogs();
-    if (known == null || usesCatalogs && arguments.isEmpty() && invocation.isPlain()) {
-      if (usesCatalogs) {
+    if (known == null || CATALOG_TABLE_FUNCTIONS.contains(invocation.name)) {
+      if (known != null) {
         translator.markUsesCatalogs();
       }
       return nativeFunction(function, arguments);
@@ -245,7 +248,7 @@ final class Sources {
                   : invocation.name.contains("_array_elements")
                       ? Name.of("value")
                       : alias != null && arrays.size() == 1 ? alias : Name.of(invocation.name);
-      TypeHint type = Types.reportedElement(types.of(arrays.get(i)));
+      TypeHint type = CatalogColumns.element(arrays.get(i), types);
       Expression value =
           SetReturningFunctions.column(correlated ? aliasOf(alias, invocation) : null, i);
       columns.add(new ResultColumn.Single(types.record(value, type), name));

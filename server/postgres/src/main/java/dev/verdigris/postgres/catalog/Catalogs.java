@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.DatabaseImage;
 import dev.verdigris.sqlite.SqliteException;
@@ -26,6 +27,7 @@ public final class Catalogs {
     NameFunctions.add(functions);
     ServerFunctions.add(functions, session);
     connection.createTableFunction("pg_get_keywords", new Keywords());
+    connection.createTableFunction("pg_options_to_table", new OptionsTable());
   }
 
   /// Returns the type of a column from its declaration. In the catalogs, INT2 means exactly 16 bits
@@ -46,6 +48,17 @@ public final class Catalogs {
                 ? declaration.substring(0, declaration.length() - ImageWriter.TEXT_SUFFIX.length())
                 : declaration);
     return type == null ? PgType.TEXT : type;
+  }
+
+  /// Returns the columns of a catalog with the names that their types have in `pg_type`.
+  ///
+  /// @param qualifiedName a lowercase name such as `pg_catalog.pg_type`
+  /// @return null if there is no such catalog
+  public static @Nullable List<Schema.Column> columns(String qualifiedName) {
+    int dot = qualifiedName.indexOf('.');
+    return dot < 0 || !ImageWriter.SCHEMAS.contains(qualifiedName.substring(0, dot))
+        ? null
+        : StaticCatalogData.INSTANCE.columns.get(qualifiedName);
   }
 
   /// Attaches catalogs that match the connection's current schema. This takes a few microseconds if

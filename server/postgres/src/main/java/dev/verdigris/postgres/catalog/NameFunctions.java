@@ -32,6 +32,8 @@ final class NameFunctions {
     var names = new NameFunctions(functions);
     names.addInputFunctions("regclass", "relation", name -> names.inSchema(TABLE, name));
     names.addInputFunctions("regproc", "function", name -> names.inSchema(FUNCTION, name));
+    names.addInputFunctions(
+        "regprocedure", "function", name -> names.inSchema(FUNCTION, name.split("\\(", 2)[0]));
     names.addInputFunctions("regtype", "type", Types::oid);
     names.addInputFunctions(
         "regnamespace",
@@ -133,6 +135,8 @@ final class NameFunctions {
         "SELECT relname, iif(relnamespace IN (11, 2200), NULL, nspname)"
             + " FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n"
             + " ON n.oid = relnamespace WHERE c.oid = ?1");
+    addOutputFunction(
+        "regprocedureout", "SELECT proname, NULL FROM pg_catalog.pg_proc WHERE oid = ?1");
     addOutputFunction("regprocout", "SELECT proname, NULL FROM pg_catalog.pg_proc WHERE oid = ?1");
     addOutputFunction(
         "regnamespaceout", "SELECT nspname, NULL FROM pg_catalog.pg_namespace WHERE oid = ?1");

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.sql.postgres.Schema;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +36,18 @@ final class StaticCatalogData {
 
   final List<Relation> relations;
 
+  /// The columns of each relation, by its qualified name.
+  final Map<String, List<Schema.Column>> columns = new HashMap<>();
+
   private StaticCatalogData(List<Relation> relations) {
     this.relations = relations;
+    for (Relation relation : relations) {
+      columns.put(
+          relation.schema() + '.' + relation.name(),
+          relation.columns().stream()
+              .map(column -> new Schema.Column(column.name(), column.type()))
+              .toList());
+    }
   }
 
   Relation relation(String name) {

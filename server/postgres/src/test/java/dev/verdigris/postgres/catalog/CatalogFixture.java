@@ -81,7 +81,7 @@ final class CatalogFixture implements AutoCloseable, Schema {
             new Column(String.valueOf(rows.columnText(0)), String.valueOf(rows.columnText(1))));
       }
     }
-    return columns.isEmpty() ? null : columns;
+    return columns.isEmpty() ? Catalogs.columns(table) : columns;
   }
 
   @Override
