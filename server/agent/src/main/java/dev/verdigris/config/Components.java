@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.agent.limits.LimitsSection;
 import dev.verdigris.agent.verify.VerifySection;
 import dev.verdigris.backup.component.BackupSection;
 import dev.verdigris.component.config.Section;
@@ -29,6 +30,7 @@ final class Components {
           new LogSection(),
           new TelemetrySection(),
           new PerfSection(),
+ new LimitsSection(),
           new ReaperSection(),
           new VerifySection(),
           new BackupSection(),

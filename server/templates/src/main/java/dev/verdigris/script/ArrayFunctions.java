@@ -17,13 +17,13 @@ final class ArrayFunctions {
       case "is_empty/1" -> new Value.Bool(items.isEmpty());
       case "contains/2" -> new Value.Bool(indexOf(call, items) >= 0);
       case "index_of/2" -> new Value.Int(indexOf(call, items));
-      case "join/1" -> join(items, "");
-      case "join/2" -> join(items, call.text(1));
+      case "join/1" -> join(call, items, "");
+      case "join/2" -> join(call, items, call.text(1));
       case "extract/2", "extract/3" -> Value.Array.of(slice(call, items));
       case "map/2" -> {
         var results = new ArrayList<Value>(items.size());
         for (int i = 0; i < items.size(); i++) {
-          results.add(applyCallback(call, items, i));
+          results.add(call.copy(applyCallback(call, items, i)));
         }
         yield new Value.Array(results);
       }
@@ -108,7 +108,7 @@ final class ArrayFunctions {
       case "pad/3" -> {
         call.requireItems(Math.clamp(call.integer(1), 0, Integer.MAX_VALUE));
         while (items.size() < call.integer(1)) {
-          items.add(call.value(2));
+          items.add(call.copy(call.value(2)));
         }
       }
       case "drain/2" -> {
@@ -169,7 +169,8 @@ final class ArrayFunctions {
     return -1;
   }
 
-  private static Value join(List<Value> items, String separator) {
+  private static Value join(Invocation call, List<Value> items, String separator) {
+call.allocate((long) Character.BYTES * separator.length() * items.size());
     return new Value.Text(
         items.stream().map(ValueFormat::plain).collect(Collectors.joining(separator)));
   }
@@ -177,7 +178,7 @@ final class ArrayFunctions {
   /// Returns the sublist specified by a range, or by a start index and a length.
   private static List<Value> slice(Invocation call, List<Value> items) {
     int size = items.size();
-    if (call.value(1) instanceof Value.Range(long from, long to)) {
+    if (call.value(1) instanceof Value.Range(long from, long to, _)) {
       int begin = Math.clamp(from, 0, size);
       return items.subList(begin, Math.clamp(to, begin, size));
     }

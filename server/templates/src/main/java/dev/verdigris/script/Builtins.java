@@ -49,11 +49,11 @@ final class Builtins {
       case "Fn/1" -> call.functionNamed(call.text(0));
       case "set/3" -> call.value(0) instanceof Value.ObjectMap ? null : call.setElement();
       case "is_null/1" -> new Value.Bool(call.value(0) == Value.Unit.UNIT);
-      case "to_json/1" -> new Value.Text(JsonText.of(call.value(0), false, false));
+      case "to_json/1" -> new Value.Text(JsonText.of(call.value(0), false, false, call.textCharsMax()));
       case "to_json/2" ->
           new Value.Text(
               JsonText.of(
-                  call.value(0), isSet(call, "pretty"), isSet(call, "row_values_as_array")));
+                  call.value(0), isSet(call, "pretty"), isSet(call, "row_values_as_array"), call.textCharsMax()));
       case "print/1" -> {
         call.print(ValueFormat.plain(call.value(0)));
         yield Value.Unit.UNIT;
@@ -85,11 +85,21 @@ final class Builtins {
         && new Value.Bool(true).equals(options.get(option));
   }
 
+  /// Rejects unknown options, because a misspelled one would leave formulas unescaped.
+  private static boolean csvEscapesFormulas(Invocation call) {
+    if (!(call.value(1) instanceof Value.ObjectMap(var options))
+        || !Set.of("escape_formulas").containsAll(options.keySet())
+        || !options.values().stream().allMatch(Value.Bool.class::isInstance)) {
+      throw call.failure("to_csv expects #{escape_formulas: true}, not " + ValueFormat.debug(call.value(1)));
+    }
+    return isSet(call, "escape_formulas");
+  }
+
   private static Value range(Invocation call) {
     long from = call.integer(0);
     long end = call.integer(1);
     if (call.arguments().size() == 2) {
-      return new Value.Range(from, end);
+      return new Value.Range(from, end, false);
     }
     long step = call.integer(2);
     if (step == 0) {
@@ -97,7 +107,8 @@ final class Builtins {
     }
     var numbers = new ArrayList<Value>();
     for (long i = from; step > 0 ? i < end : i > end; i += step) {
-      numbers.add(new Value.Int(i));
+      call.allocate(HeapMeter.VALUE_BYTES);
+numbers.add(new Value.Int(i));
       call.requireItems(numbers.size());
       if (step > 0 ? i > Long.MAX_VALUE - step : i < Long.MIN_VALUE - step) {
         break;
@@ -147,7 +158,8 @@ final class Builtins {
 
   private static @Nullable Value callOnTable(Invocation call, Value.Table table) {
     return switch (call.signature()) {
-      case "to_csv/1" -> new Value.Text(CsvText.of(table));
+      case "to_csv/1" -> new Value.Text(CsvText.of(table, false));
+case "to_csv/2" -> new Value.Text(CsvText.of(table, csvEscapesFormulas(call)));
       case "len/1" -> new Value.Int(table.rows().size());
       case "is_empty/1" -> new Value.Bool(table.rows().isEmpty());
       case "columns/1" -> Value.Array.of(table.columns().stream().map(Value.Text::new).toList());

@@ -18,6 +18,10 @@ record ElementLocation(Location container, Value index, Position at) implements 
       }
       case Value.Table(var columns, var rows) ->
           new Value.Row(columns, rows.get(position(rows.size())));
+      case Value.Text(String text) when index instanceof Value.Range range -> {
+        int start = rangeStart(text, range);
+        yield new Value.Text(text.substring(start, Math.max(start, rangeEnd(text, range))));
+      }
       case Value.Text(String text) -> new Value.Char(text.codePointAt(offset(text)));
       case Value.Blob(byte[] bytes) -> new Value.Int(bytes[position(bytes.length)] & 0xff);
       case Value other -> throw new ScriptException(at, other.type() + " cannot be indexed");
@@ -29,6 +33,8 @@ record ElementLocation(Location container, Value index, Position at) implements 
     switch (container.value()) {
       case Value.Array(var items) -> items.set(position(items.size()), changed);
       case Value.ObjectMap(var fields) -> fields.put(name(), changed);
+      case Value.Text(String text) when index instanceof Value.Range range ->
+          container.put(new Value.Text(text.substring(0, rangeStart(text, range)) + ValueFormat.plain(changed) + text.substring(rangeEnd(text, range))));
       case Value.Text(String text) -> {
         int offset = offset(text);
         int end = offset + Character.charCount(text.codePointAt(offset));
@@ -44,6 +50,19 @@ record ElementLocation(Location container, Value index, Position at) implements 
   @Override
   public boolean isConstant() {
     return container.isConstant();
+  }
+
+  private static int rangeStart(String text, Value.Range range) {
+    return clampedOffset(text, range.from(), range.from() < 0);
+  }
+
+  private static int rangeEnd(String text, Value.Range range) {
+    return clampedOffset(text, range.end(), range.end() < (range.isInclusive() ? 1 : 0));
+  }
+
+  private static int clampedOffset(String text, long bound, boolean isFromEnd) {
+    int size = text.codePointCount(0, text.length());
+    return text.offsetByCodePoints(0, Math.clamp(isFromEnd ? bound + size : bound, 0, size));
   }
 
   private int offset(String text) {

@@ -97,7 +97,7 @@ final class ExpressionParser {
   }
 
   private Node binary(int minPrecedence) {
-    Node left = unary();
+    Node left = isRange(parser.peek()) ? new Node.Literal(parser.peek().at(), new Value.Int(0)) : unary();
     while (true) {
       Token token = parser.peek();
       boolean isNotIn = token.isSymbol("!") && parser.peekSecond().isName("in");
@@ -113,9 +113,15 @@ final class ExpressionParser {
       if (isNotIn) {
         parser.take();
       }
-      Node right = binary(operator.equals("**") ? precedence : precedence + 1);
+      boolean isOpenEnded = operator.equals("..") && (parser.peek().isSymbol("]") || parser.peek().isSymbol(")"));
+ Node right = isOpenEnded ? new Node.Literal(token.at(), new Value.Int(Long.MAX_VALUE)) : binary(operator.equals("**") ? precedence : precedence + 1);
       left = new Node.Binary(token.at(), operator, left, right);
     }
+  }
+
+  /// Returns whether a range without a start, such as `..3`, begins at this token.
+  private static boolean isRange(Token token) {
+    return (token.isSymbol("..") || token.isSymbol("..=")) && !token.atTagBoundary();
   }
 
   private Node unary() {
@@ -295,6 +301,12 @@ final class ExpressionParser {
       case "continue" -> new Node.Continue(at);
       case String word when RESERVED.contains(word) ->
           throw new ScriptException(at, "expected a value but found '" + word + "'");
+      case String module when parser.skip("::") -> {
+        if (!module.equals("global")) {
+          throw new ScriptException(at, "'" + module + "::' is not supported; only 'global::' is");
+        }
+        yield new Node.Global(at, parser.name("the name of a constant"));
+      }
       case String name when parser.skip("(") -> new Node.Call(at, null, name, list(")"), false);
       case String name -> new Node.Variable(at, name);
     };

@@ -30,14 +30,17 @@ final class Interpreter {
   private final Limits limits;
   private final Consumer<String> printSink;
   private final StringBuilder out = new StringBuilder();
+  private final HeapMeter heap;
+  private final Scope outermost = new Scope(null);
+  private final Scope globals = new Scope(null);
   private long steps;
   private int callDepth;
 
   Interpreter(
       Map<String, Value.Function> functions,
       Functions hostFunctions,
-      Limits limits,
-      Consumer<String> printSink) {
+      Limits limits, MemoryAccount memory, Consumer<String> printSink) {
+this.heap = new HeapMeter(memory, out);
     this.functions = functions;
     this.hostFunctions = hostFunctions;
     this.limits = limits;
@@ -45,9 +48,10 @@ final class Interpreter {
   }
 
   /// @return the rendered output
-  String run(Node script) {
-    try {
-      evaluate(script, new Scope(null));
+  String run(Node.Block script) {
+try {
+heap.enter(globals);
+block(script.statements(), outermost);
     } catch (Jump jump) {
       if (jump.kind != Jump.Kind.RETURN) {
         throw jump.outsideOfLoop();
@@ -62,7 +66,11 @@ final class Interpreter {
     return limits;
   }
 
-  void print(String line) {
+  HeapMeter heap() {
+return heap;
+}
+
+void print(String line) {
     printSink.accept(line);
   }
 
@@ -76,14 +84,15 @@ final class Interpreter {
   Value evaluate(Node node, Scope scope) {
     Value value = evaluateInPlace(node, scope);
     return node instanceof Node.Variable
-            || node instanceof Node.Index
+            || node instanceof Node.Global || node instanceof Node.Index
             || node instanceof Node.Property
-        ? copy(value)
+        ? copy(value, node.at())
         : value;
   }
 
   private Value evaluateInPlace(Node node, Scope scope) {
     step(1, node.at());
+heap.allocate(node instanceof Node.Literal || node instanceof Node.Closure ? HeapMeter.VALUE_BYTES : 0, node.at());
     return switch (node) {
       case Node.Write(Position at, String text) -> write(text, at);
       case Node.Output(Position at, Node value) ->
@@ -92,7 +101,9 @@ final class Interpreter {
       case Node.Interpolated(Position at, var parts) -> {
         var text = new StringBuilder();
         for (Node part : parts) {
-          text.append(ValueFormat.plain(evaluateInPlace(part, scope)));
+          String piece = ValueFormat.plain(evaluateInPlace(part, scope));
+heap.allocate((long) Character.BYTES * piece.length(), at);
+text.append(piece);
         }
         yield checkSize(new Value.Text(text.toString()), at);
       }
@@ -106,24 +117,21 @@ final class Interpreter {
       }
       case Node.Closure(_, var parameters, Node body) ->
           new Value.Function("closure", parameters, body, scope);
-      case Node.Variable _, Node.Property _, Node.Index _ -> resolve(node, scope).value();
+      case Node.Variable _, Node.Global _, Node.Property _, Node.Index _ -> resolve(node, scope).value();
       case Node.Call call -> call(call, scope);
       case Node.Unary(Position at, String operator, Node operand) ->
           Operators.unary(operator, operand(operand, scope), at);
       case Node.Binary binary -> binary(binary, scope);
       case Node.Let(_, String name, Node value, boolean isConstant) -> {
-        scope.declare(name, evaluate(value, scope), isConstant);
+        Value initial = evaluate(value, scope);
+        scope.declare(name, initial, isConstant);
+        if (isConstant && scope.equals(outermost)) {
+          globals.declare(name, initial, true);
+        }
         yield Value.Unit.UNIT;
       }
       case Node.Assign assign -> assign(assign, scope);
-      case Node.Block(_, var statements) -> {
-        var inner = new Scope(scope);
-        Value last = Value.Unit.UNIT;
-        for (Node statement : statements) {
-          last = evaluate(statement, inner);
-        }
-        yield last;
-      }
+case Node.Block(_, var statements) -> block(statements, new Scope(scope));
       case Node.If(_, Node condition, Node then, Node otherwise) ->
           evaluate(isTrue(condition, scope) ? then : otherwise, scope);
       case Node.Loop loop -> loop(loop, scope);
@@ -139,6 +147,21 @@ final class Interpreter {
           throw ScriptException.of(at, evaluate(value, scope));
       case Node.Try tryNode -> evaluateTry(tryNode, scope);
     };
+  }
+
+  private Value block(List<Node> statements, Scope scope) {
+    heap.enter(scope);
+    long mark = heap.mark();
+    try {
+      Value last = Value.Unit.UNIT;
+      for (Node statement : statements) {
+        heap.release(mark);
+        last = evaluate(statement, scope);
+      }
+      return last;
+    } finally {
+      heap.leave();
+    }
   }
 
   /// Evaluates an operand, unwrapping a cell to its value.
@@ -164,7 +187,8 @@ final class Interpreter {
       throw ScriptException.limitExceeded(
           at, "more than " + limits.outputChars() + " characters were written");
     }
-    out.append(text);
+    heap.write(text.length(), at);
+out.append(text);
     return Value.Unit.UNIT;
   }
 
@@ -217,6 +241,13 @@ final class Interpreter {
           throw new ScriptException(at, "undefined variable " + name);
         }
         yield new Location.Temporary(function);
+      }
+      case Node.Global(Position at, String name) -> {
+        Scope.Variable constant = globals.find(name);
+        if (constant == null) {
+          throw new ScriptException(at, "undefined constant global::" + name + "; declare it with 'const' outside any block");
+        }
+        yield constant;
       }
       case Node.Index(Position at, Node target, Node index, boolean isSafe) -> {
         Location container = resolve(target, scope);
@@ -357,7 +388,9 @@ final class Interpreter {
 
   private Value loop(Node.Loop loop, Scope scope) {
     boolean continues = !loop.testsFirst() || isTrue(loop.condition(), scope) == loop.continuesIf();
-    while (continues) {
+    long mark = heap.mark();
+while (continues) {
+heap.release(mark);
       try {
         evaluateInPlace(loop.body(), scope);
       } catch (Jump jump) {
@@ -372,7 +405,9 @@ final class Interpreter {
 
   private Value forLoop(Node.For loop, Scope scope) {
     Iterator<Value> items = items(evaluate(loop.items(), scope), loop.items().at());
-    for (long iteration = 0; items.hasNext(); iteration++) {
+    long mark = heap.mark();
+for (long iteration = 0; items.hasNext(); iteration++) {
+heap.release(mark);
       var inner = new Scope(scope);
       inner.declare(loop.name(), items.next(), false);
       if (loop.counter() != null) {
@@ -392,9 +427,9 @@ final class Interpreter {
   private static Iterator<Value> items(Value value, Position at) {
     return switch (value) {
       case Value.Array(var items) -> items.iterator();
-      case Value.Range(long from, long end) ->
+      case Value.Range(long from, long end, _) ->
           LongStream.range(from, end).<Value>mapToObj(Value.Int::new).iterator();
-      case Value.Text(String text) -> TextFunctions.characters(text).iterator();
+      case Value.Text(String text) -> text.codePoints().<Value>mapToObj(Value.Char::new).iterator();
       case Value.Table(var columns, var rows) ->
           rows.stream().<Value>map(values -> new Value.Row(columns, values)).iterator();
       case Value.Row(var columns, var values) -> {
@@ -414,16 +449,29 @@ final class Interpreter {
       boolean matches = switchCase.patterns().isEmpty();
       for (Node pattern : switchCase.patterns()) {
         Value value = evaluateInPlace(pattern, scope);
-        matches |=
-            value instanceof Value.Range(long from, long end)
-                ? subject instanceof Value.Int(long number) && number >= from && number < end
-                : Operators.isEqual(subject, value);
+matches |= matchesPattern(subject, value);
       }
       if (matches && (switchCase.condition() == null || isTrue(switchCase.condition(), scope))) {
         return evaluate(switchCase.value(), scope);
       }
     }
     return Value.Unit.UNIT;
+  }
+
+  /// Unlike `==`, a pattern compares floats exactly. A float from a query also matches an integer,
+  /// because it prints as one.
+  private static boolean matchesPattern(Value subject, Value pattern) {
+    if (pattern instanceof Value.Range range) {
+      return subject instanceof Value.Int(long number)
+          ? number >= range.from() && number < range.end()
+          : subject instanceof Value.Real(double real, _) && range.covers(real);
+    }
+    if (subject instanceof Value.Real(double number, boolean isFromDatabase)) {
+      return pattern instanceof Value.Real(double real, _)
+          ? number == real
+          : isFromDatabase && Operators.isEqual(subject, pattern);
+    }
+    return Operators.isEqual(subject, pattern);
   }
 
   private Value evaluateTry(Node.Try node, Scope scope) {
@@ -445,7 +493,7 @@ final class Interpreter {
 
   /// Checks the size limits and returns a deep copy that shares no mutable state with its inputs.
   private Value checkedCopy(Value value, Position at) {
-    return copy(checkSize(value, at));
+    return copy(checkSize(value, at), at);
   }
 
   private Value checkSize(Value value, Position at) {
@@ -464,18 +512,19 @@ final class Interpreter {
     return value;
   }
 
-  Value copy(Value value) {
+  Value copy(Value value, Position at) {
+heap.allocate(HeapMeter.ownBytes(value), at);
     return switch (value) {
       case Value.Array(var items) -> {
         steps += items.size();
         var copies = new ArrayList<Value>(items.size());
-        items.forEach(item -> copies.add(copy(item)));
+        items.forEach(item -> copies.add(copy(item, at)));
         yield new Value.Array(copies);
       }
       case Value.ObjectMap(var fields) -> {
         steps += fields.size();
         var copies = new TreeMap<>(fields);
-        copies.replaceAll((_, field) -> copy(field));
+        copies.replaceAll((_, field) -> copy(field, at));
         yield new Value.ObjectMap(copies);
       }
       case Value _ -> value;

@@ -75,14 +75,29 @@ public final class Invocation {
 
   /// Calls a script function. Arguments beyond its parameter count are ignored.
   Value call(Value.Function function, Value... values) {
-    return interpreter.call(at, function, Arrays.stream(values).map(interpreter::copy).toList());
+    long mark = interpreter.heap().mark();
+    Value result = interpreter.call(at, function, Arrays.stream(values).map(this::copy).toList());
+    interpreter.heap().release(mark);
+    return result;
+  }
+
+  /// Returns a deep copy, and accounts for its memory until the current statement ends.
+  Value copy(Value value) {
+    return interpreter.copy(value, at);
+  }
+
+  /// Accounts for memory that the function is about to allocate.
+  void allocate(long bytes) {
+    interpreter.heap().allocate(bytes, at);
   }
 
   /// Calls a script function with `this` bound to an item of the receiver, which the function may
   /// modify.
   Value callOn(int item, Value.Function function, Value... values) {
-    return interpreter.callOn(
-        new ElementLocation(receiver, new Value.Int(item), at), function, List.of(values), at);
+    long mark = interpreter.heap().mark();
+Value result = interpreter.callOn(new ElementLocation(receiver, new Value.Int(item), at), function, List.of(values), at);
+interpreter.heap().release(mark);
+return result;
   }
 
   /// Returns the script function with the given name.

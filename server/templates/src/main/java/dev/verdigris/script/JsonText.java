@@ -1,9 +1,8 @@
 package dev.verdigris.script;
 
-import java.util.ArrayList;
+import java.util.stream.IntStream;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /// Formats values as JSON in the same layout as Corrosion's templates.
@@ -18,17 +17,19 @@ final class JsonText {
   private final StringBuilder out = new StringBuilder();
   private final boolean isPretty;
   private final boolean rowsAsArrays;
-  private int depth;
+  private final int charsMax;
+private int depth;
 
-  private JsonText(boolean isPretty, boolean rowsAsArrays) {
+  private JsonText(boolean isPretty, boolean rowsAsArrays, int charsMax) {
+this.charsMax = charsMax;
     this.isPretty = isPretty;
     this.rowsAsArrays = rowsAsArrays;
   }
 
   /// @param isPretty whether to put each value on its own line, indented by two spaces
   /// @param rowsAsArrays whether to write rows as arrays of values instead of objects
-  static String of(Value value, boolean isPretty, boolean rowsAsArrays) {
-    var text = new JsonText(isPretty, rowsAsArrays);
+  /// @param charsMax a result that is longer than this is incomplete, and the caller must reject it
+static String of(Value value, boolean isPretty, boolean rowsAsArrays, int charsMax) { var text = new JsonText(isPretty, rowsAsArrays, charsMax);
     text.write(value);
     return text.out.toString();
   }
@@ -41,16 +42,10 @@ final class JsonText {
       case Value.Real(double number, _) -> out.append(number(number));
       case Value.Text(String text) -> string(text);
       case Value.Char letter -> string(letter.text());
-      case Value.Blob(byte[] bytes) -> {
-        var numbers = new ArrayList<Value>(bytes.length);
-        for (byte one : bytes) {
-          numbers.add(new Value.Int(one & 0xff));
-        }
-        array(numbers);
-      }
-      case Value.Array(var items) -> array(items);
+case Value.Blob(byte[] bytes) -> array(IntStream.range(0, bytes.length).<Value>mapToObj(i -> new Value.Int(bytes[i] & 0xff)).iterator());
+      case Value.Array(var items) -> array(items.iterator());
       case Value.ObjectMap(var fields) -> object(fields);
-      case Value.Row row when rowsAsArrays -> array(row.values());
+      case Value.Row row when rowsAsArrays -> array(row.values().iterator());
       case Value.Row(var columns, var values) -> {
         var fields = new LinkedHashMap<String, Value>();
         for (int i = 0; i < columns.size(); i++) {
@@ -59,21 +54,22 @@ final class JsonText {
         object(fields);
       }
       case Value.Table(var columns, var rows) ->
-          array(rows.stream().map(values -> (Value) new Value.Row(columns, values)).toList());
+          array(rows.stream().map(values -> (Value) new Value.Row(columns, values)).iterator());
       case Value.Cell(_, Value content) -> write(content);
       case Value.Range _, Value.Function _ -> string(ValueFormat.plain(value));
     }
   }
 
-  private void array(List<Value> items) {
+  private void array(Iterator<Value> rest) {
+boolean isEmpty = !rest.hasNext();
     out.append('[');
     depth++;
-    for (Iterator<Value> rest = items.iterator(); rest.hasNext(); ) {
+    while (rest.hasNext() && out.length() <= charsMax) {
       newLine();
       write(rest.next());
       out.append(rest.hasNext() ? "," : "");
     }
-    close(items.isEmpty(), ']');
+    close(isEmpty, ']');
   }
 
   private void object(Map<String, Value> fields) {
@@ -112,7 +108,7 @@ final class JsonText {
 
   private void string(String text) {
     out.append('"');
-    for (int i = 0; i < text.length(); i++) {
+    for (int i = 0; i < text.length() && out.length() <= charsMax; i++) {
       char c = text.charAt(i);
       switch (c) {
         case '"' -> out.append("\\\"");

@@ -8,29 +8,60 @@ import java.util.stream.IntStream;
 
 /// Implements the operators. Integers have 64 bits, and an overflow is an error.
 final class Operators {
-  private Operators() {}
+  /// Floats whose relative difference is within this bound are equal, as in Rhai.
+private static final double EPSILON = Math.ulp(1.0);
+
+private Operators() {}
 
   /// Applies any binary operator except the short-circuiting `&&`, `||` and `??`.
   static Value binary(String operator, Value left, Value right, Position at) {
     return switch (operator) {
       case "==" -> new Value.Bool(isEqual(left, right));
-      case "!=" -> new Value.Bool(!isEqual(left, right));
-      case "<" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) < 0);
-      case "<=" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) <= 0);
-      case ">" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) > 0);
-      case ">=" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) >= 0);
+      case "!=", "<", "<=", ">", ">=" -> new Value.Bool(holds(operator, left, right));
       case "in" -> new Value.Bool(isIn(left, right, at));
       case "!in" -> new Value.Bool(!isIn(left, right, at));
       case "+" -> sum(left, right, at);
       case "..", "..=" -> {
         if (left instanceof Value.Int(long from) && right instanceof Value.Int(long end)) {
           yield new Value.Range(
-              from, operator.equals("..") ? end : checkedInteger(at, () -> Math.addExact(end, 1)));
+              from, operator.equals("..") ? end : checkedInteger(at, () -> Math.addExact(end, 1)), operator.equals("..="));
         }
         throw unsupportedOperands(operator, left, right, at);
       }
       default -> arithmetic(operator, left, right, at);
     };
+  }
+
+  private static boolean holds(String comparison, Value left, Value right) {
+    if (hasFloat(left, right)) {
+      double difference = relativeDifference(left, right);
+      return switch (comparison) {
+        case "<" -> difference < -EPSILON;
+        case "<=" -> difference < EPSILON;
+        case ">" -> difference > EPSILON;
+        case ">=" -> difference > -EPSILON;
+        default -> Math.abs(difference) > EPSILON;
+      };
+    }
+    return switch (comparison) {
+      case "<" -> isOrdered(left, right) && order(left, right) < 0;
+      case "<=" -> isOrdered(left, right) && order(left, right) <= 0;
+      case ">" -> isOrdered(left, right) && order(left, right) > 0;
+      case ">=" -> isOrdered(left, right) && order(left, right) >= 0;
+      default -> !isEqual(left, right);
+    };
+  }
+
+  private static boolean hasFloat(Value left, Value right) {
+    return isNumber(left) && isNumber(right) && (left instanceof Value.Real || right instanceof Value.Real);
+  }
+
+  /// Returns the difference relative to the larger number, or the absolute one if a number is zero.
+  /// The result is NaN for an infinity, so that every comparison with it is false, as in Rhai.
+  private static double relativeDifference(Value left, Value right) {
+    double one = toDouble(left);
+    double other = toDouble(right);
+    return (one - other) / (one * other == 0 ? 1 : Math.max(Math.abs(one), Math.abs(other)));
   }
 
   /// Values of different types are unequal, with three exceptions: numbers are compared
@@ -40,6 +71,13 @@ final class Operators {
     if (left instanceof Value.Array(var some) && right instanceof Value.Array(var others)) {
       return some.size() == others.size()
           && IntStream.range(0, some.size()).allMatch(i -> isEqual(some.get(i), others.get(i)));
+    }
+    if (left instanceof Value.ObjectMap(var some) && right instanceof Value.ObjectMap(var others)) {
+      return some.keySet().equals(others.keySet())
+          && isEqual(Value.Array.of(List.copyOf(some.values())), Value.Array.of(List.copyOf(others.values())));
+    }
+    if (hasFloat(left, right)) {
+      return Math.abs(relativeDifference(left, right)) <= EPSILON;
     }
     if (left instanceof Value.Bool(boolean truth) && right instanceof Value.Int(long number)) {
       return number == (truth ? 1 : 0);
@@ -113,7 +151,7 @@ final class Operators {
       case Value.Text(String text) when isText(item) -> text.contains(ValueFormat.plain(item));
       case Value.ObjectMap(var fields) when isText(item) ->
           fields.containsKey(ValueFormat.plain(item));
-      case Value.Range(long from, long end) when item instanceof Value.Int(long number) ->
+      case Value.Range(long from, long end, _) when item instanceof Value.Int(long number) ->
           number >= from && number < end;
       case Value _ -> throw unsupportedOperands("in", item, container, at);
     };

@@ -1,5 +1,6 @@
 package dev.verdigris.script;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,14 @@ final class Scope {
 
   Scope(@Nullable Scope outer) {
     this.outer = outer;
+  }
+
+  @Nullable Scope outer() {
+    return outer;
+  }
+
+  Collection<Variable> variables() {
+    return variables.values();
   }
 
   void declare(String name, Value value, boolean isConstant) {

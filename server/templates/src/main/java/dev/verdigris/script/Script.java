@@ -5,10 +5,10 @@ import java.util.function.Consumer;
 
 /// A parsed template, which can be run any number of times.
 public final class Script {
-  private final Node body;
+  private final Node.Block body;
   private final Map<String, Value.Function> functions;
 
-  private Script(Node body, Map<String, Value.Function> functions) {
+  private Script(Node.Block body, Map<String, Value.Function> functions) {
     this.body = body;
     this.functions = functions;
   }
@@ -25,6 +25,13 @@ public final class Script {
   /// @return the rendered output
   /// @throws ScriptException if the script fails or exceeds a limit
   public String run(Functions functions, Limits limits, Consumer<String> printSink) {
-    return new Interpreter(this.functions, functions, limits, printSink).run(body);
+    try (var memory = new MemoryAccount(MemoryBudget.STANDALONE)) {
+      return run(functions, limits, memory, printSink);
+    }
+  }
+
+  /// Like [#run(Functions, Limits, Consumer)], with memory that is shared with other scripts.
+  public String run(Functions functions, Limits limits, MemoryAccount memory, Consumer<String> printSink) {
+    return new Interpreter(this.functions, functions, limits, memory, printSink).run(body);
   }
 }

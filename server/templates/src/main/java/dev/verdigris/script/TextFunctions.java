@@ -18,6 +18,7 @@ final class TextFunctions {
 
   static @Nullable Value call(Invocation call) {
     String text = call.text(0);
+reserveMemory(call, text);
     return switch (call.signature()) {
       case "len/1" -> new Value.Int(text.codePointCount(0, text.length()));
       case "bytes/1" -> new Value.Int(text.getBytes(StandardCharsets.UTF_8).length);
@@ -39,6 +40,9 @@ final class TextFunctions {
               text.split(
                   Pattern.quote(call.text(1)),
                   Math.toIntExact(Math.clamp(call.integer(2), 1, Integer.MAX_VALUE))));
+      case "split_rev/2" -> splitFromEnd(text, call.text(1), Long.MAX_VALUE);
+      case "split_rev/3" -> splitFromEnd(text, call.text(1), call.integer(2));
+      case "parse_json/1" -> JsonValues.parse(call, text);
       case "chars/1", "to_chars/1" -> new Value.Array(characters(text));
       case "parse_int/1" -> parseInteger(call, text, 10);
       case "parse_int/2" -> parseInteger(call, text, radix(call));
@@ -47,6 +51,51 @@ final class TextFunctions {
       case "to_float/1" -> parseFloat(call, text);
       default -> callMutating(call, text);
     };
+  }
+
+  /// Accounts in advance for the results that can be many times as large as the arguments.
+  private static void reserveMemory(Invocation call, String text) {
+    long partBytes = 2L * HeapMeter.VALUE_BYTES;
+    switch (call.signature()) {
+      case "chars/1", "to_chars/1" -> call.allocate((long) HeapMeter.VALUE_BYTES * text.length());
+      case "split/1" -> call.allocate(partBytes * text.chars().filter(Character::isWhitespace).count());
+      case "split/2", "split/3", "split_rev/2", "split_rev/3" -> {
+        long parts = call.value(1) instanceof Value.Int ? 2 : occurrences(text, call.text(1));
+        long partsMax = call.arguments().size() == 3 ? call.integer(2) : parts;
+        call.allocate(partBytes * Math.clamp(partsMax, 0, parts));
+      }
+      case "replace/3" -> call.allocate(Character.BYTES * occurrences(text, call.text(1)) * call.text(2).length());
+      default -> {}
+    }
+  }
+
+  private static long occurrences(String text, String part) {
+    if (part.isEmpty()) {
+      return text.length() + 1L;
+    }
+    long count = 0;
+    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length())) {
+      count++;
+    }
+    return count;
+  }
+
+  /// Splits at the last separators, and returns at most `partsMax` parts, the last one first.
+  private static Value splitFromEnd(String text, String separator, long partsMax) {
+    var parts = new ArrayList<Value>();
+    int end = text.length();
+    int found = text.lastIndexOf(separator);
+    while (found >= 0 && parts.size() + 1 < partsMax) {
+      parts.add(new Value.Text(text.substring(found + separator.length(), end)));
+      end = found;
+      if (separator.isEmpty()) { // matches between code points, and at both ends
+        found = end == 0 ? -1 : text.offsetByCodePoints(end, -1);
+      } else {
+        found = text.lastIndexOf(separator, end - separator.length());
+      }
+    }
+    parts.add(new Value.Text(text.substring(0, end)));
+    return new Value.Array(parts);
   }
 
   private static @Nullable Value callMutating(Invocation call, String text) {
@@ -103,7 +152,7 @@ final class TextFunctions {
     int characters = text.codePointCount(0, text.length());
     int begin;
     int end = characters;
-    if (call.value(1) instanceof Value.Range(long from, long to)) {
+    if (call.value(1) instanceof Value.Range(long from, long to, _)) {
       begin = Math.clamp(from, 0, characters);
       end = Math.clamp(to, begin, characters);
     } else {
@@ -132,7 +181,7 @@ final class TextFunctions {
     return Value.Array.of(Arrays.stream(parts).map(Value.Text::new).toList());
   }
 
-  static List<Value> characters(String text) {
+  private static List<Value> characters(String text) {
     var characters = new ArrayList<Value>();
     text.codePoints().forEach(one -> characters.add(new Value.Char(one)));
     return characters;

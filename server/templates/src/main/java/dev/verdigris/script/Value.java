@@ -66,7 +66,14 @@ public sealed interface Value {
   }
 
   /// The integers from `from` (inclusive) to `end` (exclusive).
-  record Range(long from, long end) implements Value {}
+  ///
+  /// @param isInclusive whether it was written as `from..=last`, where `last` is `end - 1`
+  record Range(long from, long end, boolean isInclusive) implements Value {
+    /// Returns whether a number, which need not be an integer, lies between the bounds.
+    boolean covers(double number) {
+      return number >= from && (isInclusive ? number <= end - 1 : number < end);
+    }
+  }
 
   /// A script function or closure.
   ///
@@ -105,7 +112,7 @@ public sealed interface Value {
       case Blob _ -> "blob";
       case Array _ -> "array";
       case ObjectMap _ -> "map";
-      case Range _ -> "range";
+      case Range range -> range.isInclusive() ? "range=" : "range";
       case Function _ -> "Fn";
       case Table _ -> "result of a query";
       case Row _ -> "row";

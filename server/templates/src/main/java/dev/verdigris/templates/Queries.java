@@ -1,5 +1,6 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.script.Functions;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class Queries implements Functions {
   private static final int CELLS_MAX = 5_000_000;
 
-  private final QuerySource node;
+  /// The heap memory of a row or a value, without its content.
+private static final int OBJECT_BYTES = 48;
+
+private final QuerySource node;
+private final MemoryAccount memory;
   private final String hostname;
   private final Consumer<Statement> beforeQuery;
   private final Set<Statement> executed = new LinkedHashSet<>();
@@ -27,7 +32,8 @@ final class Queries implements Functions {
   private int cells;
 
   /// @param beforeQuery called with each query before it is sent
-  Queries(QuerySource node, String hostname, Consumer<Statement> beforeQuery) {
+  Queries(QuerySource node, MemoryAccount memory, String hostname, Consumer<Statement> beforeQuery) {
+this.memory = memory;
     this.node = node;
     this.hostname = hostname;
     this.beforeQuery = beforeQuery;
@@ -122,8 +128,18 @@ final class Queries implements Functions {
       if (cells > CELLS_MAX) {
         throw call.limitExceeded("the queries returned more than " + CELLS_MAX + " values");
       }
-      rows.add(values.stream().map(Queries::value).toList());
+      memory.addResults(OBJECT_BYTES + values.stream().mapToLong(Queries::bytes).sum(), call);
+rows.add(values.stream().map(Queries::value).toList());
     }
+  }
+
+  private static long bytes(@Nullable Object value) {
+    return switch (value) {
+      case byte[] bytes -> OBJECT_BYTES + bytes.length;
+      // The JVM stores Latin-1 text with one byte per character.
+      case String text -> OBJECT_BYTES + (text.chars().allMatch(c -> c <= 0xff) ? 1L : 2L) * text.length();
+      case null, default -> OBJECT_BYTES / 2;
+    };
   }
 
   private static Value value(@Nullable Object value) {

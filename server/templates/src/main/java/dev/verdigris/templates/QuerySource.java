@@ -1,5 +1,6 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.script.MemoryBudget;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 
@@ -27,4 +28,9 @@ public interface QuerySource {
   ///
   /// @throws QueryException if it cannot be watched
   Watch watch(Statement query);
+
+  /// Returns the memory that the templates of this source share.
+  default MemoryBudget memory() {
+    return MemoryBudget.STANDALONE;
+  }
 }

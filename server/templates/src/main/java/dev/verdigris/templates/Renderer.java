@@ -1,5 +1,7 @@
 package dev.verdigris.templates;
 
+import java.util.Set;
+import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.client.Statement;
 import dev.verdigris.script.Limits;
 import dev.verdigris.script.Script;
@@ -44,12 +46,14 @@ public final class Renderer {
   /// @param beforeQuery called with each query before it is sent
   Rendering render(Consumer<Statement> beforeQuery) throws TemplateException, InterruptedException {
     Path source = template.source();
-    var queries = new Queries(node, hostname, beforeQuery);
     byte[] content;
-    try {
+Set<Statement> executed;
+try (var memory = new MemoryAccount(node.memory())) {
+var queries = new Queries(node, memory, hostname, beforeQuery);
+executed = queries.executed();
       content =
           Script.parse(stripByteOrderMark(Files.readString(source)))
-              .run(queries, Limits.DEFAULT, printSink)
+              .run(queries, Limits.DEFAULT.within(node.memory()), memory, printSink)
               .getBytes(StandardCharsets.UTF_8);
     } catch (ScriptException failure) {
       throw new TemplateException(source, failure);
@@ -70,7 +74,7 @@ public final class Renderer {
             ? Command.run(template, commandTimeout)
             : new CommandEnd.None();
     lastCommand = command;
-    return new Rendering(isWritten, content.length, command, queries.executed());
+    return new Rendering(isWritten, content.length, command, executed);
   }
 
   /// Strips the byte order mark that some editors add, which would confuse programs that read the

@@ -1,5 +1,10 @@
 package dev.verdigris.templates.component;
 
+import dev.verdigris.sqlite.ValueType;
+import dev.verdigris.script.MemoryBudget;
+import dev.verdigris.store.StatementRegistry;
+import dev.verdigris.store.StatementOrigin;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.component.ClientObserver;
@@ -33,16 +38,20 @@ import org.jspecify.annotations.Nullable;
 /// that a template renders the same file in the server and in the `template` command.
 record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, ClientObserver observer)
     implements QuerySource {
-  /// Equals the default timeout of the HTTP API.
+  private static final String ADVICE = "raise limits.memory_mib and the heap size";
+
+/// Equals the default timeout of the HTTP API.
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.TEMPLATE);
 
   @Override
   public void query(Statement query, RowSink rows) {
     long started = System.nanoTime();
     boolean succeeded = false;
-    try {
+try (TrackedStatement tracked = store.statements().begin(ORIGIN, query.sql())) {
       store.query(
-          Deadline.after(TIMEOUT).orWhen(Thread.currentThread()::isInterrupted),
+          Deadline.after(TIMEOUT).orWhen(Thread.currentThread()::isInterrupted).tracking(tracked),
           session -> {
             read(session, query, rows);
             return true;
@@ -57,7 +66,7 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
     }
   }
 
-  private static void read(QuerySession session, Statement query, RowSink rows) {
+  private void read(QuerySession session, Statement query, RowSink rows) {
     try (var statement = session.prepare(query.sql())) {
       if (!statement.isReadOnly() && !statement.isExplain()) {
         throw new QueryException("statement is not readonly", true, null);
@@ -77,11 +86,47 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
       rows.columns(
           IntStream.range(0, statement.columnCount()).mapToObj(statement::columnName).toList());
       while (statement.step()) {
-        rows.row(row(statement));
+        requireRowFits(statement);
+rows.row(row(statement));
       }
     } catch (SqliteException failure) {
       throw translate(failure, session.denialReason());
     }
+  }
+
+  /// A row is copied to the heap twice before the template's memory is checked.
+  private void requireRowFits(dev.verdigris.sqlite.Statement statement) {
+    long bytes = 0;
+    for (int i = 0; i < statement.columnCount(); i++) {
+      ValueType type = statement.columnType(i);
+      bytes += type == ValueType.TEXT || type == ValueType.BLOB ? statement.columnBytes(i).byteSize() : 0;
+    }
+    long bytesMax = store.statements().heapBytesMax() / 4;
+    if (bytes > bytesMax) {
+      throw new QueryException(
+          "a row has " + bytes + " bytes, but the memory budget for templates allows " + bytesMax + ": select smaller values, or " + ADVICE, false, null);
+    }
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    StatementRegistry statements = store.statements();
+    return new MemoryBudget() {
+      @Override
+      public boolean tryResize(long fromBytes, long toBytes) {
+        return statements.tryResizeHeap(fromBytes, toBytes);
+      }
+
+      @Override
+      public long bytesMax() {
+        return statements.heapBytesMax();
+      }
+
+      @Override
+      public String advice() {
+        return ADVICE;
+      }
+    };
   }
 
   @Override
@@ -89,7 +134,7 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
     try {
       return new StreamWatch(
           liveQueries
-              .subscribe(query.sql(), statement -> expand(statement, query), new Start.Changes())
+              .subscribe(query.sql(), statement -> expand(statement, query), new Start.Changes(), ORIGIN, () -> false)
               .events());
     } catch (SqliteException failure) {
       throw translate(failure, null);
