@@ -30,7 +30,7 @@ final class Components {
           new LogSection(),
           new TelemetrySection(),
           new PerfSection(),
- new LimitsSection(),
+          new LimitsSection(),
           new ReaperSection(),
           new VerifySection(),
           new BackupSection(),

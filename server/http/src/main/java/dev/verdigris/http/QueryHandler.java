@@ -23,8 +23,10 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QuerySession;
+import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TablePolicy;
+import dev.verdigris.store.TrackedStatement;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -150,9 +152,10 @@ final class QueryHandler implements Route.InlineHandler {
       exchange.setExtraHeaders(lagHeaders.current());
       ErrorFormat errorFormat = exchange.head().errorFormat();
       TablePolicy policy = exchange.principal().tablePolicy();
+      StatementOrigin origin = exchange.origin(StatementOrigin.Source.HTTP);
       Thread.ofVirtual()
           .name("http-query")
-          .start(() -> run(deadline, statement, policy, spool, errorFormat));
+          .start(() -> run(deadline, origin, statement, policy, spool, errorFormat));
       deliver(exchange, memory, spool, errorFormat, permit);
     } finally {
       streams.release();
@@ -194,13 +197,15 @@ final class QueryHandler implements Route.InlineHandler {
 
   private void run(
       Deadline deadline,
+      StatementOrigin origin,
       SqlStatement request,
       @Nullable TablePolicy policy,
       Spool spool,
       ErrorFormat errorFormat) {
     long started = System.nanoTime();
-    try {
-      boolean hasSucceeded = fill(spool, deadline, request, policy, errorFormat, started);
+    try (TrackedStatement tracked = store.statements().begin(origin, request.sql())) {
+      boolean hasSucceeded =
+          fill(spool, deadline.tracking(tracked), request, policy, errorFormat, started);
       listener.queried(System.nanoTime() - started, hasSucceeded);
     } catch (ClientDisconnectedException _) {
       spool.abandon();

@@ -20,6 +20,7 @@ import dev.verdigris.live.Subscription;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.SqlNames;
+import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -77,7 +78,11 @@ final class SubscriptionHandler {
             return live.subscribe(
                 request.sql(),
                 statement -> ExpandedQuery.of(statement, request.parameters()),
-                start);
+                start,
+                exchange.origin(StatementOrigin.Source.LIVE_QUERY),
+                exchange::isDisconnected);
+          } catch (SqlFailureException failure) {
+            throw toHttpError(errorFormat, failure);
           } catch (SqliteException failure) {
             throw toHttpError(errorFormat, SqlFailureException.of(failure, request.sql(), null));
           }

@@ -15,7 +15,9 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.QuerySession;
+import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TrackedStatement;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +42,11 @@ final class TableStatsHandler implements Route.Handler {
     List<String> tables = StatementReader.readTables(exchange.body(), memory);
     Deadline deadline = Deadline.after(QueryHandler.TIMEOUT_DEFAULT);
     Response response;
-    try {
+    try (TrackedStatement tracked =
+        store.statements().begin(exchange.origin(StatementOrigin.Source.HTTP), "-- " + PATH)) {
       RowCounts counts =
           store.query(
-              deadline.orWhen(exchange::isDisconnected),
+              deadline.orWhen(exchange::isDisconnected).tracking(tracked),
               session -> {
                 session.restrictTables(exchange.principal().tablePolicy());
                 return count(session, tables);

@@ -23,7 +23,9 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.TransactionRolledBackException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,11 +76,17 @@ final class TransactionHandler implements Route.InlineHandler {
     Deadline deadline = deadline(exchange);
     List<SqlStatement> statements = statements(exchange, memory);
     RequestPrincipal principal = exchange.principal();
-    exchange.send(
-        toResponse(
-            context,
-            () ->
-                store.transact(deadline, session -> run(session, statements, principal, memory))));
+    Response response;
+    try (TrackedStatement tracked = track(exchange, statements)) {
+      response =
+          toResponse(
+              context,
+              () ->
+                  store.transact(
+                      deadline.tracking(tracked),
+                      session -> run(session, statements, tracked, principal, memory)));
+    }
+    exchange.send(response);
   }
 
   @Override
@@ -88,13 +96,18 @@ final class TransactionHandler implements Route.InlineHandler {
     Deadline deadline = deadline(exchange);
     List<SqlStatement> statements = statements(exchange, memory);
     RequestPrincipal principal = exchange.principal();
+    TrackedStatement tracked = track(exchange, statements);
     try {
       store.transactAsync(
-          deadline,
-          session -> run(session, statements, principal, memory),
+          deadline.tracking(tracked),
+          session -> run(session, statements, tracked, principal, memory),
           isSmall(statements),
-          outcome -> next.respond(() -> toResponse(context, outcome)));
+          outcome -> {
+            tracked.close();
+            next.respond(() -> toResponse(context, outcome));
+          });
     } catch (StoreException busy) {
+      tracked.close();
       throw new HttpStatusException(failed(context, SqlFailureException.of(busy)));
     }
   }
@@ -102,6 +115,12 @@ final class TransactionHandler implements Route.InlineHandler {
   @Override
   public void afterResponse() {
     store.notifyCommits();
+  }
+
+  private TrackedStatement track(Exchange exchange, List<SqlStatement> statements) {
+    return store
+        .statements()
+        .begin(exchange.origin(StatementOrigin.Source.HTTP), statements.getFirst().sql());
   }
 
   private static boolean isSmall(List<SqlStatement> statements) {
@@ -169,6 +188,7 @@ final class TransactionHandler implements Route.InlineHandler {
   private static Execution run(
       LocalSession session,
       List<SqlStatement> statements,
+      TrackedStatement tracked,
       RequestPrincipal principal,
       RequestMemory.Reservation memory) {
     long started = System.nanoTime();
@@ -182,6 +202,11 @@ final class TransactionHandler implements Route.InlineHandler {
     var rows = new ReturnedRows(memory);
     for (SqlStatement statement : statements) {
       long before = System.nanoTime();
+      tracked.setSql(statement.sql());
+      String stopReason = tracked.stopReason();
+      if (stopReason != null) { // SQLite rarely checks for interruption in short statements.
+        throw SqlFailureException.interrupted(stopReason);
+      }
       JsonBytes returned;
       try {
         returned = execute(session, statement, rows);

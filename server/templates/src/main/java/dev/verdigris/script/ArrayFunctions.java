@@ -170,7 +170,7 @@ final class ArrayFunctions {
   }
 
   private static Value join(Invocation call, List<Value> items, String separator) {
-call.allocate((long) Character.BYTES * separator.length() * items.size());
+    call.allocate((long) Character.BYTES * separator.length() * items.size());
     return new Value.Text(
         items.stream().map(ValueFormat::plain).collect(Collectors.joining(separator)));
   }

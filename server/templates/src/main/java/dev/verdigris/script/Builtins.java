@@ -49,11 +49,15 @@ final class Builtins {
       case "Fn/1" -> call.functionNamed(call.text(0));
       case "set/3" -> call.value(0) instanceof Value.ObjectMap ? null : call.setElement();
       case "is_null/1" -> new Value.Bool(call.value(0) == Value.Unit.UNIT);
-      case "to_json/1" -> new Value.Text(JsonText.of(call.value(0), false, false, call.textCharsMax()));
+      case "to_json/1" ->
+          new Value.Text(JsonText.of(call.value(0), false, false, call.textCharsMax()));
       case "to_json/2" ->
           new Value.Text(
               JsonText.of(
-                  call.value(0), isSet(call, "pretty"), isSet(call, "row_values_as_array"), call.textCharsMax()));
+                  call.value(0),
+                  isSet(call, "pretty"),
+                  isSet(call, "row_values_as_array"),
+                  call.textCharsMax()));
       case "print/1" -> {
         call.print(ValueFormat.plain(call.value(0)));
         yield Value.Unit.UNIT;
@@ -90,7 +94,8 @@ final class Builtins {
     if (!(call.value(1) instanceof Value.ObjectMap(var options))
         || !Set.of("escape_formulas").containsAll(options.keySet())
         || !options.values().stream().allMatch(Value.Bool.class::isInstance)) {
-      throw call.failure("to_csv expects #{escape_formulas: true}, not " + ValueFormat.debug(call.value(1)));
+      throw call.failure(
+          "to_csv expects #{escape_formulas: true}, not " + ValueFormat.debug(call.value(1)));
     }
     return isSet(call, "escape_formulas");
   }
@@ -108,7 +113,7 @@ final class Builtins {
     var numbers = new ArrayList<Value>();
     for (long i = from; step > 0 ? i < end : i > end; i += step) {
       call.allocate(HeapMeter.VALUE_BYTES);
-numbers.add(new Value.Int(i));
+      numbers.add(new Value.Int(i));
       call.requireItems(numbers.size());
       if (step > 0 ? i > Long.MAX_VALUE - step : i < Long.MIN_VALUE - step) {
         break;
@@ -159,7 +164,7 @@ numbers.add(new Value.Int(i));
   private static @Nullable Value callOnTable(Invocation call, Value.Table table) {
     return switch (call.signature()) {
       case "to_csv/1" -> new Value.Text(CsvText.of(table, false));
-case "to_csv/2" -> new Value.Text(CsvText.of(table, csvEscapesFormulas(call)));
+      case "to_csv/2" -> new Value.Text(CsvText.of(table, csvEscapesFormulas(call)));
       case "len/1" -> new Value.Int(table.rows().size());
       case "is_empty/1" -> new Value.Bool(table.rows().isEmpty());
       case "columns/1" -> Value.Array.of(table.columns().stream().map(Value.Text::new).toList());

@@ -1,8 +1,8 @@
 package dev.verdigris.script;
 
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.List;
 import java.util.stream.Collectors;
 
 /// Formats a query result as CSV: a header line, then one line per row. Fields are quoted only when

@@ -34,7 +34,11 @@ record ElementLocation(Location container, Value index, Position at) implements 
       case Value.Array(var items) -> items.set(position(items.size()), changed);
       case Value.ObjectMap(var fields) -> fields.put(name(), changed);
       case Value.Text(String text) when index instanceof Value.Range range ->
-          container.put(new Value.Text(text.substring(0, rangeStart(text, range)) + ValueFormat.plain(changed) + text.substring(rangeEnd(text, range))));
+          container.put(
+              new Value.Text(
+                  text.substring(0, rangeStart(text, range))
+                      + ValueFormat.plain(changed)
+                      + text.substring(rangeEnd(text, range))));
       case Value.Text(String text) -> {
         int offset = offset(text);
         int end = offset + Character.charCount(text.codePointAt(offset));

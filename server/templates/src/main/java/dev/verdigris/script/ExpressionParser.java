@@ -97,7 +97,8 @@ final class ExpressionParser {
   }
 
   private Node binary(int minPrecedence) {
-    Node left = isRange(parser.peek()) ? new Node.Literal(parser.peek().at(), new Value.Int(0)) : unary();
+    Node left =
+        isRange(parser.peek()) ? new Node.Literal(parser.peek().at(), new Value.Int(0)) : unary();
     while (true) {
       Token token = parser.peek();
       boolean isNotIn = token.isSymbol("!") && parser.peekSecond().isName("in");
@@ -113,8 +114,12 @@ final class ExpressionParser {
       if (isNotIn) {
         parser.take();
       }
-      boolean isOpenEnded = operator.equals("..") && (parser.peek().isSymbol("]") || parser.peek().isSymbol(")"));
- Node right = isOpenEnded ? new Node.Literal(token.at(), new Value.Int(Long.MAX_VALUE)) : binary(operator.equals("**") ? precedence : precedence + 1);
+      boolean isOpenEnded =
+          operator.equals("..") && (parser.peek().isSymbol("]") || parser.peek().isSymbol(")"));
+      Node right =
+          isOpenEnded
+              ? new Node.Literal(token.at(), new Value.Int(Long.MAX_VALUE))
+              : binary(operator.equals("**") ? precedence : precedence + 1);
       left = new Node.Binary(token.at(), operator, left, right);
     }
   }

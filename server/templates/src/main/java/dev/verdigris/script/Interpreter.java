@@ -39,8 +39,10 @@ final class Interpreter {
   Interpreter(
       Map<String, Value.Function> functions,
       Functions hostFunctions,
-      Limits limits, MemoryAccount memory, Consumer<String> printSink) {
-this.heap = new HeapMeter(memory, out);
+      Limits limits,
+      MemoryAccount memory,
+      Consumer<String> printSink) {
+    this.heap = new HeapMeter(memory, out);
     this.functions = functions;
     this.hostFunctions = hostFunctions;
     this.limits = limits;
@@ -49,9 +51,9 @@ this.heap = new HeapMeter(memory, out);
 
   /// @return the rendered output
   String run(Node.Block script) {
-try {
-heap.enter(globals);
-block(script.statements(), outermost);
+    try {
+      heap.enter(globals);
+      block(script.statements(), outermost);
     } catch (Jump jump) {
       if (jump.kind != Jump.Kind.RETURN) {
         throw jump.outsideOfLoop();
@@ -67,10 +69,10 @@ block(script.statements(), outermost);
   }
 
   HeapMeter heap() {
-return heap;
-}
+    return heap;
+  }
 
-void print(String line) {
+  void print(String line) {
     printSink.accept(line);
   }
 
@@ -84,7 +86,8 @@ void print(String line) {
   Value evaluate(Node node, Scope scope) {
     Value value = evaluateInPlace(node, scope);
     return node instanceof Node.Variable
-            || node instanceof Node.Global || node instanceof Node.Index
+            || node instanceof Node.Global
+            || node instanceof Node.Index
             || node instanceof Node.Property
         ? copy(value, node.at())
         : value;
@@ -92,7 +95,9 @@ void print(String line) {
 
   private Value evaluateInPlace(Node node, Scope scope) {
     step(1, node.at());
-heap.allocate(node instanceof Node.Literal || node instanceof Node.Closure ? HeapMeter.VALUE_BYTES : 0, node.at());
+    heap.allocate(
+        node instanceof Node.Literal || node instanceof Node.Closure ? HeapMeter.VALUE_BYTES : 0,
+        node.at());
     return switch (node) {
       case Node.Write(Position at, String text) -> write(text, at);
       case Node.Output(Position at, Node value) ->
@@ -102,8 +107,8 @@ heap.allocate(node instanceof Node.Literal || node instanceof Node.Closure ? Hea
         var text = new StringBuilder();
         for (Node part : parts) {
           String piece = ValueFormat.plain(evaluateInPlace(part, scope));
-heap.allocate((long) Character.BYTES * piece.length(), at);
-text.append(piece);
+          heap.allocate((long) Character.BYTES * piece.length(), at);
+          text.append(piece);
         }
         yield checkSize(new Value.Text(text.toString()), at);
       }
@@ -117,7 +122,8 @@ text.append(piece);
       }
       case Node.Closure(_, var parameters, Node body) ->
           new Value.Function("closure", parameters, body, scope);
-      case Node.Variable _, Node.Global _, Node.Property _, Node.Index _ -> resolve(node, scope).value();
+      case Node.Variable _, Node.Global _, Node.Property _, Node.Index _ ->
+          resolve(node, scope).value();
       case Node.Call call -> call(call, scope);
       case Node.Unary(Position at, String operator, Node operand) ->
           Operators.unary(operator, operand(operand, scope), at);
@@ -131,7 +137,7 @@ text.append(piece);
         yield Value.Unit.UNIT;
       }
       case Node.Assign assign -> assign(assign, scope);
-case Node.Block(_, var statements) -> block(statements, new Scope(scope));
+      case Node.Block(_, var statements) -> block(statements, new Scope(scope));
       case Node.If(_, Node condition, Node then, Node otherwise) ->
           evaluate(isTrue(condition, scope) ? then : otherwise, scope);
       case Node.Loop loop -> loop(loop, scope);
@@ -188,7 +194,7 @@ case Node.Block(_, var statements) -> block(statements, new Scope(scope));
           at, "more than " + limits.outputChars() + " characters were written");
     }
     heap.write(text.length(), at);
-out.append(text);
+    out.append(text);
     return Value.Unit.UNIT;
   }
 
@@ -245,7 +251,9 @@ out.append(text);
       case Node.Global(Position at, String name) -> {
         Scope.Variable constant = globals.find(name);
         if (constant == null) {
-          throw new ScriptException(at, "undefined constant global::" + name + "; declare it with 'const' outside any block");
+          throw new ScriptException(
+              at,
+              "undefined constant global::" + name + "; declare it with 'const' outside any block");
         }
         yield constant;
       }
@@ -389,8 +397,8 @@ out.append(text);
   private Value loop(Node.Loop loop, Scope scope) {
     boolean continues = !loop.testsFirst() || isTrue(loop.condition(), scope) == loop.continuesIf();
     long mark = heap.mark();
-while (continues) {
-heap.release(mark);
+    while (continues) {
+      heap.release(mark);
       try {
         evaluateInPlace(loop.body(), scope);
       } catch (Jump jump) {
@@ -406,8 +414,8 @@ heap.release(mark);
   private Value forLoop(Node.For loop, Scope scope) {
     Iterator<Value> items = items(evaluate(loop.items(), scope), loop.items().at());
     long mark = heap.mark();
-for (long iteration = 0; items.hasNext(); iteration++) {
-heap.release(mark);
+    for (long iteration = 0; items.hasNext(); iteration++) {
+      heap.release(mark);
       var inner = new Scope(scope);
       inner.declare(loop.name(), items.next(), false);
       if (loop.counter() != null) {
@@ -449,7 +457,7 @@ heap.release(mark);
       boolean matches = switchCase.patterns().isEmpty();
       for (Node pattern : switchCase.patterns()) {
         Value value = evaluateInPlace(pattern, scope);
-matches |= matchesPattern(subject, value);
+        matches |= matchesPattern(subject, value);
       }
       if (matches && (switchCase.condition() == null || isTrue(switchCase.condition(), scope))) {
         return evaluate(switchCase.value(), scope);
@@ -513,7 +521,7 @@ matches |= matchesPattern(subject, value);
   }
 
   Value copy(Value value, Position at) {
-heap.allocate(HeapMeter.ownBytes(value), at);
+    heap.allocate(HeapMeter.ownBytes(value), at);
     return switch (value) {
       case Value.Array(var items) -> {
         steps += items.size();

@@ -95,9 +95,11 @@ public final class Invocation {
   /// modify.
   Value callOn(int item, Value.Function function, Value... values) {
     long mark = interpreter.heap().mark();
-Value result = interpreter.callOn(new ElementLocation(receiver, new Value.Int(item), at), function, List.of(values), at);
-interpreter.heap().release(mark);
-return result;
+    Value result =
+        interpreter.callOn(
+            new ElementLocation(receiver, new Value.Int(item), at), function, List.of(values), at);
+    interpreter.heap().release(mark);
+    return result;
   }
 
   /// Returns the script function with the given name.

@@ -1,9 +1,9 @@
 package dev.verdigris.script;
 
-import java.util.stream.IntStream;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /// Formats values as JSON in the same layout as Corrosion's templates.
 final class JsonText {
@@ -18,10 +18,10 @@ final class JsonText {
   private final boolean isPretty;
   private final boolean rowsAsArrays;
   private final int charsMax;
-private int depth;
+  private int depth;
 
   private JsonText(boolean isPretty, boolean rowsAsArrays, int charsMax) {
-this.charsMax = charsMax;
+    this.charsMax = charsMax;
     this.isPretty = isPretty;
     this.rowsAsArrays = rowsAsArrays;
   }
@@ -29,7 +29,8 @@ this.charsMax = charsMax;
   /// @param isPretty whether to put each value on its own line, indented by two spaces
   /// @param rowsAsArrays whether to write rows as arrays of values instead of objects
   /// @param charsMax a result that is longer than this is incomplete, and the caller must reject it
-static String of(Value value, boolean isPretty, boolean rowsAsArrays, int charsMax) { var text = new JsonText(isPretty, rowsAsArrays, charsMax);
+  static String of(Value value, boolean isPretty, boolean rowsAsArrays, int charsMax) {
+    var text = new JsonText(isPretty, rowsAsArrays, charsMax);
     text.write(value);
     return text.out.toString();
   }
@@ -42,7 +43,11 @@ static String of(Value value, boolean isPretty, boolean rowsAsArrays, int charsM
       case Value.Real(double number, _) -> out.append(number(number));
       case Value.Text(String text) -> string(text);
       case Value.Char letter -> string(letter.text());
-case Value.Blob(byte[] bytes) -> array(IntStream.range(0, bytes.length).<Value>mapToObj(i -> new Value.Int(bytes[i] & 0xff)).iterator());
+      case Value.Blob(byte[] bytes) ->
+          array(
+              IntStream.range(0, bytes.length)
+                  .<Value>mapToObj(i -> new Value.Int(bytes[i] & 0xff))
+                  .iterator());
       case Value.Array(var items) -> array(items.iterator());
       case Value.ObjectMap(var fields) -> object(fields);
       case Value.Row row when rowsAsArrays -> array(row.values().iterator());
@@ -61,7 +66,7 @@ case Value.Blob(byte[] bytes) -> array(IntStream.range(0, bytes.length).<Value>m
   }
 
   private void array(Iterator<Value> rest) {
-boolean isEmpty = !rest.hasNext();
+    boolean isEmpty = !rest.hasNext();
     out.append('[');
     depth++;
     while (rest.hasNext() && out.length() <= charsMax) {

@@ -13,6 +13,7 @@ public record Limits(long operations, int outputChars, int textChars, int items)
 
   /// Returns these limits, with strings short enough that a few of them fit into `budget`.
   public Limits within(MemoryBudget budget) {
-    return new Limits(operations, outputChars, Math.clamp(budget.bytesMax() / 4, 1, textChars), items);
+    return new Limits(
+        operations, outputChars, Math.clamp(budget.bytesMax() / 4, 1, textChars), items);
   }
 }

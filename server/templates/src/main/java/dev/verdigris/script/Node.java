@@ -26,8 +26,8 @@ sealed interface Node {
 
   record Variable(Position at, String name) implements Node {}
 
-/// `global::name`, a constant of the outermost block.
-record Global(Position at, String name) implements Node {}
+  /// `global::name`, a constant of the outermost block.
+  record Global(Position at, String name) implements Node {}
 
   /// @param isSafe whether the operator is `?.`, which yields `()` if `target` is `()`
   record Property(Position at, Node target, String name, boolean isSafe) implements Node {}

@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 /// Implements the operators. Integers have 64 bits, and an overflow is an error.
 final class Operators {
   /// Floats whose relative difference is within this bound are equal, as in Rhai.
-private static final double EPSILON = Math.ulp(1.0);
+  private static final double EPSILON = Math.ulp(1.0);
 
-private Operators() {}
+  private Operators() {}
 
   /// Applies any binary operator except the short-circuiting `&&`, `||` and `??`.
   static Value binary(String operator, Value left, Value right, Position at) {
@@ -24,7 +24,9 @@ private Operators() {}
       case "..", "..=" -> {
         if (left instanceof Value.Int(long from) && right instanceof Value.Int(long end)) {
           yield new Value.Range(
-              from, operator.equals("..") ? end : checkedInteger(at, () -> Math.addExact(end, 1)), operator.equals("..="));
+              from,
+              operator.equals("..") ? end : checkedInteger(at, () -> Math.addExact(end, 1)),
+              operator.equals("..="));
         }
         throw unsupportedOperands(operator, left, right, at);
       }
@@ -53,7 +55,9 @@ private Operators() {}
   }
 
   private static boolean hasFloat(Value left, Value right) {
-    return isNumber(left) && isNumber(right) && (left instanceof Value.Real || right instanceof Value.Real);
+    return isNumber(left)
+        && isNumber(right)
+        && (left instanceof Value.Real || right instanceof Value.Real);
   }
 
   /// Returns the difference relative to the larger number, or the absolute one if a number is zero.
@@ -74,7 +78,9 @@ private Operators() {}
     }
     if (left instanceof Value.ObjectMap(var some) && right instanceof Value.ObjectMap(var others)) {
       return some.keySet().equals(others.keySet())
-          && isEqual(Value.Array.of(List.copyOf(some.values())), Value.Array.of(List.copyOf(others.values())));
+          && isEqual(
+              Value.Array.of(List.copyOf(some.values())),
+              Value.Array.of(List.copyOf(others.values())));
     }
     if (hasFloat(left, right)) {
       return Math.abs(relativeDifference(left, right)) <= EPSILON;

@@ -31,7 +31,8 @@ public final class Script {
   }
 
   /// Like [#run(Functions, Limits, Consumer)], with memory that is shared with other scripts.
-  public String run(Functions functions, Limits limits, MemoryAccount memory, Consumer<String> printSink) {
+  public String run(
+      Functions functions, Limits limits, MemoryAccount memory, Consumer<String> printSink) {
     return new Interpreter(this.functions, functions, limits, memory, printSink).run(body);
   }
 }

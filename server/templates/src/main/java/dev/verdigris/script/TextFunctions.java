@@ -18,7 +18,7 @@ final class TextFunctions {
 
   static @Nullable Value call(Invocation call) {
     String text = call.text(0);
-reserveMemory(call, text);
+    reserveMemory(call, text);
     return switch (call.signature()) {
       case "len/1" -> new Value.Int(text.codePointCount(0, text.length()));
       case "bytes/1" -> new Value.Int(text.getBytes(StandardCharsets.UTF_8).length);
@@ -58,13 +58,15 @@ reserveMemory(call, text);
     long partBytes = 2L * HeapMeter.VALUE_BYTES;
     switch (call.signature()) {
       case "chars/1", "to_chars/1" -> call.allocate((long) HeapMeter.VALUE_BYTES * text.length());
-      case "split/1" -> call.allocate(partBytes * text.chars().filter(Character::isWhitespace).count());
+      case "split/1" ->
+          call.allocate(partBytes * text.chars().filter(Character::isWhitespace).count());
       case "split/2", "split/3", "split_rev/2", "split_rev/3" -> {
         long parts = call.value(1) instanceof Value.Int ? 2 : occurrences(text, call.text(1));
         long partsMax = call.arguments().size() == 3 ? call.integer(2) : parts;
         call.allocate(partBytes * Math.clamp(partsMax, 0, parts));
       }
-      case "replace/3" -> call.allocate(Character.BYTES * occurrences(text, call.text(1)) * call.text(2).length());
+      case "replace/3" ->
+          call.allocate(Character.BYTES * occurrences(text, call.text(1)) * call.text(2).length());
       default -> {}
     }
   }

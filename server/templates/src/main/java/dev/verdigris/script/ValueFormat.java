@@ -60,7 +60,8 @@ final class ValueFormat {
           fields.entrySet().stream()
               .map(field -> quoted(field.getKey(), '"') + ": " + debug(field.getValue()))
               .collect(Collectors.joining(", ", "#{", "}"));
-      case Value.Range(long from, long end, boolean isInclusive) -> isInclusive ? from + "..=" + (end - 1) : from + ".." + end;
+      case Value.Range(long from, long end, boolean isInclusive) ->
+          isInclusive ? from + "..=" + (end - 1) : from + ".." + end;
       case Value.Function function -> "Fn(" + function.name() + ")";
       case Value.Row(_, var values) -> debug(new Value.Array(values));
       case Value.Cell(_, Value content) -> debug(content);

@@ -1,10 +1,10 @@
 package dev.verdigris.templates;
 
-import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.script.Functions;
 import dev.verdigris.script.Invocation;
+import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.script.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,10 +21,10 @@ final class Queries implements Functions {
   private static final int CELLS_MAX = 5_000_000;
 
   /// The heap memory of a row or a value, without its content.
-private static final int OBJECT_BYTES = 48;
+  private static final int OBJECT_BYTES = 48;
 
-private final QuerySource node;
-private final MemoryAccount memory;
+  private final QuerySource node;
+  private final MemoryAccount memory;
   private final String hostname;
   private final Consumer<Statement> beforeQuery;
   private final Set<Statement> executed = new LinkedHashSet<>();
@@ -32,8 +32,9 @@ private final MemoryAccount memory;
   private int cells;
 
   /// @param beforeQuery called with each query before it is sent
-  Queries(QuerySource node, MemoryAccount memory, String hostname, Consumer<Statement> beforeQuery) {
-this.memory = memory;
+  Queries(
+      QuerySource node, MemoryAccount memory, String hostname, Consumer<Statement> beforeQuery) {
+    this.memory = memory;
     this.node = node;
     this.hostname = hostname;
     this.beforeQuery = beforeQuery;
@@ -129,7 +130,7 @@ this.memory = memory;
         throw call.limitExceeded("the queries returned more than " + CELLS_MAX + " values");
       }
       memory.addResults(OBJECT_BYTES + values.stream().mapToLong(Queries::bytes).sum(), call);
-rows.add(values.stream().map(Queries::value).toList());
+      rows.add(values.stream().map(Queries::value).toList());
     }
   }
 
@@ -137,7 +138,8 @@ rows.add(values.stream().map(Queries::value).toList());
     return switch (value) {
       case byte[] bytes -> OBJECT_BYTES + bytes.length;
       // The JVM stores Latin-1 text with one byte per character.
-      case String text -> OBJECT_BYTES + (text.chars().allMatch(c -> c <= 0xff) ? 1L : 2L) * text.length();
+      case String text ->
+          OBJECT_BYTES + (text.chars().allMatch(c -> c <= 0xff) ? 1L : 2L) * text.length();
       case null, default -> OBJECT_BYTES / 2;
     };
   }

@@ -1,8 +1,8 @@
 package dev.verdigris.templates;
 
-import dev.verdigris.script.MemoryBudget;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
+import dev.verdigris.script.MemoryBudget;
 
 /// The node that a template queries: in the same process, or over its HTTP API.
 public interface QuerySource {

@@ -1,9 +1,8 @@
 package dev.verdigris.templates;
 
-import java.util.Set;
-import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.client.Statement;
 import dev.verdigris.script.Limits;
+import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.script.Script;
 import dev.verdigris.script.ScriptException;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Renders one template to its output file on demand.
@@ -47,10 +47,10 @@ public final class Renderer {
   Rendering render(Consumer<Statement> beforeQuery) throws TemplateException, InterruptedException {
     Path source = template.source();
     byte[] content;
-Set<Statement> executed;
-try (var memory = new MemoryAccount(node.memory())) {
-var queries = new Queries(node, memory, hostname, beforeQuery);
-executed = queries.executed();
+    Set<Statement> executed;
+    try (var memory = new MemoryAccount(node.memory())) {
+      var queries = new Queries(node, memory, hostname, beforeQuery);
+      executed = queries.executed();
       content =
           Script.parse(stripByteOrderMark(Files.readString(source)))
               .run(queries, Limits.DEFAULT.within(node.memory()), memory, printSink)

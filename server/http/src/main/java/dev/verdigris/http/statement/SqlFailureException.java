@@ -172,6 +172,11 @@ public final class SqlFailureException extends RuntimeException {
     return new SqlFailureException(Kind.SQL, message, null);
   }
 
+  /// Creates a failure for a statement that the node has stopped.
+  public static SqlFailureException interrupted(String reason) {
+    return new SqlFailureException(Kind.INTERRUPTED, "interrupted: " + reason, null);
+  }
+
   /// Creates a failure for a result that is too large to send.
   public static SqlFailureException tooLarge(String message) {
     return new SqlFailureException(Kind.TOO_LARGE, message, null);

@@ -7,6 +7,7 @@ import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.live.EventStream;
+import dev.verdigris.store.StatementOrigin;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -90,6 +91,13 @@ public final class Exchange implements ActiveExchange {
 
   public RequestPrincipal principal() {
     return Objects.requireNonNull(principal);
+  }
+
+  /// Identifies the client in the list of statements.
+  public StatementOrigin origin(StatementOrigin.Source source) {
+    String user = principal().identity().name();
+    return new StatementOrigin(
+        source, user.equals(RequestAuthenticator.ANONYMOUS) ? "" : user, channel.remoteAddress());
   }
 
   /// Records that the client has closed its sending side.

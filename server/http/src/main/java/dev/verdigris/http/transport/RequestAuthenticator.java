@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Checks the origin of a request and that it is addressed to this endpoint, then authenticates its
 /// bearer token. If tokens are not required, every request has the admin role. Thread-safe.
 public final class RequestAuthenticator {
+  /// The name of every client while authentication is disabled.
+  static final String ANONYMOUS = "anyone";
+
   private final Identities identities;
   private final OriginPolicy origins;
   private final RequestPrincipal anonymous;
@@ -24,7 +27,7 @@ public final class RequestAuthenticator {
     this.endpointName = endpointName;
     this.identities = identities;
     this.origins = origins;
-    var anyone = new Identity("anyone", Role.ADMIN);
+    var anyone = new Identity(ANONYMOUS, Role.ADMIN);
     this.anonymous = new RequestPrincipal(anyone, () -> identities.requiresToken() ? null : anyone);
   }
 

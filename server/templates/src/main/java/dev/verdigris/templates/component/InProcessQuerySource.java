@@ -1,10 +1,5 @@
 package dev.verdigris.templates.component;
 
-import dev.verdigris.sqlite.ValueType;
-import dev.verdigris.script.MemoryBudget;
-import dev.verdigris.store.StatementRegistry;
-import dev.verdigris.store.StatementOrigin;
-import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.component.ClientObserver;
@@ -14,12 +9,17 @@ import dev.verdigris.live.ParameterExpander;
 import dev.verdigris.live.Start;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.script.MemoryBudget;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.ValueType;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.QuerySession;
+import dev.verdigris.store.StatementOrigin;
+import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.types.SqlValues;
 import dev.verdigris.templates.QueryException;
 import dev.verdigris.templates.QuerySource;
@@ -40,16 +40,16 @@ record InProcessQuerySource(QueryExecutor store, LiveQueries liveQueries, Client
     implements QuerySource {
   private static final String ADVICE = "raise limits.memory_mib and the heap size";
 
-/// Equals the default timeout of the HTTP API.
+  /// Equals the default timeout of the HTTP API.
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.TEMPLATE);
+  private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.TEMPLATE);
 
   @Override
   public void query(Statement query, RowSink rows) {
     long started = System.nanoTime();
     boolean succeeded = false;
-try (TrackedStatement tracked = store.statements().begin(ORIGIN, query.sql())) {
+    try (TrackedStatement tracked = store.statements().begin(ORIGIN, query.sql())) {
       store.query(
           Deadline.after(TIMEOUT).orWhen(Thread.currentThread()::isInterrupted).tracking(tracked),
           session -> {
@@ -87,7 +87,7 @@ try (TrackedStatement tracked = store.statements().begin(ORIGIN, query.sql())) {
           IntStream.range(0, statement.columnCount()).mapToObj(statement::columnName).toList());
       while (statement.step()) {
         requireRowFits(statement);
-rows.row(row(statement));
+        rows.row(row(statement));
       }
     } catch (SqliteException failure) {
       throw translate(failure, session.denialReason());
@@ -99,12 +99,22 @@ rows.row(row(statement));
     long bytes = 0;
     for (int i = 0; i < statement.columnCount(); i++) {
       ValueType type = statement.columnType(i);
-      bytes += type == ValueType.TEXT || type == ValueType.BLOB ? statement.columnBytes(i).byteSize() : 0;
+      bytes +=
+          type == ValueType.TEXT || type == ValueType.BLOB
+              ? statement.columnBytes(i).byteSize()
+              : 0;
     }
     long bytesMax = store.statements().heapBytesMax() / 4;
     if (bytes > bytesMax) {
       throw new QueryException(
-          "a row has " + bytes + " bytes, but the memory budget for templates allows " + bytesMax + ": select smaller values, or " + ADVICE, false, null);
+          "a row has "
+              + bytes
+              + " bytes, but the memory budget for templates allows "
+              + bytesMax
+              + ": select smaller values, or "
+              + ADVICE,
+          false,
+          null);
     }
   }
 
@@ -134,7 +144,12 @@ rows.row(row(statement));
     try {
       return new StreamWatch(
           liveQueries
-              .subscribe(query.sql(), statement -> expand(statement, query), new Start.Changes(), ORIGIN, () -> false)
+              .subscribe(
+                  query.sql(),
+                  statement -> expand(statement, query),
+                  new Start.Changes(),
+                  ORIGIN,
+                  () -> false)
               .events());
     } catch (SqliteException failure) {
       throw translate(failure, null);
