@@ -185,7 +185,7 @@ final class HostSetup {
     } else if (layout.isSystemWide()
         && Files.isDirectory(Path.of("/run/systemd/system"))
         && systemctl("cat", Redirect.DISCARD)) {
-      if (!systemctl("enable", Redirect.DISCARD) || !systemctl("restart", Redirect.INHERIT)) {
+      if (!systemctl("enable", Redirect.DISCARD) || !systemctl("restart", Redirect.INHERIT) || !systemctl("is-active", Redirect.DISCARD)) {
         throw new CommandFailedException(
             "the files are complete, but the service did not start; see `journalctl -u verdigris`,"
                 + " then run `systemctl enable --now verdigris`");
