@@ -29,6 +29,10 @@ import dev.verdigris.cli.query.QueryCommand;
 import dev.verdigris.cli.security.AccessCommand;
 import dev.verdigris.cli.security.TlsCommand;
 import dev.verdigris.cli.security.UserCommand;
+import dev.verdigris.cli.setup.InitCommand;
+import dev.verdigris.cli.setup.JoinCommand;
+import dev.verdigris.cli.setup.JoinTokenCommand;
+import dev.verdigris.cli.setup.NodeCommand;
 import dev.verdigris.cli.sim.SimCommand;
 import dev.verdigris.cli.template.TemplateCommand;
 import java.util.Arrays;
@@ -48,6 +52,8 @@ final class Commands {
       inOrder(
           List.of(
               Map.entry("agent", AgentCommand.class),
+              Map.entry("init", InitCommand.class),
+              Map.entry("join", JoinCommand.class),
               Map.entry("demo", DemoCommand.class),
               Map.entry("devcluster", DevclusterCommand.class),
               Map.entry("query", QueryCommand.class),
@@ -60,6 +66,8 @@ final class Commands {
               Map.entry("health", HealthCommand.class),
               Map.entry("shutdown", ShutdownCommand.class),
               Map.entry("cluster", ClusterCommand.class),
+              Map.entry("join-token", JoinTokenCommand.class),
+              Map.entry("node", NodeCommand.class),
               Map.entry("sync", SyncCommand.class),
               Map.entry("subs", SubsCommand.class),
               Map.entry("statements", StatementsCommand.class),

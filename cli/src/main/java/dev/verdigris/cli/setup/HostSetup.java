@@ -115,6 +115,18 @@ final class HostSetup {
   private static String bindAddress(Endpoint advertised) {
     try {
       InetAddress address = InetAddress.getByName(advertised.host());
+      if (address.isLoopbackAddress()
+          && !advertised.host().equals(address.getHostAddress())
+          && !advertised
+              .host()
+              .equals("localhost")) { // as Debian's /etc/hosts does for the host name
+        throw new CommandFailedException(
+            "the name "
+                + advertised.host()
+                + " resolves to the loopback address "
+                + address.getHostAddress()
+                + " on this host; correct /etc/hosts, or specify an IP address with --advertise");
+      }
       return HostAddresses.isBindable(address)
           ? advertised.toString()
           : (address instanceof Inet4Address ? "0.0.0.0:" : "[::]:") + advertised.port();
@@ -185,7 +197,9 @@ final class HostSetup {
     } else if (layout.isSystemWide()
         && Files.isDirectory(Path.of("/run/systemd/system"))
         && systemctl("cat", Redirect.DISCARD)) {
-      if (!systemctl("enable", Redirect.DISCARD) || !systemctl("restart", Redirect.INHERIT) || !systemctl("is-active", Redirect.DISCARD)) {
+      if (!systemctl("enable", Redirect.DISCARD)
+          || !systemctl("restart", Redirect.INHERIT)
+          || !systemctl("is-active", Redirect.DISCARD)) {
         throw new CommandFailedException(
             "the files are complete, but the service did not start; see `journalctl -u verdigris`,"
                 + " then run `systemctl enable --now verdigris`");
