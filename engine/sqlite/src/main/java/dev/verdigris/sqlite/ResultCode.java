@@ -32,6 +32,7 @@ public final class ResultCode {
   public static final int CONSTRAINT_CHECK = CONSTRAINT | 1 << 8;
   public static final int CONSTRAINT_FOREIGNKEY = CONSTRAINT | 3 << 8;
   public static final int CONSTRAINT_NOTNULL = CONSTRAINT | 5 << 8;
+  public static final int CONSTRAINT_PRIMARYKEY = CONSTRAINT | 6 << 8;
   public static final int CONSTRAINT_UNIQUE = CONSTRAINT | 8 << 8;
   static final int IOERR_FSYNC = IOERR | 4 << 8;
   static final int IOERR_DIR_FSYNC = IOERR | 5 << 8;

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.RowMerge;
@@ -501,8 +502,18 @@ public final class TableRows implements RowMerge.TieBreak {
   private void insertRow() {
     if (table.isPresent()) {
       collectWrittenColumns();
-      runWithValues(this::insertSql, true);
-      requireInserted();
+try {
+runWithValues(this::insertSql, true);
+} catch (SqliteException e) {
+if (e.extendedCode() != ResultCode.CONSTRAINT_PRIMARYKEY || !ForcedWrite.isRetryable(sql, e)) {
+throw e;
+}
+// The row exists although its clock says otherwise, so the file was altered. Parking the
+// version would also keep verification from ever judging the row.
+deleteRow();
+runWithValues(this::insertSql, true);
+}
+requireInserted();
     }
     saveShadowValues(true);
   }
