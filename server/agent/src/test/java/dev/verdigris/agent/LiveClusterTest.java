@@ -97,7 +97,8 @@ class LiveClusterTest {
                               + "\"health\":\"well\",\"gaps\":0,\"members\":1,"
                               + "\"p99_lag\":[0-9.e-]+,\"queue_size\":0,"
                               + "\"behind_seconds\":0.0,\"peers_behind\":\\[.*],"
-                              + "\"disk_free_bytes\":\\d+,\"disk_nearly_full\":(true|false)}}\n"));
+                              + "\"disk_free_bytes\":\\d+,\"disk_nearly_full\":(true|false),"
+                              + "\"problems\":\\[]}}\n"));
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.verdigris.crr.merge;
 
-import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.RowMerge;
@@ -29,6 +28,7 @@ import dev.verdigris.model.Change;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.SqlValues;
@@ -502,18 +502,19 @@ public final class TableRows implements RowMerge.TieBreak {
   private void insertRow() {
     if (table.isPresent()) {
       collectWrittenColumns();
-try {
-runWithValues(this::insertSql, true);
-} catch (SqliteException e) {
-if (e.extendedCode() != ResultCode.CONSTRAINT_PRIMARYKEY || !ForcedWrite.isRetryable(sql, e)) {
-throw e;
-}
-// The row exists although its clock says otherwise, so the file was altered. Parking the
-// version would also keep verification from ever judging the row.
-deleteRow();
-runWithValues(this::insertSql, true);
-}
-requireInserted();
+      try {
+        runWithValues(this::insertSql, true);
+      } catch (SqliteException e) {
+        if (e.extendedCode() != ResultCode.CONSTRAINT_PRIMARYKEY
+            || !ForcedWrite.isRetryable(sql, e)) {
+          throw e;
+        }
+        // The row exists although its clock says otherwise, so the file was altered. Parking the
+        // version would also keep verification from ever judging the row.
+        deleteRow();
+        runWithValues(this::insertSql, true);
+      }
+      requireInserted();
     }
     saveShadowValues(true);
   }
