@@ -1,0 +1,219 @@
+package dev.verdigris.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.agent.Agent;
+import dev.verdigris.cli.Cli;
+import dev.verdigris.config.Config;
+import dev.verdigris.net.tls.Revocations;
+import dev.verdigris.net.tls.TlsException;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Sets up hosts with `init` and `join`, and runs their nodes in this process.
+@Timeout(300)
+class JoinCommandTest {
+  /// Several nodes share this host, so they cannot use the default ports of service discovery.
+  private static final Map<String, String> NO_FIXED_PORTS =
+      Map.of(
+          "VERDIGRIS__DISCOVERY__CONSUL_API_ADDR", "127.0.0.1:0",
+          "VERDIGRIS__DISCOVERY__DNS_ADDR", "127.0.0.1:0");
+
+  private final Map<String, Agent> agents = new HashMap<>();
+
+  @TempDir private Path directory;
+
+  @AfterEach
+  void stopNodes() {
+    agents.values().forEach(Agent::close);
+  }
+
+  @Test
+  void joinedNodesReplicateRenewAndExcludeARevokedNode() throws Exception {
+    String token = setUp("a", "init", "--uses", "2").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    setUp("c", "join", token);
+    assertThat(failure("d", "join", token, "--advertise", "127.0.0.1:1")).contains("is used up");
+    assertThat(config("d")).doesNotExist();
+    start("b");
+    start("c");
+    insert("c", "before");
+    awaitRow("a", "before");
+    awaitRow("b", "before");
+    assertThat(failure("b", "node", "revoke", "c")).contains("this node is not the signer");
+    assertThat(failure("a", "node", "revoke", "a")).contains("cannot revoke itself");
+
+    Path certificate = directory.resolve("c/data/pki/node.pem");
+    String first = Files.readString(certificate);
+    run("c", "node", "renew");
+    assertThat(Files.readString(certificate)).isNotEqualTo(first);
+
+    // Node b is offline during the revocation, and learns of it by sync.
+    agents.remove("b").close();
+    run("a", "node", "revoke", "c");
+    start("b");
+    await().until(() -> revocationCount("b") == 1);
+    await().until(() -> !run("b", "cluster", "members").contains(port("c")));
+    insert("c", "after");
+    insert("b", "of a member");
+    awaitRow("a", "of a member");
+    await().until(() -> !run("a", "cluster", "members").contains(port("c")));
+    assertThat(rows("a") + rows("b")).doesNotContain("after");
+    assertThat(failure("c", "node", "renew")).contains("was revoked");
+
+    agents.remove("c").close();
+    String before = Files.readString(config("c"));
+    String another = run("a", "join-token", "create", "--uses", "1");
+    assertThat(failure("c", "join", another)).contains("has already joined");
+    run("c", "join", "--force", "--no-start", another);
+    assertThat(config("c")).hasContent(before);
+    start("c");
+    awaitRow("b", "after");
+  }
+
+  @Test
+  void renewsAShortLivedCertificateAutomatically() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    Files.writeString(
+        config("a"),
+        Files.readString(config("a")).replace("[pki]", "[pki]\ncertificate_lifetime_secs = 10"));
+    start("a");
+    run("a", "node", "renew");
+    Path certificate = directory.resolve("a/data/pki/node.pem");
+    String first = Files.readString(certificate);
+
+    await().until(() -> !Files.readString(certificate).equals(first));
+
+    run("a", "join-token", "revoke", token);
+    assertThat(run("a", "join-token", "list")).isEmpty();
+  }
+
+  @Test
+  void initReplacesAnEditedConfigurationOnlyWithForceAndNeverItsCa() throws Exception {
+    String name = "odd \"name\" \\ 100%";
+    Files.createDirectories(directory.resolve(name));
+    Files.writeString(config(name), "log.level = 'debug'");
+    assertThat(failure(name, "init", "--advertise", "127.0.0.1", "--name", "a"))
+        .contains("--force");
+    assertThat(directory.resolve(name).resolve("data")).doesNotExist();
+
+    run(name, "init", "--advertise", "127.0.0.1", "--name", "a", "--force", "--no-start");
+
+    assertThat(Config.load(config(name), Map.of()).warnings()).isEmpty();
+    assertThat(directory.resolve(name)).isDirectoryContaining("glob:**.bak");
+    Path key = directory.resolve(name).resolve("data/pki/ca.key");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+        .isEqualTo("rw-------");
+    assertThat(failure(name, "init", "--force")).contains("already belongs to a cluster");
+  }
+
+  @Test
+  void packagedConfigurationCountsAsUnedited() throws IOException {
+    String packaged = Files.readString(Path.of("../build/packaging/config.toml"));
+    assertThat(ConfigText.isUnedited(packaged)).isTrue();
+    assertThat(ConfigText.isUnedited(packaged + "bootstrap = []\n")).isFalse();
+  }
+
+  private String setUp(String name, String... command) throws IOException {
+    var arguments = new ArrayList<>(List.of(command));
+    arguments.addAll(
+        List.of(
+            "--name",
+            name,
+            "--no-start",
+            "--advertise",
+            "127.0.0.1:" + freePort(),
+            "--api-addr",
+            "127.0.0.1:" + freePort()));
+    String out = run(name, arguments.toArray(String[]::new));
+    Files.writeString(
+        directory.resolve(name).resolve("schema/notes.sql"),
+        "CREATE TABLE notes (text TEXT NOT NULL PRIMARY KEY);");
+    return out;
+  }
+
+  /// Returns a port below the ephemeral range that is free for both TCP and UDP.
+  private static int freePort() {
+    while (true) {
+      int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
+      try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+          var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+        return port;
+      } catch (IOException _) {
+        // The port is in use; try another.
+      }
+    }
+  }
+
+  private void start(String name) throws Exception {
+    agents.put(name, Agent.start(Config.load(config(name), NO_FIXED_PORTS)));
+  }
+
+  private String port(String name) {
+    return ":" + agents.get(name).gossipAddress().getPort() + '"';
+  }
+
+  private int revocationCount(String name) throws TlsException {
+    return Revocations.load(List.of(directory.resolve(name).resolve("data/pki/revoked.pem")))
+            .lists()
+            .size()
+        - 1;
+  }
+
+  private void insert(String name, String text) {
+    run(name, "exec", "--param", text, "INSERT INTO notes VALUES (?)");
+  }
+
+  private String rows(String name) {
+    return run(name, "query", "SELECT text FROM notes");
+  }
+
+  private void awaitRow(String name, String text) {
+    await().until(() -> rows(name).contains(text));
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await().pollInterval(Duration.ofMillis(300)).atMost(Duration.ofSeconds(90));
+  }
+
+  private Path config(String name) {
+    return directory.resolve(name).resolve("config.toml");
+  }
+
+  private String run(String name, String... command) {
+    return execute(name, 0, command).out();
+  }
+
+  private String failure(String name, String... command) {
+    return execute(name, 1, command).err();
+  }
+
+  private Cli execute(String name, int exitCode, String... command) {
+    var cli = new Cli();
+    String[] arguments =
+        Stream.concat(Stream.of(command), Stream.of("--config", config(name).toString()))
+            .toArray(String[]::new);
+    int actual = cli.execute(arguments);
+    assertThat(actual).as(cli.err()).isEqualTo(exitCode);
+    return cli;
+  }
+}
