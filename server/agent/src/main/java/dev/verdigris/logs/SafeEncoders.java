@@ -23,6 +23,7 @@ final class SafeEncoders {
           @Override
           public byte[] encode(ILoggingEvent event) {
             String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
+            line = line.replace("\\/", "/"); // Logback escapes every slash, which would hide URLs.
             return (SafeText.oneLine(SafeText.redactUrls(line)) + "\n")
                 .getBytes(StandardCharsets.UTF_8);
           }
