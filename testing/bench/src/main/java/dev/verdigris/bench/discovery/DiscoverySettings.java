@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param consul Consul's executable; null to install the pinned version
 public record DiscoverySettings(
     Set<Workload> workloads, int rounds, double scale, @Nullable Path consul) {
-  private static final Duration WINDOW = Duration.ofMillis(2_500);
+  private static final Duration WINDOW = Duration.ofSeconds(2);
   private static final Duration WARM_UP = Duration.ofSeconds(6);
 
   /// @throws IllegalArgumentException if a value is out of range
