@@ -116,6 +116,15 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free on its database disk"
           description: "Writes fail when the disk is full. Free some space or enlarge the disk. No restart is needed."
 
+      - alert: VerdigrisRenewalFails
+        expr: increase(verdigris_pki_renewals_failed_total[30m]) > 0
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot renew its certificate"
+          description: "Check that the signer is running and reachable over TCP. The node's log gives the cause and the expiry date."
+
       - alert: VerdigrisBackupFails
         expr: verdigris_backup_failing == 1
         for: 1h

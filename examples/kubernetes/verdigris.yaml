@@ -56,8 +56,11 @@ spec:
           ports:
             - { name: gossip, containerPort: 8787, protocol: UDP }
             - { name: api, containerPort: 8080 }
-          readinessProbe:
-            httpGet: { path: /v1/health/ready, port: api, scheme: HTTPS }
+          readinessProbe: # the HTTP routes need a token, so this uses the admin socket
+            exec:
+              command: [sh, -ec, 'health=$(verdigris health); case $health in *not_caught_up*) exit 1 ;; esac']
+            periodSeconds: 15
+            timeoutSeconds: 10
           resources:
             requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 1Gi }
