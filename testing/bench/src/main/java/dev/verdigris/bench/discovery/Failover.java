@@ -63,6 +63,8 @@ final class Failover {
     double seconds = (System.nanoTime() - start) / 1e9;
     victim.process().start();
     cluster.awaitHealthy();
+    // After a restart, Consul sets a TTL check that has had no report to critical.
+    victim.put("/v1/agent/check/pass/service:" + SERVICE.id(instance), "");
     return seconds;
   }
 
