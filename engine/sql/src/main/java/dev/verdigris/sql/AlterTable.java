@@ -76,6 +76,10 @@ public record AlterTable(
     }
   }
 
-  /// `ALTER COLUMN column TYPE type`
-  public record SetType(Name column, String type, Span span) implements Change {}
+  /// `ALTER COLUMN column TYPE type USING value`
+  ///
+  /// @param using computes the new values; null if unspecified. The translator turns it into an
+  ///     `UPDATE`, so it is never printed
+  public record SetType(Name column, String type, @Nullable Expression using, Span span)
+      implements Change {}
 }

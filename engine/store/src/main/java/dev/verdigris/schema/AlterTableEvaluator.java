@@ -11,8 +11,11 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.sql.postgres.ColumnTypes;
+import dev.verdigris.sql.postgres.TableConstraints;
 import dev.verdigris.sqlite.Connection;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -126,15 +129,32 @@ final class AlterTableEvaluator {
                         without(column.constraints(), Constraint.Default.class));
                 return set.value() == null
                     ? plain
-                    : with(
-                        plain,
-                        GeneratedDefault.is(set.value())
-                            ? GeneratedDefault.of(Name.of(table))
-                            : set.value());
+                    : GeneratedDefault.is(set.value())
+                        ? with(withWideIntegers(plain), GeneratedDefault.of(Name.of(table)))
+                        : with(plain, set.value());
               });
       case AlterTable.SetType set ->
-          alterColumn(set.column(), column -> with(column, set.type(), column.constraints()));
+          alterColumn(set.column(), column -> retype(column, set.type()));
     }
+  }
+
+  /// A generated key stays `INTEGER`, because nodes generate keys only for that type.
+  private static ColumnDefinition retype(ColumnDefinition column, String type) {
+    boolean isGeneratedKey =
+        column.type().equals("INTEGER")
+            && column.constraints().stream().anyMatch(GeneratedDefault::isMarker);
+    return isGeneratedKey && ColumnTypes.of(type, null).isInteger()
+        ? GeneratedDefault.retypeKey(column, type)
+        : with(column, type, column.constraints());
+  }
+
+  /// Generated values need 64 bits, unless the column is or becomes the key, as it does in a dump.
+  private ColumnDefinition withWideIntegers(ColumnDefinition column) {
+    List<Name> key = TableConstraints.primaryKey(definition());
+    boolean mayBeKey = key.isEmpty() || key.size() == 1 && key.getFirst().is(column.name());
+    return !mayBeKey && column.type().startsWith("pg_int")
+        ? with(column, "integer", column.constraints())
+        : column;
   }
 
   private void runInSqlite(AlterTable.Change change) {
@@ -240,7 +260,9 @@ final class AlterTableEvaluator {
     return with(
         column,
         column.type(),
-        Stream.concat(column.constraints().stream(), Stream.of(added)).toList());
+        Stream.concat(column.constraints().stream(), Stream.of(added))
+            .sorted(Comparator.comparing(GeneratedDefault::isMarker))
+            .toList());
   }
 
   private static CreateTable with(

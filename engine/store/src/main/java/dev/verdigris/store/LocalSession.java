@@ -76,6 +76,9 @@ public interface LocalSession {
   /// then listed as conflicts, like those received from other nodes.
   void disableForeignKeys();
 
+  /// Runs `work` without foreign key checks and actions.
+  void withoutForeignKeys(Runnable work);
+
   /// Disables `CHECK` constraints for the rest of the transaction. Rows that violate them are then
   /// listed as conflicts, like those received from other nodes.
   void disableChecks();

@@ -64,7 +64,15 @@ final class Columns {
       Statement statement, int column, @Nullable Output output, TableColumnCache tables) {
     String declared = statement.columnDeclaredType(column);
     if (declared != null) {
-      return Catalogs.typeOf(statement.columnDatabase(column), declared);
+      // The declared type of a generated key does not tell its width.
+      PgType key =
+          declared.equals("INTEGER")
+              ? tables.type(
+                  new TypeHint.OfColumn(
+                      String.valueOf(statement.columnTable(column)),
+                      String.valueOf(statement.columnOrigin(column))))
+              : null;
+      return key == PgType.INT4 ? key : Catalogs.typeOf(statement.columnDatabase(column), declared);
     }
     PgType hinted = output == null ? null : tables.type(output.type());
     return hinted != null || statement.columnOrigin(column) == null

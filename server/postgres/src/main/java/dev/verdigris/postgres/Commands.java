@@ -6,6 +6,7 @@ import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
+import dev.verdigris.sql.postgres.PostgresCommand.Script;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -63,13 +64,14 @@ final class Commands {
     return found;
   }
 
-  /// Returns whether the portal holds a write statement that has not run yet.
+  /// Returns whether the portal holds a write statement that has not run yet and cannot block.
   boolean isWrite(@Nullable String portal) {
     Portal found = portals.get(portal);
     return found != null
         && found.execution() == null
         && found.command() instanceof Run run
-        && Executor.writes(run);
+        && Executor.writes(run)
+        && !executor.locks().mayWait(run);
   }
 
   /// @throws PgException if a portal with this name is already open; the unnamed portal is replaced
@@ -116,14 +118,24 @@ final class Commands {
     return switch (command) {
       case null -> Execution.done("");
       case Run run -> executor.start(run, portal, isOnlyStatement);
+      case Script script -> run(script, isOnlyStatement);
+      case PostgresCommand.Truncate(List<String> tables) -> {
+        executor.truncate(tables, isOnlyStatement);
+        yield Execution.done("TRUNCATE TABLE");
+      }
       case PostgresCommand.Begin begin -> begin(begin);
       case PostgresCommand.Commit(boolean chain) -> end(transaction::commit, chain);
       case PostgresCommand.Rollback(boolean chain) -> end(this::rollback, chain);
       case PostgresCommand.Savepoint(String name) -> savepoint(name);
-      case PostgresCommand.RollbackTo(String name) ->
-          requireSavepoint(transaction.rollbackTo(name), name, "ROLLBACK");
-      case PostgresCommand.Release(String name) ->
-          requireSavepoint(transaction.release(name), name, "RELEASE");
+      case PostgresCommand.RollbackTo(String name) -> {
+        boolean exists = transaction.rollbackTo(name);
+        executor.locks().rollbackTo(name);
+        yield requireSavepoint(exists, name, "ROLLBACK");
+      }
+      case PostgresCommand.Release(String name) -> {
+        executor.locks().release(name);
+        yield requireSavepoint(transaction.release(name), name, "RELEASE");
+      }
       case PostgresCommand.Set(String name, String value, boolean local) -> {
         if (local) {
           warnOutsideTransaction("SET LOCAL", isOnlyStatement);
@@ -161,6 +173,16 @@ final class Commands {
       case PostgresCommand.Unsupported(String message, String sqlState) ->
           throw new PgException(sqlState, message);
     };
+  }
+
+  private Execution run(Script script, boolean isOnlyStatement) throws IOException {
+    List<PostgresCommand> steps = script.planner().plan(executor::evaluate);
+    for (PostgresCommand step : steps) {
+      try (var portal = new Portal(step, List.of(), Formats.TEXT, null)) {
+        portal.start(start(portal, isOnlyStatement && steps.size() == 1));
+      }
+    }
+    return Execution.done(script.tag());
   }
 
   private void rejectIfTransactionFailed(@Nullable PostgresCommand command) {
@@ -236,6 +258,7 @@ final class Commands {
       throw new PgException("25P01", "SAVEPOINT can only be used in transaction blocks");
     }
     transaction.savepoint(name);
+    executor.locks().savepoint(name);
     return Execution.done("SAVEPOINT");
   }
 

@@ -28,6 +28,7 @@ final class CopyExecutor {
   private final Interruption interruption;
   private final Transaction transaction;
   private final Executor executor;
+  private final Variables variables;
 
   /// @param spillDirectory where data that does not fit in memory is buffered
   CopyExecutor(
@@ -38,7 +39,8 @@ final class CopyExecutor {
       TableColumnCache tables,
       Interruption interruption,
       Transaction transaction,
-      Executor executor) {
+      Executor executor,
+      Variables variables) {
     this.in = in;
     this.out = out;
     this.messageBytesMax = messageBytesMax;
@@ -47,6 +49,7 @@ final class CopyExecutor {
     this.interruption = interruption;
     this.transaction = transaction;
     this.executor = executor;
+    this.variables = variables;
   }
 
   // Starts `COPY TO`, which sends rows to the client.
@@ -177,6 +180,8 @@ final class CopyExecutor {
 
   private long insert(
       CopyIn copy, CopyOptions options, List<CopyColumn> columns, String insert, CopyData data) {
+    var conversions =
+        new CopyConversions(columns, tables.writable(copy.table()), tables, variables, options);
     var batch = new CopyRows.Builder();
     var inserted = new long[1];
     var readers = new ArrayList<CopyReader>(1);
@@ -184,10 +189,11 @@ final class CopyExecutor {
         new CopyReader(
             options,
             copy.table(),
-            columns,
+            conversions.columns(),
             LocalSession.ROW_BYTES_MAX,
             values -> {
-              batch.add(new CopyRows.Row(values, readers.getFirst().where()));
+              String where = readers.getFirst().where();
+              batch.add(new CopyRows.Row(conversions.apply(values, where), where));
               if (batch.isFull()) {
                 inserted[0] += transaction.write(batch.drain(insert), false);
               }

@@ -55,11 +55,13 @@ record CopyRows(String insert, List<Row> rows, long bytes)
     return inserted;
   }
 
-  private static void run(LocalSession session, Statement statement, Row row) {
+  private void run(LocalSession session, Statement statement, Row row) {
     try {
       statement.run();
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, session.denialReason()).withContext(row.where());
+      PgException error = SqlStates.of(failure, session.denialReason());
+      throw ConstraintErrors.describe(error, session, insert, row.values())
+          .withContext(row.where());
     }
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Writes ErrorResponse and NoticeResponse messages.
 final class ErrorResponseWriter {
@@ -10,13 +11,15 @@ final class ErrorResponseWriter {
   static void error(MessageWriter out, PgException error) throws IOException {
     out.begin('E');
     body(out, error.isFatal() ? "FATAL" : "ERROR", error.sqlState(), error.message());
-    String hint = error.hint();
-    if (hint != null) {
-      out.int8('H').string(hint);
-    }
-    String where = error.where();
-    if (where != null) {
-      out.int8('W').string(where);
+    field(out, 'H', error.hint());
+    field(out, 'W', error.where());
+    PgException.Violation violation = error.violation();
+    if (violation != null) {
+      field(out, 'D', violation.detail());
+      field(out, 's', violation.schema());
+      field(out, 't', violation.table());
+      field(out, 'c', violation.column());
+      field(out, 'n', violation.constraint());
     }
     if (error.position() != PgException.NO_POSITION) {
       out.int8('P').string(Integer.toString(error.position()));
@@ -40,5 +43,11 @@ final class ErrorResponseWriter {
         .string(sqlState)
         .int8('M')
         .string(message);
+  }
+
+  private static void field(MessageWriter out, char code, @Nullable String value) {
+    if (value != null) {
+      out.int8(code).string(value.replace("\0", "")); // a zero byte would end the field
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.verdigris.postgres;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.Value;
+import dev.verdigris.sql.postgres.Locking;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -25,6 +26,7 @@ final class Executor {
   private final ClientReader reader;
   private final TableColumnCache tables;
   private final Transaction transaction;
+  private final LockingWrites locks;
   private final SessionCatalogs catalogs;
   private final SessionListener listener;
   private final Variables variables;
@@ -36,6 +38,7 @@ final class Executor {
       ClientReader reader,
       TableColumnCache tables,
       Transaction transaction,
+      LockingWrites locks,
       Variables variables,
       SessionCatalogs catalogs,
       SessionListener listener) {
@@ -43,6 +46,7 @@ final class Executor {
     this.reader = reader;
     this.tables = tables;
     this.transaction = transaction;
+    this.locks = locks;
     this.catalogs = catalogs;
     this.listener = listener;
     this.variables = variables;
@@ -62,6 +66,10 @@ final class Executor {
       Run run, Portal portal, boolean isOnlyStatement, RowEncoder.Factory encoderFactory) {
     boolean reads = READS.contains(run.tag());
     boolean needsSnapshot = variables.needsSnapshot() && (transaction.isOpen() || !isOnlyStatement);
+    if (run.locking() instanceof Locking.Acquires) {
+      requirePermission("UPDATE");
+      return write(run, portal, reads, isOnlyStatement, encoderFactory);
+    }
     if (!reads
         || !run.usesCatalogs() && (transaction.hasWritten() || needsSnapshot && mayWrite())) {
       return write(run, portal, reads, isOnlyStatement, encoderFactory);
@@ -99,11 +107,28 @@ final class Executor {
 
   void endTransaction() {
     catalogs.locks().endTransaction();
+    locks.endTransaction();
     if (holdsSnapshot) {
       holdsSnapshot = false;
       reader.connection().exec("COMMIT");
       endRead();
     }
+  }
+
+  LockingWrites locks() {
+    return locks;
+  }
+
+  void truncate(List<String> tables, boolean isOnlyStatement) {
+    requirePermission("TRUNCATE TABLE");
+    transaction.write(new TruncateStep(tables), isOnlyStatement);
+  }
+
+  /// Computes a constant expression, and returns its value as a SQL literal.
+  String evaluate(String expression) {
+    return querySingleRow(Run.of("SELECT", "SELECT quote(" + expression + ")"))
+        .getFirst()
+        .toString();
   }
 
   /// Clears the values returned by `lastval()` and `currval`.
@@ -197,7 +222,7 @@ final class Executor {
         new WriterStep(
             run, portal.parameters(), encoderFactory, portal.described(), tables, catalogs.keys());
     WriterStep.Result result =
-        reads ? query(step, isOnlyStatement) : transaction.write(step, isOnlyStatement);
+        reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
     if (result.key() != null) {
       catalogs.setKeys(catalogs.keys().with(result.key()));
     }
@@ -219,7 +244,7 @@ final class Executor {
     long startNanos = System.nanoTime();
     boolean succeeded = false;
     try {
-      WriterStep.Result result = transaction.write(step, isOnlyStatement);
+      WriterStep.Result result = locks.write(step, isOnlyStatement);
       succeeded = true;
       return result;
     } finally {

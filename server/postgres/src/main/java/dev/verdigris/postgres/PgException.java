@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.postgres.Dialect;
 import org.jspecify.annotations.Nullable;
 
 /// An error to report to the client in an ErrorResponse message.
@@ -14,6 +15,19 @@ final class PgException extends RuntimeException {
   private final @Nullable String where;
   private final int position;
   private final boolean isFatal;
+  private final transient @Nullable Violation violation;
+
+  /// Describes a violated constraint.
+  ///
+  /// @param message PostgreSQL's wording, which replaces SQLite's in the `postgres` dialect
+  /// @param detail the offending key, if it is known
+  record Violation(
+      String message,
+      @Nullable String detail,
+      String schema,
+      String table,
+      @Nullable String column,
+      @Nullable String constraint) {}
 
   private PgException(
       String sqlState,
@@ -21,40 +35,42 @@ final class PgException extends RuntimeException {
       @Nullable String hint,
       @Nullable String where,
       int position,
-      boolean isFatal) {
+      boolean isFatal,
+      @Nullable Violation violation) {
     super(message, null, false, false);
     this.sqlState = sqlState;
     this.hint = hint;
     this.where = where;
     this.position = position;
     this.isFatal = isFatal;
+    this.violation = violation;
   }
 
   PgException(String sqlState, String message) {
-    this(sqlState, message, null, null, NO_POSITION, false);
+    this(sqlState, message, null, null, NO_POSITION, false, null);
   }
 
   /// Creates an error that terminates the session.
   static PgException fatal(String sqlState, String message) {
-    return new PgException(sqlState, message, null, null, NO_POSITION, true);
+    return new PgException(sqlState, message, null, null, NO_POSITION, true, null);
   }
 
   PgException withHint(String text) {
-    return new PgException(sqlState, message(), text, where, position, isFatal);
+    return new PgException(sqlState, message(), text, where, position, isFatal, violation);
   }
 
   PgException asFatal() {
-    return new PgException(sqlState, message(), hint, where, position, true);
+    return new PgException(sqlState, message(), hint, where, position, true, violation);
   }
 
   /// @param chars the 1-based character position in the client's SQL text
   PgException withPosition(int chars) {
-    return new PgException(sqlState, message(), hint, where, chars, isFatal);
+    return new PgException(sqlState, message(), hint, where, chars, isFatal, violation);
   }
 
   /// @param context a human-readable position in the `COPY` data
   PgException withContext(@Nullable String context) {
-    return new PgException(sqlState, message(), hint, context, position, isFatal);
+    return new PgException(sqlState, message(), hint, context, position, isFatal, violation);
   }
 
   /// Returns the five-character SQLSTATE code.
@@ -83,5 +99,20 @@ final class PgException extends RuntimeException {
 
   boolean isFatal() {
     return isFatal;
+  }
+
+  PgException withViolation(Violation details) {
+    return new PgException(sqlState, message(), hint, where, position, isFatal, details);
+  }
+
+  @Nullable Violation violation() {
+    return violation;
+  }
+
+  /// Returns the error as it is worded in a dialect.
+  PgException in(Dialect dialect) {
+    return violation == null || dialect == Dialect.SQLITE
+        ? this
+        : new PgException(sqlState, violation.message(), hint, where, position, isFatal, violation);
   }
 }

@@ -37,6 +37,8 @@ public final class PostgresServer implements AutoCloseable {
         writer -> {
           Functions.register(writer);
           InsertedKeys.registerOnWriter(writer);
+          LockingStep.register(writer);
+          ConstraintErrors.register(writer);
         });
     var services =
         new Services(
@@ -45,6 +47,7 @@ public final class PostgresServer implements AutoCloseable {
             sessionListener,
             new Catalogs(),
             new AdvisoryLocks(),
+            new RowLocks(),
             spillDirectory,
             Instant.now());
     var backends = new BackendRegistry(identities);

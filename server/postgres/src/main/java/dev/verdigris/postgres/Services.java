@@ -16,5 +16,6 @@ record Services(
     SessionListener listener,
     Catalogs catalogs,
     AdvisoryLocks locks,
+    RowLocks rowLocks,
     Path spillDirectory,
     Instant started) {}

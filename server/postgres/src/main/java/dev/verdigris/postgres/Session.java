@@ -71,7 +71,15 @@ final class Session implements SessionState {
         new SessionCatalogs(services, reader.connection(), backend, client.database(), variables);
     this.preparer = new Preparer(reader, tables, uncommitted, catalogs, variables);
     this.executor =
-        new Executor(this, reader, tables, transaction, variables, catalogs, services.listener());
+        new Executor(
+            this,
+            reader,
+            tables,
+            transaction,
+            new LockingWrites(services.rowLocks(), transaction, variables, interruption),
+            variables,
+            catalogs,
+            services.listener());
     this.commands =
         new Commands(
             this,
@@ -84,7 +92,8 @@ final class Session implements SessionState {
                 tables,
                 interruption,
                 transaction,
-                executor),
+                executor,
+                variables),
             transaction,
             variables);
   }
@@ -193,8 +202,9 @@ final class Session implements SessionState {
   }
 
   private void fail(Throwable failure, char kind) throws IOException {
-    PgException error = toPgException(failure);
+    PgException error = toPgException(failure).in(variables.dialect());
     transaction.fail();
+    executor.locks().fail();
     endTransactionUnlessOpen(false);
     if (error.isFatal()) {
       throw error; // the caller sends the error to the client

@@ -63,6 +63,7 @@ final class SessionCatalogs implements SessionInfo {
       Catalogs.register(connection, this);
       InsertedKeys.register(connection, this::keys);
       locks.register(connection);
+      LockingStep.register(connection);
       isRegistered = true;
     }
     services.catalogs().attachTo(connection);

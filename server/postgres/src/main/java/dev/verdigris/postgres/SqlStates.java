@@ -30,6 +30,7 @@ final class SqlStates {
   static final String FAILED_TRANSACTION = "25P02";
   static final String NO_PERMISSION = "42501";
   static final String SERIALIZATION = "40001";
+  static final String LOCK_NOT_AVAILABLE = "55P03";
   static final String TOO_LARGE = "54000";
   static final String INTERNAL = "XX000";
 
@@ -70,6 +71,7 @@ final class SqlStates {
           MessageRule.of(
               "\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*", SYNTAX_ERROR),
           MessageRule.of("no such savepoint.*", "3B001"),
+          MessageRule.of("interrupted: another session holds.*", CANCELED),
           MessageRule.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),
           MessageRule.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
 
@@ -128,7 +130,7 @@ final class SqlStates {
       case ResultCode.CONSTRAINT -> constraint(failure.extendedCode());
       case ResultCode.READONLY -> READ_ONLY;
       case ResultCode.INTERRUPT -> CANCELED;
-      case ResultCode.BUSY, ResultCode.LOCKED -> "55P03";
+      case ResultCode.BUSY, ResultCode.LOCKED -> LOCK_NOT_AVAILABLE;
       case ResultCode.FULL -> "53100";
       case ResultCode.NOMEM -> "53200";
       case ResultCode.AUTH -> NO_PERMISSION;

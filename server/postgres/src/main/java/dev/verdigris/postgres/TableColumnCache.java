@@ -3,6 +3,7 @@ package dev.verdigris.postgres;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
@@ -22,6 +23,7 @@ final class TableColumnCache implements Schema {
   private final Connection committed;
   private final UncommittedTables uncommitted;
   private final Map<String, List<Column>> tables = new ConcurrentHashMap<>();
+  private final StoredDefinitions definitions = new StoredDefinitions(this::connection);
 
   TableColumnCache(Connection committed, UncommittedTables uncommitted) {
     this.committed = committed;
@@ -36,6 +38,22 @@ final class TableColumnCache implements Schema {
   /// Clears the cache after a schema change.
   void clear() {
     tables.clear();
+    definitions.clear();
+  }
+
+  @Override
+  public @Nullable CreateTable definition(String table) {
+    return definitions.definition(table);
+  }
+
+  @Override
+  public List<String> tables() {
+    return definitions.tables();
+  }
+
+  @Override
+  public boolean hasObject(String name) {
+    return definitions.hasObject(name);
   }
 
   @Override
@@ -49,6 +67,7 @@ final class TableColumnCache implements Schema {
     if (columns == null) {
       List<Column> resolved = TableColumns.of(connection(), table, this);
       columns = resolved.isEmpty() ? read(table, "hidden <> 1") : resolved;
+      columns = definitions.withKeyType(table, columns);
       tables.put(folded(table), columns);
     }
     return columns.isEmpty() ? null : columns;
@@ -77,7 +96,7 @@ final class TableColumnCache implements Schema {
 
   /// Returns the writable columns of a table, or an empty list if the table does not exist.
   List<Column> writable(String table) {
-    return read(table, "hidden = 0");
+    return definitions.withKeyType(table, read(table, "hidden = 0"));
   }
 
   @Override

@@ -42,6 +42,7 @@ final class UncommittedTables implements AutoCloseable {
   private static Connection createSchemaCopy(List<String> definitions) {
     Connection connection = Connection.openMemory();
     Functions.register(connection);
+    LockingStep.register(connection);
     connection.createFunction(
         GeneratedDefault.FUNCTION,
         1,

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +25,7 @@ final class Variables {
 
   private static final String DIALECT = "verdigris.dialect";
   private static final String TIME_ZONE = "TimeZone";
+  private static final String LOCK_TIMEOUT = "lock_timeout";
   private static final String STATEMENT_TIMEOUT = "statement_timeout";
   private static final Pattern TIME = Pattern.compile("(\\d{1,15})\\s*(us|ms|s|min|h|d)?");
 
@@ -244,7 +246,7 @@ final class Variables {
 
   private static String normalize(String name, String value) {
     return switch (name.toLowerCase(Locale.ROOT)) {
-      case STATEMENT_TIMEOUT -> {
+      case STATEMENT_TIMEOUT, LOCK_TIMEOUT -> {
         parseDuration(value);
         yield value;
       }
@@ -321,6 +323,11 @@ final class Variables {
   /// Returns the statement timeout; zero means no limit.
   Duration statementTimeout() {
     return statementTimeout;
+  }
+
+  /// Returns how long a statement waits for a row lock; zero for no limit.
+  Duration lockTimeout() {
+    return parseDuration(Objects.requireNonNullElse(get(LOCK_TIMEOUT), "0"));
   }
 
   /// Returns whether the transaction is read-only.

@@ -61,7 +61,8 @@ record WriterStep(
           session.takeNotice(),
           session.generatedKeyWithTable());
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, session.denialReason(), run);
+      throw ConstraintErrors.describe(
+          SqlStates.of(failure, session.denialReason(), run), session, run.sql(), parameters);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }

@@ -129,20 +129,9 @@ final class AlterationParser {
     return accepted;
   }
 
-  /// Accepts `USING` only with a plain cast of the column, which is what the type change does
-  /// anyway.
   private AlterTable.Change setType(Name column, int start) {
-    String type = PostgresTypes.read(tokens, false);
-    if (tokens.accept(TokenKind.USING)) {
-      int using = tokens.start();
-      Expression cast = selects.expressions().expression().operandOfCast();
-      if (!(cast instanceof Expression.Column same && same.name().is(column))) {
-        tokens.deferError(
-            "USING supports only a cast of the column; convert the values with UPDATE before or"
-                + " after the type change",
-            using);
-      }
-    }
-    return new AlterTable.SetType(column, type, tokens.since(start));
+    String type = selects.expressions().typeName();
+    Expression using = tokens.accept(TokenKind.USING) ? selects.expressions().expression() : null;
+    return new AlterTable.SetType(column, type, using, tokens.since(start));
   }
 }

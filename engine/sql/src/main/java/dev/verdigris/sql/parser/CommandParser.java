@@ -115,13 +115,12 @@ final class CommandParser {
   }
 
   private Drop drop(Drop.ObjectType objectType, boolean ifExists, int start) {
-    Name first = tokens.name();
-    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
+    QualifiedName name = QualifiedName.read(tokens);
     return new Drop(
         objectType,
         ifExists,
-        second == null ? null : first,
-        second == null ? first : second,
+        name.schema(),
+        objectType == Drop.ObjectType.INDEX ? name.unqualified() : name.name(),
         tokens.since(start));
   }
 

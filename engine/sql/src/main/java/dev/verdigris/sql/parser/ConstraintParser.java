@@ -225,11 +225,7 @@ final class ConstraintParser {
 
   private Constraint foreignKey(List<Name> columns, int start) {
     tokens.expect(TokenKind.REFERENCES);
-    Name table = tokens.name();
-    if (tokens.isPostgres() && tokens.accept(TokenKind.DOT)) {
-      table = tokens.name();
-      tokens.markPostgresOnly();
-    }
+    Name table = QualifiedName.readUnqualifiable(tokens);
     List<Name> keys = tokens.is(TokenKind.LEFT_PAREN) ? selects.names() : List.of();
     var rules = new ArrayList<String>();
     while (tokens.is(TokenKind.ON) || tokens.is(TokenKind.MATCH)) {

@@ -42,6 +42,9 @@ final class DefinitionParser {
     if (tokens.accept(TokenKind.VIRTUAL)) {
       return createVirtualTable(start);
     }
+    if (tokens.isPostgres() && tokens.accept("UNLOGGED")) {
+      tokens.markPostgresOnly();
+    }
     boolean temporary = tokens.accept(TokenKind.TEMP) || tokens.accept(TokenKind.TEMPORARY);
     return switch (tokens.kind()) {
       case TABLE -> createTable(temporary, start);
@@ -61,11 +64,12 @@ final class DefinitionParser {
       tokens.expect(TokenKind.NOT);
       tokens.expect(TokenKind.EXISTS);
     }
-    Name first = tokens.name();
-    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
-    return second == null
-        ? new Head(ifNotExists, null, first)
-        : new Head(ifNotExists, first, second);
+    if (tokens.isPostgres() && tokens.is(TokenKind.ON)) { // an index that the translator names
+      tokens.markPostgresOnly();
+      return new Head(ifNotExists, null, Name.inQuotes(""));
+    }
+    QualifiedName name = QualifiedName.read(tokens);
+    return new Head(ifNotExists, name.schema(), name.name());
   }
 
   private Command createIndex(int start) {
@@ -79,13 +83,16 @@ final class DefinitionParser {
     }
     Head head = head();
     tokens.expect(TokenKind.ON);
-    Name table = tokens.name();
+    Name table = QualifiedName.readUnqualifiable(tokens);
     if (tokens.isPostgres()) {
-      table = indexedTable(table);
+      indexMethod();
     }
     tokens.expect(TokenKind.LEFT_PAREN);
     List<OrderTerm> columns = selects.orderTerms();
     tokens.expect(TokenKind.RIGHT_PAREN);
+    if (tokens.isPostgres()) {
+      indexOptions();
+    }
     Expression where = tokens.accept(TokenKind.WHERE) ? selects.expressions().expression() : null;
     return new Command.CreateIndex(
         unique,
@@ -98,21 +105,41 @@ final class DefinitionParser {
         tokens.since(start));
   }
 
-  /// Parses the rest of `public.t USING btree` and returns the table name.
-  private Name indexedTable(Name first) {
-    Name table = tokens.accept(TokenKind.DOT) ? tokens.name() : first;
-    boolean isPostgresOnly = table != first;
+  /// Parses an optional `USING btree`. A B-tree also serves every query that a hash index does.
+  private void indexMethod() {
     if (tokens.accept(TokenKind.USING)) {
-      int method = tokens.start();
-      if (!tokens.name().is("btree")) {
-        tokens.deferError("only btree indexes are supported", method);
-      }
-      isPostgresOnly = true;
-    }
-    if (isPostgresOnly) {
       tokens.markPostgresOnly();
+      Name method = tokens.name();
+      if (!method.is("btree") && !method.is("hash")) {
+        tokens.markUnsupported(
+            method.text() + " indexes are not supported; create a btree index, or none");
+      }
     }
-    return table;
+  }
+
+  private void indexOptions() {
+    if (tokens.accept("INCLUDE")) {
+      tokens.markPostgresOnly();
+      selects.names();
+    }
+    if (tokens.accept("NULLS", "NOT", "DISTINCT")) {
+      tokens.markUnsupported("NULLS NOT DISTINCT is not supported; declare the columns NOT NULL");
+    }
+    skipStorageParameters();
+  }
+
+  /// Skips `WITH (fillfactor = 90)` and `TABLESPACE name`, which do not affect results.
+  private void skipStorageParameters() {
+    if (tokens.accept("WITH", "(")) {
+      tokens.markPostgresOnly();
+      while (!tokens.accept(TokenKind.RIGHT_PAREN)) {
+        tokens.consume();
+      }
+    }
+    if (tokens.accept("TABLESPACE")) {
+      tokens.markPostgresOnly();
+      tokens.name();
+    }
   }
 
   private Command createView(boolean temporary, int start) {
@@ -180,6 +207,16 @@ final class DefinitionParser {
       columns.add(column());
     } while (tokens.accept(TokenKind.COMMA));
     tokens.expect(TokenKind.RIGHT_PAREN);
+    if (tokens.isPostgres()) {
+      skipStorageParameters();
+      if (tokens.is(0, "PARTITION") || tokens.is(0, "INHERITS")) {
+        tokens.markUnsupported(
+            "partitioning and inheritance are not supported; create a plain table");
+        while (!tokens.is(TokenKind.SEMICOLON) && !tokens.is(TokenKind.EOF)) {
+          tokens.consume();
+        }
+      }
+    }
     Set<String> options = options();
     return new CreateTable(
         temporary,
@@ -285,14 +322,9 @@ final class DefinitionParser {
     if (tokens.isPostgres()) {
       tokens.accept("ONLY");
     }
-    Name first = tokens.name();
-    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
+    QualifiedName table = QualifiedName.read(tokens);
     var alterations = new AlterationParser(tokens, selects, constraints, this);
     return new AlterTable(
-        ifExists,
-        second == null ? null : first,
-        second == null ? first : second,
-        alterations.changes(),
-        tokens.since(start));
+        ifExists, table.schema(), table.name(), alterations.changes(), tokens.since(start));
   }
 }

@@ -102,17 +102,16 @@ final class DmlParser {
 
   private Source.Table target(boolean withIndex) {
     int start = tokens.start();
-    Name first = tokens.name();
-    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
+    QualifiedName table = QualifiedName.read(tokens);
     Name alias =
         tokens.accept(TokenKind.AS)
             ? tokens.name()
             : withIndex && selects.postgres() != null ? selects.postgres().targetAlias() : null;
     Source.Indexing indexing = withIndex ? selects.sources().indexing() : Source.Indexing.ANY;
     return new Source.Table(
-        second == null ? null : first,
-        second == null ? first : second,
-        alias,
+        table.schema(),
+        table.name(),
+        alias == null ? table.impliedAlias() : alias,
         indexing,
         tokens.since(start));
   }

@@ -16,6 +16,7 @@ import dev.verdigris.sql.Span;
 import dev.verdigris.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -339,7 +340,8 @@ final class ExpressionParser {
     }
     return third == null
         ? new Expression.Column(null, first, second, span)
-        : new Expression.Column(first, second, third, span);
+        : new Expression.Column(
+            QualifiedName.isUserSchema(tokens, first) ? null : first, second, third, span);
   }
 
   /// Parses a subquery, a row value or a parenthesized expression. The parentheses get no node.
@@ -421,6 +423,11 @@ final class ExpressionParser {
       }
       type = tokens.since(start).text();
     }
+    if (!type.isEmpty() && tokens.isPostgres() && tokens.accept(TokenKind.DOT)) {
+      tokens.markPostgresOnly();
+      return PostgresTypes.qualified(
+          Name.read(type, Span.SYNTHETIC), PostgresTypes.read(tokens, false));
+    }
     if (!type.isEmpty() && tokens.accept(TokenKind.LEFT_PAREN)) {
       tokens.signedNumber();
       if (tokens.accept(TokenKind.COMMA)) {
@@ -431,16 +438,15 @@ final class ExpressionParser {
       if (tokens.isPostgres()
           && (tokens.accept("WITH", "TIME", "ZONE") || tokens.accept("WITHOUT", "TIME", "ZONE"))) {
         tokens.markPostgresOnly(); // SQLite allows a length only at the end of a type
-        type =
-            type.replaceFirst("\\s*\\(.*", "")
-                + tokens.since(start).text().replaceFirst("(?s).*\\)", "");
+        boolean hasZone = !tokens.since(start).text().toLowerCase(Locale.ROOT).contains("without");
+        type = hasZone ? type.replaceFirst("\\s*\\(", "tz(") : type;
       }
     }
     // a PostgreSQL array type; SQLite sees a quoted name
     while (tokens.accept(TokenKind.LEFT_BRACKET)) {
       tokens.accept(TokenKind.INTEGER);
       tokens.expect(TokenKind.RIGHT_BRACKET);
-      type = tokens.since(start).text();
+      type = tokens.isPostgres() ? type + "[]" : tokens.since(start).text();
     }
     return type;
   }
@@ -451,7 +457,17 @@ final class ExpressionParser {
     int start = tokens.start();
     if (tokens.isPostgres() && !tokens.is(TokenKind.LEFT_PAREN)) {
       Expression value = expression(Precedence.UNARY);
-      if (value instanceof Expression.Call || value instanceof Expression.Cast) {
+      while (tokens.is(TokenKind.PLUS) || tokens.is(TokenKind.MINUS)) {
+        BinaryOperator operator =
+            tokens.consume().equals("+") ? BinaryOperator.PLUS : BinaryOperator.MINUS;
+        tokens.addLevel();
+        value =
+            new Expression.Binary(
+                value, operator, expression(Precedence.UNARY), tokens.since(start));
+      }
+      if (value instanceof Expression.Call
+          || value instanceof Expression.Cast
+          || value instanceof Expression.Binary) {
         tokens.markPostgresOnly(); // SQLite requires parentheses here
       }
       return value;

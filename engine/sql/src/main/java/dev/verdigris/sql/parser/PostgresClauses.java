@@ -75,18 +75,16 @@ final class PostgresClauses {
   }
 
   private Source.Table table(int start) {
-    Name first = tokens.name();
-    Name second = tokens.accept(TokenKind.DOT) ? tokens.label() : null;
+    QualifiedName table = QualifiedName.read(tokens);
     return new Source.Table(
-        second == null ? null : first,
-        second == null ? first : second,
-        null,
+        table.schema(),
+        table.name(),
+        table.impliedAlias(),
         Source.Indexing.ANY,
         tokens.since(start));
   }
 
-  /// Parses `LIMIT`, `OFFSET` and `FETCH` in any order, then locking clauses such as `FOR UPDATE`,
-  /// which are ignored.
+  /// Parses `LIMIT`, `OFFSET` and `FETCH` in any order.
   Select.@Nullable Limit limit() {
     int start = tokens.start();
     Expression count = null;
@@ -113,7 +111,6 @@ final class PostgresClauses {
       }
     }
     Span span = tokens.since(start);
-    skipLockingClauses();
     if (count == null && offset == null) {
       return null;
     }
@@ -138,18 +135,40 @@ final class PostgresClauses {
     return count;
   }
 
-  private void skipLockingClauses() {
+  /// Parses clauses such as `FOR UPDATE OF t NOWAIT`, each as `for update(UPDATE, NOWAIT, t)`.
+  List<Expression> lockingClauses() {
+    var clauses = new ArrayList<Expression>();
     while (isLockingClause()) {
-      tokens.markPostgresOnly();
+      int start = tokens.start();
       tokens.consume();
-      while (!isLockingClause()
-          && switch (tokens.kind()) {
-            case EOF, SEMICOLON, RIGHT_PAREN, LIMIT -> false;
-            default -> true;
-          }) {
-        tokens.consume();
+      String strength =
+          tokens.accept("no", "key", "update")
+              ? "NO_KEY_UPDATE"
+              : tokens.accept("key", "share")
+                  ? "KEY_SHARE"
+                  : tokens.accept("share") ? "SHARE" : "UPDATE";
+      if (strength.equals("UPDATE")) {
+        tokens.expect("update");
       }
+      var names = new ArrayList<>(List.of(Name.of(strength)));
+      if (tokens.accept(TokenKind.OF)) {
+        do {
+          names.add(tokens.name());
+        } while (tokens.accept(TokenKind.COMMA));
+      }
+      names.add(
+          1,
+          Name.of(
+              tokens.accept("nowait")
+                  ? "NOWAIT"
+                  : tokens.accept("skip", "locked") ? "SKIP_LOCKED" : "WAIT"));
+      clauses.add(
+          call(
+              "for update",
+              start,
+              names.stream().<Expression>map(name -> new Column(null, null, name)).toList()));
     }
+    return clauses;
   }
 
   private boolean isLockingClause() {
@@ -255,7 +274,11 @@ final class PostgresClauses {
       return withColumnAliases(all, alias, columns, start);
     }
     return new Source.Table(
-        table.schema(), table.name(), alias, selects.sources().indexing(), tokens.since(start));
+        table.schema(),
+        table.name(),
+        alias == null ? table.alias() : alias,
+        selects.sources().indexing(),
+        tokens.since(start));
   }
 
   private Source subselect(int start, boolean lateral) {

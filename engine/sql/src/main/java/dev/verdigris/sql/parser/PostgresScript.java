@@ -5,6 +5,7 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.lexer.TokenKind;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Parses a sequence of statements from a PostgreSQL client. Statements that have a SQLite
 /// equivalent are parsed into the SQLite syntax tree. The caller reads all others token by token.
@@ -74,6 +75,18 @@ public final class PostgresScript {
   /// differently, so that its tree must be printed instead of running the original text.
   public boolean usedPostgresOnlySyntax() {
     return tokens.isPostgresOnly();
+  }
+
+  /// Returns why the last statement parsed is not supported, or null if the parser saw no reason.
+  public @Nullable String unsupportedReason() {
+    return tokens.unsupported();
+  }
+
+  /// Consumes the name of a table or type, and returns it as it is stored: `t` for `public.t`, and
+  /// `s.t` in another schema.
+  public String qualifiedName() {
+    String first = name();
+    return !accept(".") ? first : first.equals("public") ? name() : first + '.' + name();
   }
 
   /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`.

@@ -1,5 +1,7 @@
 package dev.verdigris.sql.parser;
 
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Span;
 import dev.verdigris.sql.lexer.TokenKind;
 import java.util.Locale;
 import java.util.Set;
@@ -76,8 +78,9 @@ final class PostgresTypes {
   static String read(Tokens tokens, boolean greedy) {
     if (tokens.kind(1) == TokenKind.DOT) {
       tokens.markPostgresOnly();
+      Name schema = tokens.label();
       tokens.consume();
-      tokens.consume();
+      return qualified(schema, read(tokens, greedy));
     }
     var type = new StringBuilder(tokens.label().sql());
     if (greedy) {
@@ -107,6 +110,16 @@ final class PostgresTypes {
       array = true;
     }
     return type + (array ? "[]" : "");
+  }
+
+  /// Returns the name of a type in a schema, which is part of the name unless it is built in.
+  static String qualified(Name schema, String type) {
+    if (schema.is("public") || schema.is("pg_catalog") || schema.is("information_schema")) {
+      return type;
+    }
+    String name = type.replace("[]", "");
+    return Name.inQuotes(schema.text() + '.' + Name.read(name, Span.SYNTHETIC).text()).sql()
+        + type.substring(name.length());
   }
 
   private static String modifier(Tokens tokens) {

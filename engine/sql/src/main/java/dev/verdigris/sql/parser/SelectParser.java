@@ -72,7 +72,9 @@ final class SelectParser {
     while (true) {
       if (last instanceof Select.Plain) {
         orderBy = orderBy();
+        core = withLockingClauses(core);
         limit = limit();
+        core = withLockingClauses(core);
       }
       SetOperator next = setOperator();
       if (next == null) {
@@ -94,6 +96,18 @@ final class SelectParser {
     tokens.addLevel();
     tokens.leave(outer);
     return new Select(with, core, arms, orderBy, limit, tokens.since(start));
+  }
+
+  /// Parses PostgreSQL's locking clauses, and appends them to the `WHERE` clause.
+  private Select.Core withLockingClauses(Select.Core core) {
+    if (postgres == null || !(core instanceof Select.Plain plain)) {
+      return core;
+    }
+    Select.Plain locking = plain;
+    for (Expression clause : postgres.lockingClauses()) {
+      locking = locking.andWhere(clause);
+    }
+    return locking;
   }
 
   private @Nullable SetOperator setOperator() {

@@ -31,6 +31,7 @@ final class Tokens {
   private @Nullable MalformedSqlException deferredError;
   private boolean numbered;
   private boolean postgresOnly;
+  private @Nullable String unsupported;
   private boolean hasPostgresPrecedence;
 
   Tokens(String sql) {
@@ -221,6 +222,18 @@ final class Tokens {
     postgresOnly = true;
   }
 
+  /// Records that the statement is valid in PostgreSQL but cannot be run.
+  ///
+  /// @param advice tells the user what to do instead
+  void markUnsupported(String advice) {
+    unsupported = advice;
+  }
+
+  /// Returns what was passed to [#markUnsupported] for this statement, or null.
+  @Nullable String unsupported() {
+    return unsupported;
+  }
+
   /// Returns whether [#markPostgresOnly] was called for this statement.
   boolean isPostgresOnly() {
     return postgresOnly;
@@ -230,6 +243,7 @@ final class Tokens {
   /// numbered as in PostgreSQL. Otherwise SQLite's rules apply, which treat `$1` as a name.
   void beginStatement() {
     postgresOnly = false;
+    unsupported = null;
     numbered = postgres;
     for (int i = position; kindAt(i) != TokenKind.SEMICOLON && kindAt(i) != TokenKind.EOF; i++) {
       numbered &= kindAt(i) != TokenKind.PARAMETER || isNumbered(text(tokens.get(i)));

@@ -109,7 +109,6 @@ final class CursorReader {
 
   private PostgresCommand close() {
     script.skip(1);
-    String name = script.name();
-    return new CloseCursor(name.equals("all") ? null : name);
+    return new CloseCursor(script.accept("ALL") ? null : script.name());
   }
 }

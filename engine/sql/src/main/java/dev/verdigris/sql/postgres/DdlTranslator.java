@@ -16,9 +16,12 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -136,7 +139,7 @@ final class DdlTranslator {
         index.unique(),
         index.ifNotExists(),
         index.schema(),
-        index.name(),
+        index.name().text().isEmpty() ? freeName(index) : index.name(),
         index.table(),
         index.columns().stream()
             .map(
@@ -149,6 +152,21 @@ final class DdlTranslator {
             .toList(),
         where == null ? null : indexExpression(where, index.table()),
         index.span());
+  }
+
+  private Name freeName(Command.CreateIndex index) {
+    Schema schema = Objects.requireNonNullElse(translator.schema(), Schema.EMPTY);
+    List<String> columns =
+        index.columns().stream()
+            .map(
+                term ->
+                    switch (term.expression()) {
+                      case Expression.Column column -> TableConstraints.text(column.name());
+                      case Expression.Call call -> call.function().folded();
+                      default -> "expr";
+                    })
+            .toList();
+    return Name.of(TableConstraints.freeName(index.table(), columns, "idx", schema::hasObject));
   }
 
   private Command view(Command.CreateView view) {
@@ -198,6 +216,16 @@ final class DdlTranslator {
                   ? GeneratedDefault.of(table)
                   : (Constraint.Default) constraint(set.value()),
               set.span());
+      case AlterTable.SetType set
+          when set.using() != null
+              && !(Objects.requireNonNullElse(set.using().operandOfCast(), set.using())
+                      instanceof Expression.Column same
+                  && same.name().is(set.column())) ->
+          throw new UnsupportedSqlException(
+              "in the sqlite dialect, USING supports only a cast of the column; convert the values"
+                  + " with UPDATE before or after the type change");
+      case AlterTable.SetType set ->
+          new AlterTable.SetType(set.column(), declaration(set.type()), null, set.span());
       default -> change;
     };
   }
@@ -226,14 +254,23 @@ final class DdlTranslator {
       constraints.removeIf(Constraint.NotNull.class::isInstance);
       constraints.add(new Constraint.NotNull(null, Span.SYNTHETIC));
       constraints.add(GeneratedDefault.of(table));
+      constraints.sort(Comparator.comparing(GeneratedDefault::isMarker)); // markers must come last
     }
     return new ColumnDefinition(
         column.name(),
         !isSerial
-            ? column.type()
+            ? declaration(column.type())
             : type.startsWith("big") || type.endsWith("8") ? "bigint" : "integer",
         constraints,
         column.span());
+  }
+
+  /// Returns the declared type for a column, which differs from the written one for an enum.
+  private String declaration(String written) {
+    SqlType type = ColumnTypes.named(written, translator.schema());
+    boolean isEnum =
+        type != null && (type.is(Kind.ARRAY) ? type.requireElement() : type).is(Kind.ENUM);
+    return type != null && isEnum ? ColumnTypes.stored(type) : written;
   }
 
   private static boolean isGenerated(Constraint constraint) {

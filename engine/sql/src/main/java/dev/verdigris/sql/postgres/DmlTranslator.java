@@ -1,6 +1,9 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Constraint;
+import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Column;
@@ -20,6 +23,8 @@ import dev.verdigris.sql.postgres.Scope.KnownColumn;
 import dev.verdigris.sql.postgres.Scope.Relation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Translates `INSERT`, `UPDATE` and `DELETE` statements.
@@ -84,10 +89,7 @@ final class DmlTranslator {
     With with = with(insert.with());
     translator.enter(new Scope(translator.scope()));
     Insert plain = withoutDefaults(insert);
-    Select rows =
-        plain.rows() == null
-            ? null
-            : translator.insertedRows(plain.rows(), types(insert.table(), targets(plain)));
+    Select rows = plain.rows() == null ? null : rows(plain.rows(), insert.table(), targets(plain));
     var table = (Source.Table) translator.source(insert.table());
     if (rows != null && !insert.upserts().isEmpty()) {
       rows = disambiguateUpsert(rows);
@@ -105,13 +107,77 @@ final class DmlTranslator {
         insert.span());
   }
 
-  /// Removes the columns whose value is `DEFAULT` in every row.
+  /// Translates the inserted rows. SQLite has no `DEFAULT` in `VALUES`, so it is replaced with the
+  /// column's stored default, which needs no translation.
+  private Select rows(Select written, Source.Table table, List<String> targets) {
+    if (!(written.core() instanceof Select.Values values) || !hasDefault(values)) {
+      return translator.insertedRows(written, types(table, targets));
+    }
+    Select rows =
+        translator.insertedRows(
+            written.withCore(replaceDefaults(values, values, _ -> Literal.NULL)),
+            types(table, targets));
+    if (!(rows.core() instanceof Select.Values translated)
+        || targets.size() < values.tuples().getFirst().values().size()) {
+      throw new UnsupportedSqlException("DEFAULT in VALUES requires a column for each value");
+    }
+    translator.markChanged();
+    return rows.withCore(
+        replaceDefaults(values, translated, column -> storedDefault(table, targets.get(column))));
+  }
+
+  private static boolean hasDefault(Select.Values values) {
+    return values.tuples().stream()
+        .anyMatch(tuple -> tuple.values().stream().anyMatch(DmlTranslator::isDefault));
+  }
+
+  /// Replaces the values of `rows` that are `DEFAULT` in `written`, by the index of their column.
+  private static Select.Values replaceDefaults(
+      Select.Values written, Select.Values rows, IntFunction<Expression> replacement) {
+    var tuples = new ArrayList<Select.Tuple>();
+    for (int row = 0; row < rows.tuples().size(); row++) {
+      var values = new ArrayList<>(rows.tuples().get(row).values());
+      for (int column = 0; column < values.size(); column++) {
+        if (isDefault(written.tuples().get(row).values().get(column))) {
+          values.set(column, replacement.apply(column));
+        }
+      }
+      tuples.add(new Select.Tuple(values, rows.tuples().get(row).span()));
+    }
+    return new Select.Values(tuples, rows.span());
+  }
+
+  /// Returns NULL for a column without a default, which also requests a generated key.
+  private Expression storedDefault(Source.Table table, String column) {
+    CreateTable definition =
+        Objects.requireNonNullElse(translator.schema(), Schema.EMPTY)
+            .definition(table.name().text());
+    if (definition == null) {
+      throw new UnsupportedSqlException(
+          "DEFAULT is supported here only for an existing table; omit the column instead");
+    }
+    for (ColumnDefinition each : definition.columns()) {
+      for (Constraint constraint : each.constraints()) {
+        if (each.name().is(column) && constraint instanceof Constraint.Default(var value, var _)) {
+          // In a default, SQLite reads a bare word as a string.
+          return value instanceof Column word && !word.name().is("true") && !word.name().is("false")
+              ? Literal.text(word.name().text())
+              : value;
+        }
+      }
+    }
+    return Literal.NULL;
+  }
+
+  /// Removes the columns whose value is `DEFAULT` in every row, as long as one row or column remains.
   private Insert withoutDefaults(Insert insert) {
     if (insert.rows() == null
         || !(insert.rows().core() instanceof Select.Values values)
-        || values.tuples().stream()
-            .noneMatch(tuple -> tuple.values().stream().anyMatch(DmlTranslator::isDefault))) {
+        || !hasDefault(values)) {
       return insert;
+    }
+    if (values.tuples().stream().map(tuple -> tuple.values().size()).distinct().count() > 1) {
+      throw new UnsupportedSqlException("42601", "VALUES lists must all be the same length");
     }
     List<Name> columnNames = insert.columns();
     if (columnNames.isEmpty()) {
@@ -128,6 +194,10 @@ final class DmlTranslator {
         }
       }
     }
+    if (kept.isEmpty() && values.tuples().size() > 1) {
+      kept.add(0);
+      columnNames.stream().limit(1).forEach(columns::add);
+    }
     Select rows =
         kept.isEmpty()
             ? null
@@ -143,10 +213,8 @@ final class DmlTranslator {
                                         tuple.span()))
                             .toList(),
                         values.span()));
-    if (rows == null && values.tuples().size() > 1 || columns.size() < kept.size()) {
-      throw new UnsupportedSqlException(
-          "DEFAULT in VALUES requires a column list, and only one row is allowed if every column is"
-              + " DEFAULT");
+    if (columns.size() < kept.size()) {
+      throw new UnsupportedSqlException("DEFAULT in VALUES requires a column for each value");
     }
     translator.markChanged();
     return new Insert(
@@ -241,6 +309,13 @@ final class DmlTranslator {
         .map(
             assignment -> {
               List<String> columns = assignment.columns().stream().map(Name::text).toList();
+              if (isDefault(assignment.value())) {
+                translator.markChanged();
+                return new Update.Assignment(
+                    assignment.columns(),
+                    storedDefault(table, columns.getFirst()),
+                    assignment.span());
+              }
               Expression coerced = translator.assignment(assignment.value(), types(table, columns));
               return new Update.Assignment(assignment.columns(), coerced, assignment.span());
             })

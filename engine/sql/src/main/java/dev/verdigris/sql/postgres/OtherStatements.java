@@ -2,21 +2,28 @@ package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.NoOp;
-import dev.verdigris.sql.postgres.PostgresCommand.Run;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.PostgresCommand.Unsupported;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Parses `TRUNCATE`, the statements that are accepted as no-ops, and those that are rejected with
-/// an explanation.
+/// Parses the statements that are accepted as no-ops, and those that are rejected with an
+/// explanation.
 final class OtherStatements {
   /// The object types that SQLite can create, alter and drop, and the modifiers that may precede
   /// them.
   private static final Set<String> SQLITE_OBJECT_WORDS =
-      Set.of("TABLE", "INDEX", "VIEW", "TRIGGER", "TEMP", "TEMPORARY", "UNIQUE", "VIRTUAL");
+      Set.of(
+          "TABLE",
+          "INDEX",
+          "VIEW",
+          "TRIGGER",
+          "TEMP",
+          "TEMPORARY",
+          "UNIQUE",
+          "VIRTUAL",
+          "UNLOGGED");
 
   private static final List<String[]> STORAGE_CLAUSES =
       Stream.of(
@@ -47,13 +54,18 @@ final class OtherStatements {
     return switch (script.word(0)) {
       case "UNLISTEN", "CHECKPOINT" -> noOp(script.word(0));
       case "COMMENT" -> noOp("COMMENT", "comments are not stored");
-      case "LOCK" -> noOp("LOCK TABLE");
-      case "TRUNCATE" -> truncate();
+      case "VACUUM" -> script.is(1, "INTO") || script.is(2, "INTO") ? null : noOp("VACUUM");
+      case "EXPLAIN" ->
+          script.is(1, "ANALYZE")
+                  || script.is(1, "VERBOSE")
+                  || script.is(1, "(") && !script.is(2, "SELECT")
+              ? unsupported("EXPLAIN does not support options; use EXPLAIN QUERY PLAN")
+              : null;
       case "LISTEN", "NOTIFY" ->
           unsupported(
               "LISTEN and NOTIFY are not supported; to be notified of changed rows, subscribe to a"
                   + " query with POST /v1/subscriptions");
-      case "DO", "CALL" ->
+      case "CALL" ->
           unsupported("procedural languages are not supported; send the statements directly");
       case "GRANT", "REVOKE" ->
           unsupported(
@@ -120,8 +132,8 @@ final class OtherStatements {
         script.word(0)
             + " "
             + script.word(1)
-            + " is not supported; only tables, indexes, views and triggers in SQLite syntax are"
-            + " supported");
+            + " is not supported; only tables, indexes, enums and schemas are, and views and"
+            + " triggers in SQLite syntax");
   }
 
   private @Nullable PostgresCommand create() {
@@ -133,30 +145,6 @@ final class OtherStatements {
     if (isSequence()) {
       return sequence();
     }
-    if (objectType.equals("SCHEMA")) {
-      boolean isPublic =
-          script.is("CREATE", "SCHEMA", "public")
-              || script.is("CREATE", "SCHEMA", "IF", "NOT", "EXISTS", "public");
-      return isPublic ? noOp("CREATE SCHEMA") : unsupportedObjectType();
-    }
     return SQLITE_OBJECT_WORDS.contains(objectType) ? null : unsupportedObjectType();
-  }
-
-  /// `TRUNCATE TABLE t RESTART IDENTITY`
-  private PostgresCommand truncate() {
-    script.skip(1);
-    script.accept("TABLE");
-    script.accept("ONLY");
-    String table = script.name();
-    if (script.accept(".")) {
-      table = script.name();
-    }
-    boolean _ = script.accept("RESTART", "IDENTITY") || script.accept("CONTINUE", "IDENTITY");
-    boolean _ = script.accept("CASCADE") || script.accept("RESTRICT");
-    if (!script.atEnd()) {
-      throw new UnsupportedSqlException("TRUNCATE supports only one table per statement");
-    }
-    String sql = "DELETE FROM \"" + table.replace("\"", "\"\"") + '"';
-    return new Run("TRUNCATE TABLE", sql, List.<TypeHint>of(), List.of(), false, _ -> -1);
   }
 }

@@ -2,6 +2,7 @@ package dev.verdigris.sql.postgres;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed statement from a PostgreSQL client, in the form that the server executes.
@@ -14,17 +15,66 @@ public sealed interface PostgresCommand {
   /// @param outputs the columns of a query or `RETURNING` clause; empty if no rows are returned
   /// @param usesCatalogs whether it needs `pg_catalog`, `information_schema` or their functions
   /// @param offsets maps positions in `sql` to positions in the client's text
+  /// @param locking the row locks that it acquires or waits for
   record Run(
       String tag,
       String sql,
       List<TypeHint> parameters,
       List<Output> outputs,
       boolean usesCatalogs,
-      Offsets offsets)
+      Offsets offsets,
+      Locking locking)
       implements PostgresCommand {
     public Run {
       parameters = List.copyOf(parameters);
       outputs = List.copyOf(outputs);
+    }
+
+    /// Creates a statement that ignores row locks.
+    public Run(
+        String tag,
+        String sql,
+        List<TypeHint> parameters,
+        List<Output> outputs,
+        boolean usesCatalogs,
+        Offsets offsets) {
+      this(tag, sql, parameters, outputs, usesCatalogs, offsets, Locking.NONE);
+    }
+
+    /// Creates a statement that is already in SQLite's dialect and has no parameters.
+    public static Run of(String tag, String sql) {
+      return new Run(tag, sql, List.of(), List.of(), false, _ -> -1);
+    }
+
+    Run with(Locking changed) {
+      return new Run(tag, sql, parameters, outputs, usesCatalogs, offsets, changed);
+    }
+  }
+
+  /// A statement that consists of several steps, which run in one transaction and return no rows.
+  record Script(String tag, Planner planner) implements PostgresCommand {}
+
+  /// Determines the steps of a [Script] from the schema at the time of its execution.
+  @FunctionalInterface
+  interface Planner {
+    /// @param evaluator computes a constant SQLite expression, and returns its value as a literal
+    /// @throws UnsupportedSqlException if the statement is rejected
+    List<PostgresCommand> steps(UnaryOperator<String> evaluator);
+
+    /// Returns the [steps][#steps], or a single one that reports why the statement is rejected.
+    default List<PostgresCommand> plan(UnaryOperator<String> evaluator) {
+      try {
+        return steps(evaluator);
+      } catch (UnsupportedSqlException e) {
+        return List.of(new Unsupported(String.valueOf(e.getMessage()), e.sqlState()));
+      }
+    }
+  }
+
+  /// Deletes all rows of these tables, which no other table references.
+  record Truncate(List<String> tables) implements PostgresCommand {
+    public Truncate {
+      tables = List.copyOf(tables);
     }
   }
 
@@ -119,7 +169,7 @@ public sealed interface PostgresCommand {
     }
   }
 
-  /// A statement that can safely be ignored, such as `LOCK TABLE`, `UNLISTEN` or `COMMENT ON`.
+  /// A statement that can safely be ignored, such as `VACUUM`, `UNLISTEN` or `COMMENT ON`.
   ///
   /// @param tag PostgreSQL's command tag
   /// @param remark explains why it has no effect; null if clients would not expect one

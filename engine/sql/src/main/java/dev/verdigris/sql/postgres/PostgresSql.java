@@ -12,6 +12,7 @@ import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
+import dev.verdigris.sql.postgres.PostgresCommand.Script;
 import dev.verdigris.sql.postgres.PostgresCommand.Unsupported;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,7 +75,14 @@ public final class PostgresSql {
     try {
       command = new SessionReader(script).command();
       command = command == null ? new CursorReader(script, context).command() : command;
+      command = command == null ? new ObjectStatements(script, context).command() : command;
       command = command == null ? new OtherStatements(script).command() : command;
+      if (command instanceof PostgresCommand.Set(String name, String value, boolean _)
+          && name.equals("search_path")
+          && value != null
+          && context.schema() != null) {
+        ObjectStatements.requirePublicFirst(value, context.schema());
+      }
       if (command == null && script.is("COPY")) {
         command = new CopyStatements(script, context).copy();
       }
@@ -90,8 +98,17 @@ public final class PostgresSql {
 
   private static PostgresCommand withTree(PostgresScript script, TranslationContext context) {
     Command command = script.command();
+    String unsupported = script.unsupportedReason();
+    if (unsupported != null) {
+      return new Unsupported(unsupported);
+    }
+    boolean postgresOnly = script.usedPostgresOnlySyntax();
     try {
-      return run(command, script.usedPostgresOnlySyntax(), context);
+      Script definition =
+          context.dialect() == Dialect.POSTGRES
+              ? TypedDefinitions.of(command, postgresOnly, context)
+              : null;
+      return definition != null ? definition : run(command, postgresOnly, context);
     } catch (UnsupportedSqlException e) {
       return new Unsupported(String.valueOf(e.getMessage()), e.sqlState());
     }
@@ -100,6 +117,21 @@ public final class PostgresSql {
   /// @param postgresOnly whether SQLite cannot parse the original text
   /// @throws UnsupportedSqlException if the statement has no SQLite equivalent
   static Run run(Command command, boolean postgresOnly, TranslationContext context) {
+    if (!postgresOnly || !LockingClauses.occurIn(command)) {
+      return runWithoutLocks(command, postgresOnly, context)
+          .with(LockingClauses.awaitedBy(command, context));
+    }
+    var clauses = new LockingClauses(context);
+    Command rewritten = clauses.command(command);
+    if (LockingClauses.occurIn(rewritten)) {
+      throw new UnsupportedSqlException(
+          "FOR UPDATE is not supported here; lock the rows with a separate SELECT");
+    }
+    return runWithoutLocks(rewritten, true, context).with(clauses.locking());
+  }
+
+  private static Run runWithoutLocks(
+      Command command, boolean postgresOnly, TranslationContext context) {
     boolean isQueryOrDml =
         switch (command) {
           case Select _, Insert _, Update _, Delete _, Command.Explain _ -> true;

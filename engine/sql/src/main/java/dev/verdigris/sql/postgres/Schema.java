@@ -1,10 +1,42 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.CreateTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The schema information that the translator needs to infer the types of columns and parameters.
 public interface Schema {
+  /// A schema without tables.
+  Schema EMPTY =
+      new Schema() {
+        @Override
+        public @Nullable List<Column> columns(String table) {
+          return null;
+        }
+
+        @Override
+        public List<String> uniqueColumns(String table, String constraint) {
+          return List.of();
+        }
+      };
+
+  /// Returns the stored definition of a table, or null if there is no such ordinary table.
+  ///
+  /// @param table the case-insensitive name
+  default @Nullable CreateTable definition(String table) {
+    return null;
+  }
+
+  /// Returns the names of the tables that clients can use.
+  default List<String> tables() {
+    return List.of();
+  }
+
+  /// Returns whether a table, view or index has this case-insensitive name.
+  default boolean hasObject(String name) {
+    return columns(name) != null;
+  }
+
   /// Returns the columns of a table or view in order, or null if it does not exist.
   ///
   /// @param table the case-insensitive name

@@ -193,7 +193,7 @@ final class SessionReader {
   }
 
   private PostgresCommand deallocate() {
-    String name = nameAfter(script.is("DEALLOCATE", "PREPARE") ? 2 : 1);
-    return new PostgresCommand.Deallocate(name.equals("all") ? null : name);
+    script.skip(script.is("DEALLOCATE", "PREPARE") ? 2 : 1);
+    return new PostgresCommand.Deallocate(script.accept("ALL") ? null : script.name());
   }
 }

@@ -47,6 +47,10 @@ final class PrivilegedOperations {
     engine.sql().enforceForeignKeys(false);
   }
 
+  void withoutForeignKeys(Runnable work) {
+    engine.sql().withoutForeignKeys(work);
+  }
+
   /// See [dev.verdigris.crr.tables.EngineSql#enforceChecks].
   void disableChecks() {
     runUnrestricted(() -> engine.sql().enforceChecks(false));

@@ -139,6 +139,11 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
+  public void withoutForeignKeys(Runnable work) {
+    privileged.withoutForeignKeys(work);
+  }
+
+  @Override
   public void disableChecks() {
     privileged.disableChecks();
   }

@@ -1,9 +1,11 @@
 package dev.verdigris.postgres.types;
 
+import dev.verdigris.sql.postgres.UserTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,10 @@ final class TypeNames {
       Pattern.compile("(?: ?array(?: ?\\[\\d*\\])?| ?\\[ ?\\d* ?\\])+$");
 
   private static final Map<String, PgType> BY_NAME = new HashMap<>();
+
+  /// The declarations of columns whose values are kept within less than 64 bits.
+  private static final Map<String, PgType> NARROW =
+      Map.of("PG_INT2", PgType.INT2, "PG_INT4", PgType.INT4, "PG_FLOAT4", PgType.FLOAT4);
 
   /// The first substring that a declaration contains determines its type, as in SQLite's affinity
   /// rules.
@@ -123,6 +129,13 @@ final class TypeNames {
       return PgType.BYTEA;
     }
     String name = declaration.strip().toUpperCase(Locale.ROOT);
+    if (UserTypes.ofDeclaration(declaration) != null) {
+      return name.endsWith("]") ? Objects.requireNonNull(PgType.TEXT.arrayType()) : PgType.TEXT;
+    }
+    PgType narrow = NARROW.get(name);
+    if (narrow != null) {
+      return narrow;
+    }
     PgType named = ofName(declaration);
     if (named != null && isResolvedByName(named)) {
       return name.endsWith("]") ? wideArray(named) : named;

@@ -47,7 +47,7 @@ public sealed interface Value {
 
   /// @param utf8 owned by this value; must not be modified
   record Text(byte[] utf8) implements Value {
-    static Text of(String text) {
+    public static Text of(String text) {
       return new Text(text.getBytes(StandardCharsets.UTF_8));
     }
 

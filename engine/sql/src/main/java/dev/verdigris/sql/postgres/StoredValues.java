@@ -1,0 +1,250 @@
+package dev.verdigris.sql.postgres;
+
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Binary;
+import dev.verdigris.sql.Expression.BinaryOperator;
+import dev.verdigris.sql.Expression.Call;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Node;
+import dev.verdigris.sql.NonDeterministicTerm;
+import dev.verdigris.sql.Rewriter;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.Update;
+import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the values in DDL to the form that a column stores, by the same translation as `UPDATE`.
+final class StoredValues {
+  /// The name of an imaginary column of the target type.
+  private static final Name TARGET = Name.of("vg_target");
+
+  private static final Set<String> NOW =
+      Set.of(
+          "now",
+          "transaction_timestamp",
+          "statement_timestamp",
+          "clock_timestamp",
+          "localtimestamp",
+          "localtime");
+
+  private static final Set<String> VOLATILE =
+      Set.of("gen_random_uuid", "uuid_generate_v4", "nextval", "current_user");
+
+  /// One interval field that SQLite adds as PostgreSQL does. Months and years differ at month ends.
+  private static final Pattern OFFSET =
+      Pattern.compile("(?i)'\\s*(\\d{1,9})\\s*(second|minute|hour|day)s?\\s*'");
+
+  private final TranslationContext context;
+  private final UnaryOperator<String> evaluator;
+
+  /// @param evaluator see [PostgresCommand.Planner]
+  StoredValues(TranslationContext context, UnaryOperator<String> evaluator) {
+    this.context = context;
+    this.evaluator = evaluator;
+  }
+
+  /// Translates an expression whose result is stored in a column of the declared type.
+  ///
+  /// @param columns the columns of `table` that the expression may read
+  Expression assigned(
+      Expression written, String declaration, Name table, List<Schema.Column> columns) {
+    var all = new ArrayList<>(columns);
+    all.add(new Schema.Column(TARGET.text(), declaration));
+    Update update = update(table, TARGET, written, null);
+    Schema schema =
+        new Overlay(context.schema() == null ? Schema.EMPTY : context.schema(), table, all);
+    var changed =
+        new TranslationContext(
+            schema, context.dialect(), context.timeZone(), List.of(), context.functions());
+    return ((Update) Sql.parse(PostgresSql.run(update, true, changed).sql()))
+        .assignments()
+        .getFirst()
+        .value();
+  }
+
+  static Update update(Name table, Name column, Expression value, @Nullable Expression where) {
+    return new Update(
+        null,
+        null,
+        new Source.Table(null, table, null),
+        List.of(new Update.Assignment(List.of(column), value, Span.SYNTHETIC)),
+        null,
+        where,
+        List.of(),
+        List.of(),
+        null,
+        Span.SYNTHETIC);
+  }
+
+  /// A schema in which one table has other columns.
+  private record Overlay(Schema base, Name table, List<Schema.Column> replaced) implements Schema {
+    @Override
+    public @Nullable List<Schema.Column> columns(String name) {
+      return table.is(name) ? replaced : base.columns(name);
+    }
+
+    @Override
+    public List<String> uniqueColumns(String name, String constraint) {
+      return base.uniqueColumns(name, constraint);
+    }
+
+    @Override
+    public @Nullable CreateTable definition(String name) {
+      return base.definition(name);
+    }
+  }
+
+  /// Evaluates a [constant][#isConstant], and returns the literal that a column would store.
+  Expression literal(Expression constant, String declaration) {
+    return Sql.parseExpression(
+        evaluator.apply(assigned(constant, declaration, TARGET, List.of()).sql()));
+  }
+
+  /// Evaluates a translated expression of one column, for one value of that column.
+  Expression evaluate(Expression translated, Expression value) {
+    Expression constant =
+        new Rewriter() {
+          @Override
+          public Expression expression(Expression node) {
+            return node instanceof Expression.Column && !isBoolean(node)
+                ? value
+                : super.expression(node);
+          }
+        }.expression(translated);
+    return Sql.parseExpression(evaluator.apply(constant.sql()));
+  }
+
+  /// Returns whether an expression has the same value for every row and at any time.
+  static boolean isConstant(Expression value) {
+    var varies = new boolean[1];
+    value.walk(
+        node -> {
+          varies[0] |=
+              node instanceof Select
+                  || node instanceof Expression.Parameter
+                  || node instanceof Expression.Column && !isBoolean(node)
+                  || node instanceof Call call
+                      && (NOW.contains(call.function().folded())
+                          || VOLATILE.contains(call.function().folded()));
+          return true;
+        });
+    return !varies[0] && NonDeterministicTerm.in(value).isEmpty();
+  }
+
+  private static boolean isBoolean(Node node) {
+    return node instanceof Expression.Column column
+        && (column.name().is("true") || column.name().is("false"));
+  }
+
+  /// Returns a default that yields the stored form of the column's type. It needs only SQLite's
+  /// functions, because HTTP clients and other nodes evaluate it too.
+  Expression defaultValue(Expression written, String declaration) {
+    SqlType type = ColumnTypes.of(declaration, context.schema());
+    boolean isStoredForm =
+        written.isNull()
+            || type.is(Kind.DYNAMIC)
+            || type.is(Kind.BOOL)
+                && (isBoolean(written)
+                    || written.equals(Literal.integer(0))
+                    || written.equals(Literal.integer(1)));
+    if (isStoredForm) {
+      return written;
+    }
+    if (isConstant(written)) {
+      return literal(written, declaration);
+    }
+    var modifiers = new ArrayList<>(List.of("'now'"));
+    if (!(type.isDateTime() || type.is(Kind.TIME)) || !isCurrentTime(written, modifiers)) {
+      requireNoIntervals(written);
+      return written;
+    }
+    String now = String.join(", ", modifiers);
+    String function = type.is(Kind.DATE) ? "date" : type.is(Kind.TIME) ? "time" : "datetime";
+    if (type.is(Kind.DATE) || type.precision() == 0) {
+      return Sql.parseExpression(function + '(' + now + ')');
+    }
+    String text =
+        "strftime('" + (type.is(Kind.TIME) ? "" : "%Y-%m-%d ") + "%H:%M:%f', " + now + ')';
+    if (type.precision() == 1 || type.precision() == 2) {
+      int seconds = type.is(Kind.TIME) ? "00:00:00.".length() : "2000-01-01 00:00:00.".length();
+      text = "substr(" + text + ", 1, " + (seconds + type.precision()) + ')';
+    }
+    return Sql.parseExpression("rtrim(rtrim(" + text + ", '0'), '.')");
+  }
+
+  /// Returns whether an expression is the current time, possibly shifted or truncated.
+  ///
+  /// @param modifiers receives the equivalent modifiers of SQLite's date functions
+  private static boolean isCurrentTime(Expression value, List<String> modifiers) {
+    Expression operand = value.operandOfCast();
+    if (operand != null) {
+      SqlType type = SqlType.parse(StoredExpressions.castType(value));
+      boolean isTime =
+          type != null
+              && (type.isDateTime() || type.is(Kind.TIME))
+              && isCurrentTime(operand, modifiers);
+      if (type != null && type.is(Kind.DATE)) {
+        modifiers.add("'start of day'");
+      }
+      return isTime;
+    }
+    return switch (value) {
+      case Expression.CurrentTime now -> {
+        if (now.part() == Expression.CurrentTime.Part.DATE) {
+          modifiers.add("'start of day'");
+        }
+        yield true;
+      }
+      case Call call when call.function().is("timezone") && call.arguments().size() == 2 ->
+          withoutCast(call.arguments().getFirst()).sql().equalsIgnoreCase("'utc'")
+              && isCurrentTime(call.arguments().getLast(), modifiers);
+      case Call call ->
+          NOW.contains(call.function().folded()) || call.function().is("current_timestamp");
+      case Binary sum
+          when sum.operator() == BinaryOperator.PLUS || sum.operator() == BinaryOperator.MINUS -> {
+        Matcher offset = OFFSET.matcher(withoutCast(sum.right()).sql());
+        yield offset.matches()
+            && isCurrentTime(sum.left(), modifiers)
+            && modifiers.add(
+                "'%s%s %s'"
+                    .formatted(
+                        sum.operator() == BinaryOperator.PLUS ? "+" : "-",
+                        offset.group(1),
+                        offset.group(2).toLowerCase(Locale.ROOT)));
+      }
+      default -> false;
+    };
+  }
+
+  private static Expression withoutCast(Expression value) {
+    return Objects.requireNonNullElse(value.operandOfCast(), value);
+  }
+
+  /// Rejects arithmetic on the current time, which SQLite would perform on its text.
+  private static void requireNoIntervals(Expression written) {
+    written.walk(
+        node -> {
+          if (node instanceof Binary sum
+              && (sum.operator() == BinaryOperator.PLUS || sum.operator() == BinaryOperator.MINUS)
+              && isCurrentTime(sum.left(), new ArrayList<>())) {
+            throw new UnsupportedSqlException(
+                "a default can add only one interval of seconds, minutes, hours or days to the"
+                    + " current time, as in now() + interval '30 days'");
+          }
+          return true;
+        });
+  }
+}

@@ -1,0 +1,86 @@
+package dev.verdigris.postgres;
+
+import dev.verdigris.sql.postgres.Locking;
+import dev.verdigris.sql.postgres.PostgresCommand.Run;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs a session's statements on the writer thread, and waits for the row locks that they need.
+final class LockingWrites {
+  /// @param locks the number of locks that were held when the savepoint was created
+  private record Savepoint(String name, int locks) {}
+
+  private final RowLocks.Holder holder;
+  private final Transaction transaction;
+  private final Variables variables;
+  private final Interruption interruption;
+  private final List<Savepoint> savepoints = new ArrayList<>();
+
+  LockingWrites(
+      RowLocks locks, Transaction transaction, Variables variables, Interruption interruption) {
+    this.holder = locks.newHolder();
+    this.transaction = transaction;
+    this.variables = variables;
+    this.interruption = interruption;
+  }
+
+  /// Returns whether a statement may have to wait for another session.
+  boolean mayWait(Run run) {
+    return switch (run.locking()) {
+      case Locking.None _ -> false;
+      case Locking.Acquires _ -> true;
+      case Locking.Awaits awaits -> holder.isContended(awaits.table());
+    };
+  }
+
+  /// See [Transaction#write].
+  WriterStep.Result write(WriterStep step, boolean isOnlyStatement) {
+    while (mayWait(step.run())) {
+      LockingStep locking =
+          step.run().locking() instanceof Locking.Awaits awaits
+              ? new LockingStep(step, List.of(awaits.rows().get()), false, holder)
+              : new LockingStep(
+                  step, ((Locking.Acquires) step.run().locking()).queries(), true, holder);
+      try {
+        return transaction.write(locking, isOnlyStatement);
+      } catch (LockingStep.BlockedException blocked) {
+        holder.await(blocked.lock(), variables.lockTimeout(), interruption);
+      }
+    }
+    return transaction.write(step, isOnlyStatement);
+  }
+
+  void savepoint(String name) {
+    savepoints.add(new Savepoint(name, holder.count()));
+  }
+
+  /// Releases the locks that were acquired after a savepoint.
+  void rollbackTo(String name) {
+    int index = find(name);
+    if (index >= 0) {
+      holder.releaseAfter(savepoints.get(index).locks());
+      savepoints.subList(index + 1, savepoints.size()).clear();
+    }
+  }
+
+  void release(String name) {
+    int index = find(name);
+    if (index >= 0) {
+      savepoints.subList(index, savepoints.size()).clear();
+    }
+  }
+
+  private int find(String name) {
+    return savepoints.stream().map(Savepoint::name).toList().lastIndexOf(name);
+  }
+
+  /// Releases the locks that a failed transaction cannot keep even if it rolls back to a savepoint.
+  void fail() {
+    holder.releaseAfter(savepoints.isEmpty() ? 0 : savepoints.getLast().locks());
+  }
+
+  void endTransaction() {
+    savepoints.clear();
+    holder.releaseAfter(0);
+  }
+}
