@@ -57,7 +57,9 @@ final class Session implements SessionState {
     this.tracker =
         new StatementTracker(
             services.store().statements(), backend, client.wire(), reader.connection());
-    this.transaction = new Transaction(services.store(), interruption, services.listener());
+    reader.restrictTables(backend::tablePolicy);
+    this.transaction =
+        new Transaction(services.store(), interruption, services.listener(), backend::tablePolicy);
     this.variables =
         new Variables(
             backend.identity().name(),
