@@ -53,7 +53,7 @@ class DatabaseCommandsTest {
     assertThat(cli.out())
         .contains(
             "book: site " + ACTOR.replace("-", "") + ": the gap 5..3 is not a valid range",
-            "1 findings: 0 rows");
+            "1 finding: 0 rows");
     assertThat(cli.execute("db", "check", "--json", "--db-path", file("new.db"))).isEqualTo(3);
     assertThat(cli.out()).contains("\"clean\": false", "\"part\": \"book\"");
   }

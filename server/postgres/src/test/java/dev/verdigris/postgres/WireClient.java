@@ -26,6 +26,7 @@ final class WireClient implements AutoCloseable {
   private final DataOutputStream out;
   private final ByteArrayOutputStream queued = new ByteArrayOutputStream();
   private final Map<String, String> settings = new HashMap<>();
+  private String lastError = "";
   private int processId;
   private int secret;
 
@@ -206,13 +207,22 @@ final class WireClient implements AutoCloseable {
           secret = numbers.getInt();
           yield "K";
         }
-        default -> MessageSummary.of(kind, body);
+        case 'E' -> {
+ lastError = new String(body, StandardCharsets.UTF_8);
+ yield MessageSummary.of(kind, body);
+ }
+ default -> MessageSummary.of(kind, body);
       };
     } catch (EOFException | java.net.SocketException _) {
       return "closed";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Returns all fields of the last ErrorResponse.
+  String lastError() {
+    return lastError;
   }
 
   /// Returns the value that the server last reported for a parameter.
