@@ -88,7 +88,9 @@ public final class AbusiveClients {
     check(
         "oversized write",
         "memory budget",
-        () -> abuse("transactions", "INSERT INTO t SELECT -1 WHERE length(max(" + HUGE_VALUES + "))"));
+        () ->
+            abuse(
+                "transactions", "INSERT INTO t SELECT -1 WHERE length(max(" + HUGE_VALUES + "))"));
     check(
         "oversized live query",
         "memory budget",
@@ -106,7 +108,10 @@ public final class AbusiveClients {
                     + " FROM generate_series(1, 9000)"));
     check("template over large rows", "memory budget", this::largeTemplate);
     String list = "[\"SELECT json_group_array(value) FROM json_each(?)\", [[19,55]]]";
-    check("list of small numbers", "[19,55]", () -> target.post("abuser", "queries", list).join().body());
+    check(
+        "list of small numbers",
+        "[19,55]",
+        () -> target.post("abuser", "queries", list).join().body());
   }
 
   /// @param abuse returns what the abusive client received
@@ -184,8 +189,12 @@ public final class AbusiveClients {
       socket
           .getOutputStream()
           .write(
-              ("POST /v1/subscriptions HTTP/1.1\r\nhost: 127.0.0.1\r\nauthorization: Bearer abuser\r\n"
-                      + "content-type: application/json\r\ncontent-length: %d\r\n\r\n%s")
+              ("POST /v1/subscriptions HTTP/1.1\r\n"
+                   + "host: 127.0.0.1\r\n"
+                   + "authorization: Bearer abuser\r\n"
+                   + "content-type: application/json\r\n"
+                   + "content-length: %d\r\n\r\n"
+                   + "%s")
                   .formatted(body.length(), body)
                   .getBytes(StandardCharsets.UTF_8));
     }
@@ -214,7 +223,12 @@ public final class AbusiveClients {
   }
 
   private static String find(String pattern, String text) {
-    return Pattern.compile(pattern).matcher(text).results().map(r -> r.group(1)).findFirst().orElse(text);
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .results()
+        .map(r -> r.group(1))
+        .findFirst()
+        .orElse(text);
   }
 
   private static void await(String subject, Callable<Boolean> condition) throws Exception {

@@ -60,7 +60,8 @@ class ByteArrayParametersTest {
         StreamClient.post(
             node,
             SubscriptionHandler.PATH,
-            "[\"SELECT sum(id) FROM tests WHERE id IN (SELECT value FROM json_each(?))\", [[19,55]]]")) {
+            "[\"SELECT sum(id) FROM tests WHERE id IN (SELECT value FROM json_each(?))\","
+                + " [[19,55]]]")) {
       assertThat(stream.next(2).getLast()).contains("[74]");
     }
   }

@@ -48,7 +48,7 @@ class StatementTrackerTest {
       statements.cancel(running.id());
 
       assertThat(client.untilReady().toString()).contains("57014");
-assertThat(client.lastError()).contains("canceled by an administrator");
+      assertThat(client.lastError()).contains("canceled by an administrator");
       assertThat(client.query("INSERT INTO t VALUES (1)").toString()).contains("INSERT 0 1");
     }
   }
@@ -59,10 +59,10 @@ assertThat(client.lastError()).contains("canceled by an administrator");
     statements.setLimits(new StatementLimits(limit, limit, Duration.ZERO, 1L << 30));
     try (WireClient client = WireClient.logIn(node.port(), "write")) {
       client.query(READ);
-assertThat(client.lastError()).contains("limits.read_timeout_secs");
+      assertThat(client.lastError()).contains("limits.read_timeout_secs");
       client.query("BEGIN");
       client.query(WRITE);
-assertThat(client.lastError()).contains("limits.write_timeout_secs");
+      assertThat(client.lastError()).contains("limits.write_timeout_secs");
     }
   }
 
@@ -81,7 +81,9 @@ assertThat(client.lastError()).contains("limits.write_timeout_secs");
     try (WireClient client = WireClient.logIn(node.port(), "write")) {
       StatementInfo running = start(client, READ);
       client.parse("", "SELECT '" + "x".repeat(2_000) + "y'").bind("").execute(0).sync().send();
-      await().atMost(TIMEOUT).until(() -> statements.list().getFirst().running().toMillis() > 1_300);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> statements.list().getFirst().running().toMillis() > 1_300);
 
       statements.cancel(running.id());
 

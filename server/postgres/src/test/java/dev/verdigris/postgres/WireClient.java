@@ -208,10 +208,10 @@ final class WireClient implements AutoCloseable {
           yield "K";
         }
         case 'E' -> {
- lastError = new String(body, StandardCharsets.UTF_8);
- yield MessageSummary.of(kind, body);
- }
- default -> MessageSummary.of(kind, body);
+          lastError = new String(body, StandardCharsets.UTF_8);
+          yield MessageSummary.of(kind, body);
+        }
+        default -> MessageSummary.of(kind, body);
       };
     } catch (EOFException | java.net.SocketException _) {
       return "closed";

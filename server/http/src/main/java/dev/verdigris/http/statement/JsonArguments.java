@@ -62,12 +62,14 @@ final class JsonArguments {
       TokenKind kind = kind(i);
       if (!open.isEmpty()
           && kind
-              == (kind(open.peek()) == TokenKind.CASE ? TokenKind.END : TokenKind.RIGHT_PAREN)) {
+              == (kind(open.getFirst()) == TokenKind.CASE
+                  ? TokenKind.END
+                  : TokenKind.RIGHT_PAREN)) {
         partner[i] = open.pop();
         partner[partner[i]] = i;
         position = item[partner[i]];
       }
-      opener[i] = open.isEmpty() ? NONE : open.peek();
+      opener[i] = open.isEmpty() ? NONE : open.getFirst();
       item[i] = position;
       switch (kind) {
         case LEFT_PAREN, CASE -> {
