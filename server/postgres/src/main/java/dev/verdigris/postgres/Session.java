@@ -70,7 +70,8 @@ final class Session implements SessionState {
     this.uncommitted = new UncommittedTables(transaction);
     var tables = new TableColumnCache(reader.connection(), uncommitted);
     var catalogs =
-        new SessionCatalogs(services, reader.connection(), backend, client.database(), variables);
+        new SessionCatalogs(
+            services, reader.connection(), backend, client.database(), variables, uncommitted);
     this.preparer = new Preparer(reader, tables, uncommitted, catalogs, variables);
     this.executor =
         new Executor(

@@ -5,8 +5,10 @@ import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.SessionInfo;
 import dev.verdigris.postgres.functions.Functions;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.DatabaseImage;
 import dev.verdigris.sqlite.SqliteException;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ final class SessionCatalogs implements SessionInfo {
   private final String database;
   private final Variables variables;
   private final AdvisoryLocks.SessionLocks locks;
+  private final UncommittedTables uncommitted;
   private boolean isRegistered;
   private InsertedKeys keys = InsertedKeys.NONE;
 
@@ -26,7 +29,9 @@ final class SessionCatalogs implements SessionInfo {
       Connection connection,
       BackendHandle backend,
       String database,
-      Variables variables) {
+      Variables variables,
+      UncommittedTables uncommitted) {
+    this.uncommitted = uncommitted;
     this.services = services;
     this.connection = connection;
     this.backend = backend;
@@ -63,10 +68,16 @@ final class SessionCatalogs implements SessionInfo {
       Catalogs.register(connection, this);
       InsertedKeys.register(connection, this::keys);
       locks.register(connection);
+      UncommittedTables.declareKeyFunction(connection);
       LockingStep.register(connection);
       isRegistered = true;
     }
-    services.catalogs().attachTo(connection);
+    List<DatabaseImage> changed = uncommitted.catalogs();
+    if (changed == null) {
+      services.catalogs().attachTo(connection);
+    } else {
+      Catalogs.attach(connection, changed);
+    }
   }
 
   /// Returns the keys generated for this session's inserts.

@@ -1,8 +1,10 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.functions.Functions;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.DatabaseImage;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class UncommittedTables implements AutoCloseable {
   private final Transaction transaction;
   private @Nullable Connection schemaCopy;
+  private @Nullable List<DatabaseImage> catalogs;
   private int changes;
 
   UncommittedTables(Transaction transaction) {
@@ -39,15 +42,29 @@ final class UncommittedTables implements AutoCloseable {
     return schemaCopy;
   }
 
-  private static Connection createSchemaCopy(List<String> definitions) {
-    Connection connection = Connection.openMemory();
-    Functions.register(connection);
-    LockingStep.register(connection);
+  /// Returns catalogs that describe the copy, or null if the committed schema applies.
+  @Nullable List<DatabaseImage> catalogs() {
+    Connection copy = connection();
+    if (copy != null && catalogs == null) {
+      catalogs = Catalogs.describe(copy);
+    }
+    return catalogs;
+  }
+
+  /// Lets a connection compile statements that generate keys, which only the writer can run.
+  static void declareKeyFunction(Connection connection) {
     connection.createFunction(
         GeneratedDefault.FUNCTION,
         1,
         Set.of(FunctionFlag.INNOCUOUS),
-        (_, result) -> result.setNull());
+        (_, result) -> result.setError("keys can be generated only by a statement that writes"));
+  }
+
+  private static Connection createSchemaCopy(List<String> definitions) {
+    Connection connection = Connection.openMemory();
+    Functions.register(connection);
+    LockingStep.register(connection);
+    declareKeyFunction(connection);
     for (String definition : definitions) {
       try {
         connection.exec(definition);
@@ -94,6 +111,7 @@ final class UncommittedTables implements AutoCloseable {
     if (schemaCopy != null) {
       schemaCopy.close();
       schemaCopy = null;
+      catalogs = null;
     }
   }
 }

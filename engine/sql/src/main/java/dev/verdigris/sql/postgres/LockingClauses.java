@@ -14,7 +14,6 @@ import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
-import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Each `SELECT` with a locking clause becomes two queries. One chooses the keys of the rows to
 /// lock. The statement itself is restricted to those keys, so it returns only locked rows, and the
 /// same ones if its transaction is replayed.
-final class LockingClauses extends Rewriter {
+final class LockingClauses extends StatementRewriter {
   private static final Set<String> AGGREGATES =
       Set.of(
           "count",
@@ -81,49 +80,6 @@ final class LockingClauses extends Rewriter {
   /// Returns the locks of a statement that was passed to [#command].
   Locking locking() {
     return queries.isEmpty() ? Locking.NONE : new Locking.Acquires(queries);
-  }
-
-  /// Returns the statement with its locking clauses replaced.
-  Command command(Command command) {
-    return switch (command) {
-      case Select select -> select(select);
-      case Insert insert ->
-          new Insert(
-              insert.with() == null ? null : with(insert.with()),
-              insert.conflict(),
-              insert.table(),
-              insert.columns(),
-              insert.rows() == null ? null : select(insert.rows()),
-              insert.upserts(),
-              insert.returning(),
-              insert.span());
-      case Update update ->
-          new Update(
-              update.with() == null ? null : with(update.with()),
-              update.conflict(),
-              update.table(),
-              update.assignments().stream()
-                  .map(
-                      set ->
-                          new Update.Assignment(set.columns(), expression(set.value()), set.span()))
-                  .toList(),
-              update.from() == null ? null : from(update.from()),
-              update.where() == null ? null : expression(update.where()),
-              update.returning(),
-              update.orderBy(),
-              update.limit(),
-              update.span());
-      case Delete delete ->
-          new Delete(
-              delete.with() == null ? null : with(delete.with()),
-              delete.table(),
-              delete.where() == null ? null : expression(delete.where()),
-              delete.returning(),
-              delete.orderBy(),
-              delete.limit(),
-              delete.span());
-      default -> command;
-    };
   }
 
   @Override

@@ -75,6 +75,7 @@ public final class PostgresSql {
     try {
       command = new SessionReader(script).command();
       command = command == null ? new CursorReader(script, context).command() : command;
+      command = command == null ? SequenceStatements.command(script, context) : command;
       command = command == null ? new ObjectStatements(script, context).command() : command;
       command = command == null ? new OtherStatements(script).command() : command;
       if (command instanceof PostgresCommand.Set(String name, String value, boolean _)
@@ -117,6 +118,19 @@ public final class PostgresSql {
   /// @param postgresOnly whether SQLite cannot parse the original text
   /// @throws UnsupportedSqlException if the statement has no SQLite equivalent
   static Run run(Command command, boolean postgresOnly, TranslationContext context) {
+    SequenceCalls.Rewritten rewritten = SequenceCalls.rewrite(command, context);
+    Run run =
+        runWithLocks(rewritten.command(), postgresOnly || rewritten.command() != command, context);
+    // Like a locking query, a query that generates values runs on the writer.
+    return rewritten.generatesValues()
+            && run.locking() instanceof Locking.None
+            && command instanceof Select
+        ? run.with(new Locking.Acquires(List.of()))
+        : run;
+  }
+
+  private static Run runWithLocks(
+      Command command, boolean postgresOnly, TranslationContext context) {
     if (!postgresOnly || !LockingClauses.occurIn(command)) {
       return runWithoutLocks(command, postgresOnly, context)
           .with(LockingClauses.awaitedBy(command, context));

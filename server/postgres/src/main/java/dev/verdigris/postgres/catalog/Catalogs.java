@@ -22,9 +22,10 @@ public final class Catalogs {
   /// [#attachTo].
   public static void register(Connection connection, SessionInfo session) {
     var functions = new Functions(connection);
+    var searchPath = new SearchPath(session);
     SessionFunctions.add(functions, session);
-    DefinitionFunctions.add(functions);
-    NameFunctions.add(functions);
+    DefinitionFunctions.add(functions, searchPath);
+    NameFunctions.add(functions, searchPath);
     ServerFunctions.add(functions, session);
     connection.createTableFunction("pg_get_keywords", new Keywords());
     connection.createTableFunction("pg_options_to_table", new OptionsTable());
@@ -65,7 +66,16 @@ public final class Catalogs {
   /// they are already current. The connection's authorizer, if any, must allow all actions during
   /// the call.
   public void attachTo(Connection connection) {
-    List<DatabaseImage> images = images(connection);
+    attach(connection, images(connection));
+  }
+
+  /// Builds catalogs that are not shared, for the uncommitted schema of one transaction.
+  public static List<DatabaseImage> describe(Connection schema) {
+    return ImageWriter.images(schema);
+  }
+
+  /// Attaches the result of [#describe], like [#attachTo].
+  public static void attach(Connection connection, List<DatabaseImage> images) {
     try {
       for (int i = 0; i < images.size(); i++) {
         connection.attach(ImageWriter.SCHEMAS.get(i), images.get(i));

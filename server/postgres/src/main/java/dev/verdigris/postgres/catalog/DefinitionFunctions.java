@@ -1,45 +1,53 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.sqlite.Arguments;
 import java.util.List;
 
 /// Registers the functions that return object definitions, such as `pg_get_indexdef`.
 final class DefinitionFunctions {
   private static final String DEFINITION =
-      "SELECT definition FROM pg_catalog.__vg_definition WHERE oid = ?1 AND part = ?2";
+      "SELECT definition ->> ?3 FROM pg_catalog.__vg_definition WHERE oid = ?1 AND part = ?2";
 
   private DefinitionFunctions() {}
 
-  static void add(Functions functions) {
+  static void add(Functions functions, SearchPath path) {
     functions.add(
         "format_type",
         2,
         (arguments, result) -> {
           if (!arguments.isNull(0)) {
-            result.setText(
-                Types.format(
-                    arguments.longAt(0), arguments.isNull(1) ? -1 : (int) arguments.longAt(1)));
+            int modifier = arguments.isNull(1) ? -1 : (int) arguments.longAt(1);
+            result.setText(typeName(functions, path, arguments.longAt(0), modifier));
           }
         });
     functions.add(
         "pg_get_indexdef",
         1,
         3,
-        (arguments, result) ->
-            result.setText(
-                functions.text(
-                    DEFINITION,
-                    arguments.longAt(0),
-                    arguments.count() == 1 ? 0 : arguments.longAt(1))));
+        (arguments, result) -> {
+          long column = arguments.count() == 1 ? 0 : arguments.longAt(1);
+          result.setText(
+              functions.text(DEFINITION, arguments.longAt(0), column, style(path, arguments, 2)));
+        });
     for (String name : List.of("pg_get_constraintdef", "pg_get_viewdef", "pg_get_triggerdef")) {
       functions.add(
           name,
           1,
           2,
           (arguments, result) ->
-              result.setText(functions.text(DEFINITION, arguments.longAt(0), 0)));
+              result.setText(
+                  functions.text(DEFINITION, arguments.longAt(0), 0, style(path, arguments, 1))));
     }
-    // The catalogs already store expressions as SQL text.
-    functions.add("pg_get_expr", 2, 3, (arguments, result) -> result.setArgument(arguments, 0));
+    functions.add(
+        "pg_get_expr",
+        2,
+        3,
+        (arguments, result) ->
+            result.setText(
+                functions.text(
+                    "SELECT iif(json_valid(?1), ?1 ->> ?2, ?1)",
+                    arguments.textAt(0),
+                    style(path, arguments, 2))));
     addFunctionSignatures(functions);
     functions.alwaysNull(
         List.of(
@@ -52,18 +60,55 @@ final class DefinitionFunctions {
         1);
     functions.alwaysNull(List.of("pg_get_ruledef", "obj_description"), 1, 2);
     functions.alwaysNull(List.of("col_description", "shobj_description"), 2, 2);
-    // A table that generates keys acts as its own sequence.
+    addSequenceFunctions(functions);
+  }
+
+  /// Formats a built-in or user-defined type as `format_type` does.
+  static String typeName(Functions functions, SearchPath path, long oid, int modifier) {
+    String userType =
+        oid < Oids.FIRST ? null : functions.text(DEFINITION, oid, 0, path.style(false).ordinal());
+    return userType == null ? Types.format(oid, modifier) : userType;
+  }
+
+  /// @param prettyArgument the position of the optional argument that selects the pretty style
+  private static int style(SearchPath path, Arguments arguments, int prettyArgument) {
+    return path.style(arguments.count() > prettyArgument && arguments.longAt(prettyArgument) != 0)
+        .ordinal();
+  }
+
+  private static void addSequenceFunctions(Functions functions) {
     functions.add(
         "pg_get_serial_sequence",
         2,
         (arguments, result) ->
             result.setText(
                 functions.text(
-                    "SELECT 'public.' || regclassout(attrelid)"
-                        + " FROM pg_catalog.pg_attribute WHERE attrelid = to_regclass(?1)"
-                        + " AND attname = ?2 AND attidentity <> ''",
+                    """
+                    SELECT pg_quote_ident(nspname) || '.' || pg_quote_ident(relname)
+                    FROM pg_catalog.pg_depend JOIN pg_catalog.pg_class c ON c.oid = objid
+                    JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+                    JOIN pg_catalog.pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
+                    WHERE refobjid = to_regclass(?1) AND attname = ?2 AND relkind = 'S'\
+                    """,
                     arguments.textAt(0),
                     arguments.textAt(1))));
+    // The definition of a sequence is a query for the largest value that is in use.
+    functions.add(
+        "pg_sequence_last_value",
+        1,
+        (arguments, result) -> {
+          String query =
+              functions.text(
+                  """
+                  SELECT definition ->> 0 FROM pg_catalog.__vg_definition
+                  JOIN pg_catalog.pg_sequence ON seqrelid = oid WHERE oid = to_regclass(?1)\
+                  """,
+                  arguments.textAt(0));
+          Long last = query == null ? null : functions.number(query);
+          if (last != null && last > 0) {
+            result.setLong(last);
+          }
+        });
   }
 
   private static void addFunctionSignatures(Functions functions) {

@@ -40,6 +40,8 @@ final class ImageWriter implements AutoCloseable {
           "pg_authid.rolname", "pg_get_userbyid(oid)",
           "pg_roles.rolname", "pg_get_userbyid(oid)",
           "pg_user.usename", "pg_get_userbyid(usesysid)",
+          "pg_sequences.last_value",
+              "pg_sequence_last_value(printf('\"%w\".\"%w\"', schemaname, sequencename))",
           "pg_settings.setting", "current_setting(name)");
 
   /// The `information_schema` columns that contain the database name.
@@ -52,6 +54,7 @@ final class ImageWriter implements AutoCloseable {
           "trigger_catalog",
           "event_object_catalog",
           "udt_catalog",
+          "sequence_catalog",
           "view_catalog");
 
   private final Connection connection = Connection.openMemory();
@@ -171,7 +174,9 @@ final class ImageWriter implements AutoCloseable {
                 + "?)")) {
       for (@Nullable String[] row : relation.rows()) {
         for (int i = 0; i < positions.length; i++) {
-          insert.bindText(i + 1, row[positions[i]]);
+          boolean isOwner = relation.columns().get(positions[i]).name().endsWith("owner");
+          insert.bindText(
+              i + 1, isOwner ? Integer.toString(SessionFunctions.OWNER_OID) : row[positions[i]]);
         }
         insert.run();
       }
@@ -198,6 +203,7 @@ final class ImageWriter implements AutoCloseable {
           -1,
           !column.nullable(),
           null,
+          "",
           "");
     }
   }

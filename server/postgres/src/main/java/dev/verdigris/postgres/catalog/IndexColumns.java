@@ -14,8 +14,9 @@ final class IndexColumns {
   private static final int DESCENDING = 3;
 
   /// @param number the column number, or 0 for an expression
-  /// @param sql the text that appears in the index definition
-  private record Column(int number, String name, String sql, boolean descending) {}
+  /// @param expression null for a plain column
+  private record Column(
+      int number, String name, @Nullable Expression expression, boolean descending) {}
 
   private final Table table;
   private final List<Column> columns = new ArrayList<>();
@@ -26,18 +27,22 @@ final class IndexColumns {
 
   /// @param folded the case-folded name of a table column
   void add(String folded, boolean descending) {
-    SchemaReader.Column column =
-        table.columns().getOrDefault(folded, new SchemaReader.Column(0, folded));
+    SchemaReader.Column column = table.columns().get(folded);
     columns.add(
-        new Column(column.number(), column.name(), Identifiers.quoted(column.name()), descending));
+        column == null
+            ? new Column(0, folded, null, descending)
+            : new Column(column.number(), column.name(), null, descending));
   }
 
   void addExpression(Expression expression, boolean descending) {
-    String sql = expression.sql();
-    columns.add(
-        expression instanceof Expression.Call call
-            ? new Column(0, call.function().text(), sql, descending)
-            : new Column(0, "expr", '(' + sql + ')', descending));
+    String name = expression instanceof Expression.Call call ? call.function().text() : "expr";
+    columns.add(new Column(0, name, expression, descending));
+  }
+
+  private String sql(Column column, Style style) {
+    return column.expression() == null
+        ? Identifiers.quoted(column.name())
+        : new ExpressionPrinter(table, style).indexKey(column.expression());
   }
 
   List<String> names() {
@@ -62,24 +67,30 @@ final class IndexColumns {
 
   /// @return null if no index column is an expression
   @Nullable String expressions() {
-    List<String> sql =
-        columns.stream().filter(column -> column.number() == 0).map(Column::sql).toList();
-    return sql.isEmpty() ? null : String.join(", ", sql);
+    List<Column> computed = columns.stream().filter(column -> column.number() == 0).toList();
+    return computed.isEmpty()
+        ? null
+        : Style.all(
+            style ->
+                computed.stream()
+                    .map(column -> sql(column, style))
+                    .collect(Collectors.joining(", ")));
   }
 
   String plainDefinition() {
-    return columns.stream().map(Column::sql).collect(Collectors.joining(", "));
+    return Identifiers.list(names());
   }
 
-  String definition() {
+  String definition(Style style) {
     return columns.stream()
-        .map(column -> column.sql() + (column.descending() ? " DESC" : ""))
+        .map(column -> sql(column, style) + (column.descending() ? " DESC" : ""))
         .collect(Collectors.joining(", "));
   }
 
   void addParts(long oid, Staging staging) {
     for (int i = 0; i < columns.size(); i++) {
-      staging.add("part", oid, i + 1, columns.get(i).sql());
+      Column column = columns.get(i);
+      staging.add("part", oid, i + 1, Style.all(style -> sql(column, style)));
     }
   }
 }

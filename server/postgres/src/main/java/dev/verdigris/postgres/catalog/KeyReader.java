@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the indexes and constraints of tables. Unnamed constraints, and the indexes that back
@@ -73,10 +74,12 @@ final class KeyReader {
       }
     }
     if (!keyHasIndex) { // an INTEGER PRIMARY KEY has no separate index
-      String name = uniqueName(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
+      String name =
+          uniqueName(
+              definition.primaryKeyName(), table.objectName().derived("", "pkey"), relationNames);
       var columns = new IndexColumns(table);
       table.primaryKey().forEach(column -> columns.add(column, false));
-      add(table, name, true, columns, "pk", true, null);
+      add(table, name, true, columns, "pk", null);
       constraints.add(name);
     }
     for (Index index : indexes) {
@@ -109,11 +112,14 @@ final class KeyReader {
     String name =
         switch (index.origin()) {
           case "pk" ->
-              uniqueName(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
+              uniqueName(
+                  definition.primaryKeyName(),
+                  table.objectName().derived("", "pkey"),
+                  relationNames);
           case "u" ->
               uniqueName(
                   definition.keyName(columns.folded()),
-                  table.name() + '_' + String.join("_", columns.names()) + "_key",
+                  table.objectName().derived(String.join("_", columns.names()), "key"),
                   relationNames);
           default -> index.name();
         };
@@ -126,32 +132,31 @@ final class KeyReader {
         index.unique(),
         columns,
         index.origin(),
-        false,
-        parsed == null || parsed.where() == null ? null : parsed.where().sql());
+        parsed == null ? null : parsed.where());
   }
 
   /// @param origin `pk`, `u` or `c`, as in SQLite's `index_list` pragma
-  /// @param isRowid whether the key is the table's rowid, which SQLite can generate
+
   private void add(
       Table table,
       String name,
       boolean unique,
       IndexColumns columns,
       String origin,
-      boolean isRowid,
-      @Nullable String predicate) {
+      @Nullable Expression predicate) {
     long oid = oids.assign("relation", name);
+    Function<Style, String> condition =
+        style -> predicate == null ? "" : new ExpressionPrinter(table, style).condition(predicate);
     String definition =
-        "CREATE "
-            + (unique ? "UNIQUE " : "")
-            + "INDEX "
-            + Identifiers.quoted(name)
-            + " ON public."
-            + Identifiers.quoted(table.name())
-            + " USING btree ("
-            + columns.definition()
-            + ')'
-            + (predicate == null ? "" : " WHERE (" + predicate + ')');
+        Style.all(
+            style ->
+                "CREATE %sINDEX %s ON %s USING btree (%s)%s"
+                    .formatted(
+                        unique ? "UNIQUE " : "",
+                        Identifiers.quoted(name),
+                        (style.isPretty() ? style : Style.QUALIFIED).name(table.objectName()),
+                        columns.definition(style),
+                        predicate == null ? "" : " WHERE " + condition.apply(style)));
     staging.add(
         "key",
         oid,
@@ -159,12 +164,11 @@ final class KeyReader {
         name,
         unique,
         origin.equals("pk"),
-        isRowid,
         Staging.array(columns.numbers()),
         Staging.array(columns.sorted()),
         Staging.array(columns.options()),
         columns.expressions(),
-        predicate,
+        predicate == null ? null : Style.all(condition),
         definition);
     columns.addParts(oid, staging);
     if (!origin.equals("c")) {
@@ -177,11 +181,17 @@ final class KeyReader {
           Staging.array(columns.numbers()),
           oid,
           null,
-          (origin.equals("pk") ? "PRIMARY KEY (" : "UNIQUE (") + columns.plainDefinition() + ')');
+          Style.all(
+              _ ->
+                  (origin.equals("pk") ? "PRIMARY KEY (" : "UNIQUE (")
+                      + columns.plainDefinition()
+                      + ')'));
     }
   }
 
   private void check(Table table, Check check, Set<String> names) {
+    Function<Style, String> condition =
+        style -> new ExpressionPrinter(table, style).condition(check.expression());
     List<SchemaReader.Column> columns =
         check.columns().stream()
             .map(table.columns()::get)
@@ -190,7 +200,9 @@ final class KeyReader {
     String name =
         uniqueName(
             check.name(),
-            table.name() + (columns.size() == 1 ? '_' + columns.getFirst().name() : "") + "_check",
+            table
+                .objectName()
+                .derived(columns.size() == 1 ? columns.getFirst().name() : "", "check"),
             names);
     staging.add(
         "constraint_",
@@ -200,8 +212,8 @@ final class KeyReader {
         "c",
         Staging.array(columns.stream().map(SchemaReader.Column::number).sorted().toList()),
         null,
-        check.expression(),
-        "CHECK (" + check.expression() + ')');
+        Style.all(condition),
+        Style.all(style -> "CHECK (" + condition.apply(style) + ')'));
   }
 
   private record ForeignKey(
@@ -251,22 +263,26 @@ final class KeyReader {
     foreign.columns().forEach(column -> columns.add(column, false));
     String name =
         uniqueName(
-            parsed.name(), table.name() + '_' + String.join("_", columns.names()) + "_fkey", names);
+            parsed.name(),
+            table.objectName().derived(String.join("_", columns.names()), "fkey"),
+            names);
     List<String> keys = foreign.keys().isEmpty() ? target.primaryKey() : foreign.keys();
     var targetColumns = new IndexColumns(target);
     keys.forEach(column -> targetColumns.add(column, false));
     String definition =
-        "FOREIGN KEY ("
-            + columns.plainDefinition()
-            + ") REFERENCES "
-            + Identifiers.quoted(target.name())
-            + '('
-            + targetColumns.plainDefinition()
-            + ')'
-            + rule(" ON UPDATE ", foreign.onUpdate())
-            + rule(" ON DELETE ", foreign.onDelete())
-            + (parsed.deferrable() ? " DEFERRABLE" : "")
-            + (parsed.deferred() ? " INITIALLY DEFERRED" : "");
+        Style.all(
+            style ->
+                "FOREIGN KEY ("
+                    + columns.plainDefinition()
+                    + ") REFERENCES "
+                    + style.name(target.objectName())
+                    + '('
+                    + targetColumns.plainDefinition()
+                    + ')'
+                    + rule(" ON UPDATE ", foreign.onUpdate())
+                    + rule(" ON DELETE ", foreign.onDelete())
+                    + (parsed.deferrable() ? " DEFERRABLE" : "")
+                    + (parsed.deferred() ? " INITIALLY DEFERRED" : ""));
     long oid = oids.assign("constraint", table.name() + ' ' + name);
     staging.add(
         "constraint_",

@@ -24,17 +24,20 @@ final class NameFunctions {
 
   private final Functions functions;
 
-  private NameFunctions(Functions functions) {
+  private final SearchPath path;
+
+  private NameFunctions(Functions functions, SearchPath path) {
+    this.path = path;
     this.functions = functions;
   }
 
-  static void add(Functions functions) {
-    var names = new NameFunctions(functions);
+  static void add(Functions functions, SearchPath path) {
+    var names = new NameFunctions(functions, path);
     names.addInputFunctions("regclass", "relation", name -> names.inSchema(TABLE, name));
     names.addInputFunctions("regproc", "function", name -> names.inSchema(FUNCTION, name));
     names.addInputFunctions(
         "regprocedure", "function", name -> names.inSchema(FUNCTION, name.split("\\(", 2)[0]));
-    names.addInputFunctions("regtype", "type", Types::oid);
+    names.addInputFunctions("regtype", "type", names::type);
     names.addInputFunctions(
         "regnamespace",
         "schema",
@@ -88,6 +91,18 @@ final class NameFunctions {
             && name.chars().allMatch(c -> c >= '0' && c <= '9');
   }
 
+  private @Nullable Long type(String name) {
+    Long builtIn = Types.oid(name.replace("\"pg_catalog\".", ""));
+    if (builtIn != null) {
+      return builtIn;
+    }
+    boolean isArray = name.endsWith("[]");
+    return inSchema(
+        "SELECT %s FROM pg_catalog.pg_type WHERE typname = ?2 AND %s"
+            .formatted(isArray ? "typarray" : "oid", inSchema("typnamespace")),
+        isArray ? name.substring(0, name.length() - 2) : name);
+  }
+
   private @Nullable Long inSchema(String sql, String name) {
     List<String> parts = parts(name);
     return functions.number(
@@ -132,7 +147,7 @@ final class NameFunctions {
   private void addOutputFunctions() {
     addOutputFunction(
         "regclassout",
-        "SELECT relname, iif(relnamespace IN (11, 2200), NULL, nspname)"
+        "SELECT relname, nullif(nspname, 'pg_catalog')"
             + " FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n"
             + " ON n.oid = relnamespace WHERE c.oid = ?1");
     addOutputFunction(
@@ -147,7 +162,7 @@ final class NameFunctions {
         1,
         (arguments, result) -> {
           if (!arguments.isNull(0)) {
-            result.setText(Types.format(arguments.longAt(0), -1));
+            result.setText(DefinitionFunctions.typeName(functions, path, arguments.longAt(0), -1));
           }
         });
   }
@@ -165,9 +180,11 @@ final class NameFunctions {
           try (Statement row = functions.connection().cached(sql)) {
             if (row.bindLong(1, oid).step()) {
               String schema = row.columnText(1);
+              String name = String.valueOf(row.columnText(0));
               result.setText(
-                  (schema == null ? "" : Identifiers.quoted(schema) + '.')
-                      + Identifiers.quoted(String.valueOf(row.columnText(0))));
+                  schema == null
+                      ? Identifiers.quoted(name)
+                      : path.style(false).name(new ObjectName(schema, name)));
             } else {
               result.setText(oid == 0 ? "-" : Long.toString(oid));
             }

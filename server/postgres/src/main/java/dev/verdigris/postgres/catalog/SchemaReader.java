@@ -1,9 +1,15 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTrigger;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Rewriter;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -16,31 +22,32 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a database's schema into [Staging]. It includes all user objects, and excludes the
 /// internal objects of SQLite and Verdigris.
 final class SchemaReader implements Schema {
-  /// The OID of the `public` schema, which contains the user tables.
-  static final long PUBLIC = 2200;
 
   /// The table that holds row count estimates, once `ANALYZE` has run.
   private static final String STATISTICS = "sqlite_stat1";
 
   /// @param number the 1-based column number
-  record Column(int number, String name) {}
+  record Column(int number, String name, ColumnType type) {}
 
+  /// @param name the name in SQLite
   /// @param columns the columns by case-folded name
   /// @param primaryKey the case-folded names of the key columns
   record Table(
       long oid,
       String name,
+      ObjectName objectName,
       boolean view,
       TableDefinition definition,
       Map<String, Column> columns,
       List<String> primaryKey) {
-    Column add(String column) {
-      var added = new Column(columns.size() + 1, column);
+    Column add(String column, ColumnType type) {
+      var added = new Column(columns.size() + 1, column, type);
       columns.put(Name.of(column).folded(), added);
       return added;
     }
@@ -57,22 +64,26 @@ final class SchemaReader implements Schema {
   /// The columns of the tables that views read, by case-folded table name.
   private final Map<String, List<Schema.Column>> columnCache = new HashMap<>();
 
+  private final List<Item> items;
+  private final UserObjects objects;
+
   private SchemaReader(Connection source, Staging staging) {
     this.source = source;
     this.staging = staging;
+    this.items = items();
+    this.objects = new UserObjects(items, oids, staging);
   }
 
   static void read(Connection source, Staging staging) {
     var reader = new SchemaReader(source, staging);
-    List<Item> items = reader.items();
-    reader.relations(items);
-    var keys = new KeyReader(source, staging, reader.oids, items);
+    reader.relations();
+    var keys = new KeyReader(source, staging, reader.oids, reader.items);
     for (Table table : reader.tables.values()) {
       if (!table.view()) {
         keys.read(table, reader.tables);
       }
     }
-    reader.triggers(items);
+    reader.triggers();
   }
 
   private List<Item> items() {
@@ -113,17 +124,18 @@ final class SchemaReader implements Schema {
     return names;
   }
 
-  private void relations(List<Item> items) {
+  private void relations() {
     Map<String, Long> rowCounts = rowCounts();
     for (Item item : items) {
       boolean view = item.type().equals("view");
-      if (!view && !item.type().equals("table")) {
+      if (!view && !item.type().equals("table") || UserObjects.isRepresentation(item.name())) {
         continue;
       }
       var table =
           new Table(
               oids.assign("relation", item.name()),
               item.name(),
+              objects.name(item.name()),
               view,
               TableDefinition.of(view ? null : item.sql()),
               new HashMap<>(),
@@ -133,13 +145,13 @@ final class SchemaReader implements Schema {
           view
                   && item.sql() != null
                   && TableDefinition.parsed(item.sql()) instanceof Command.CreateView created
-              ? created.select().sql() + ';'
+              ? Style.all(style -> withTableNames(created.select(), style).sql() + ';')
               : null;
       staging.add(
           "relation",
           table.oid(),
-          PUBLIC,
-          table.name(),
+          objects.schemaOid(table.objectName()),
+          table.objectName().name(),
           view ? "v" : "r",
           view ? 0L : rowCounts.getOrDefault(table.name(), -1L),
           definition);
@@ -149,6 +161,23 @@ final class SchemaReader implements Schema {
         columns(table);
       }
     }
+  }
+
+  /// Qualifies the tables that a view reads, if the style requires it.
+  private Select withTableNames(Select query, Style style) {
+    return new Rewriter() {
+      @Override
+      public Source source(Source written) {
+        if (!(written instanceof Source.Table table)
+            || items.stream().noneMatch(item -> table.name().is(item.name()))) {
+          return super.source(written);
+        }
+        ObjectName name = objects.name(table.name().text());
+        return style.name(name).equals(name.qualified())
+            ? new Source.Table(Name.of(name.schema()), Name.of(name.name()), table.alias())
+            : table;
+      }
+    }.select(query);
   }
 
   private Map<String, Long> rowCounts() {
@@ -170,54 +199,127 @@ final class SchemaReader implements Schema {
   }
 
   private void columns(Table table) {
-    record Key(String column, long keyPosition) {}
-    var key = new ArrayList<Key>();
+    var key = new TreeMap<Long, String>();
+    var required = new HashSet<Column>();
     try (Statement rows =
         source.cached(
-            "SELECT name, type, \"notnull\", dflt_value, pk, hidden"
-                + " FROM pragma_table_xinfo(?1, 'main') WHERE hidden <> 1")) {
+            "SELECT name, type, \"notnull\", pk FROM pragma_table_xinfo(?1, 'main')"
+                + " WHERE hidden <> 1")) {
       rows.bindText(1, table.name());
       while (rows.step()) {
         String name = String.valueOf(rows.columnText(0));
-        ColumnType type = ColumnType.of(String.valueOf(rows.columnText(1)));
-        Column column = table.add(name);
-        long keyPosition = rows.columnLong(4);
-        if (keyPosition > 0) {
-          key.add(new Key(Name.of(name).folded(), keyPosition));
+        ColumnDefinition parsed = table.definition().columns.get(Name.folded(name));
+        String declaration =
+            parsed == null ? String.valueOf(rows.columnText(1)) : ColumnTypes.declaration(parsed);
+        Column column = table.add(name, objects.type(declaration));
+        if (rows.columnLong(3) > 0) {
+          key.put(rows.columnLong(3), Name.folded(name));
         }
-        boolean computed = rows.columnLong(5) != 0;
-        staging.add(
-            "attribute",
-            table.oid(),
-            column.number(),
-            name,
-            type.oid(),
-            type.modifier(),
-            rows.columnLong(2) != 0 || keyPosition > 0,
-            computed
-                ? table.definition().generated.get(Name.of(name).folded())
-                : formatDefault(rows.columnText(3), type),
-            computed ? "s" : "");
+        if (rows.columnLong(2) != 0 || rows.columnLong(3) > 0) {
+          required.add(column);
+        }
       }
     }
-    key.sort((a, b) -> Long.compare(a.keyPosition(), b.keyPosition()));
-    key.forEach(column -> table.primaryKey().add(column.column()));
+    table.primaryKey().addAll(key.values());
+    for (Column column : table.columns().values()) {
+      attribute(table, column, required.contains(column));
+    }
+  }
+
+  private void attribute(Table table, Column column, boolean required) {
+    String folded = Name.folded(column.name());
+    Expression computed = table.definition().generated.get(folded);
+    Expression value = computed != null ? computed : table.definition().defaults.get(folded);
+    GeneratedDefault.Kind generation = generation(table, folded);
+    String printed = null;
+    if (generation != GeneratedDefault.Kind.NONE) {
+      ObjectName sequence = ownedSequence(table, column, generation);
+      if (generation == GeneratedDefault.Kind.SERIAL) {
+        printed =
+            Style.all(style -> "nextval(" + SqlNames.literal(style.name(sequence)) + "::regclass)");
+      }
+    } else if (value != null && !value.sql().equalsIgnoreCase("NULL")) {
+      printed = Style.all(style -> new ExpressionPrinter(table, style).print(value, column.type()));
+    }
+    staging.add(
+        "attribute",
+        table.oid(),
+        column.number(),
+        column.name(),
+        column.type().oid(),
+        column.type().modifier(),
+        required,
+        printed,
+        computed == null ? "" : "s",
+        switch (generation) {
+          case IDENTITY_ALWAYS -> "a";
+          case IDENTITY_BY_DEFAULT -> "d";
+          case SERIAL, NONE -> "";
+        });
+  }
+
+  /// A column whose values are generated, but whose definition does not record how the client
+  /// declared that, is reported as an identity column.
+  private GeneratedDefault.Kind generation(Table table, String column) {
+    ColumnDefinition parsed = table.definition().columns.get(column);
+    if (parsed == null) {
+      return GeneratedDefault.Kind.NONE;
+    }
+    GeneratedDefault.Kind declared = GeneratedDefault.kind(parsed);
+    if (declared != null) {
+      return declared;
+    }
+    boolean isGenerated =
+        parsed.constraints().stream().anyMatch(GeneratedDefault::is)
+            || table.primaryKey().equals(List.of(column)) && isKeyRowid(table);
+    return isGenerated ? GeneratedDefault.Kind.IDENTITY_BY_DEFAULT : GeneratedDefault.Kind.NONE;
+  }
+
+  private boolean isKeyRowid(Table table) {
+    try (Statement index =
+        source.cached("SELECT 1 FROM pragma_index_list(?1, 'main') WHERE origin = 'pk'")) {
+      return !index.bindText(1, table.name()).step();
+    }
+  }
+
+  /// Adds the sequence that PostgreSQL would have for a generated column. Nodes share no counter,
+  /// so it exists only in the catalogs.
+  private ObjectName ownedSequence(Table table, Column column, GeneratedDefault.Kind generation) {
+    ObjectName owner = table.objectName();
+    var name = new ObjectName(owner.schema(), owner.derived(column.name(), "seq"));
+    staging.add(
+        "sequence",
+        oids.assign("relation", name.qualified()),
+        objects.schemaOid(name),
+        name.name(),
+        column.type().oid(),
+        1,
+        table.oid(),
+        column.number(),
+        generation == GeneratedDefault.Kind.SERIAL ? "a" : "i",
+        Style.all(
+            _ ->
+                "SELECT max(%s) FROM main.%s"
+                    .formatted(
+                        Name.inQuotes(column.name()).sql(), Name.inQuotes(table.name()).sql())));
+    return name;
   }
 
   /// A view may reference an object that no longer exists. Such a view is listed without columns.
   private void columnsOfView(Table view) {
     try {
       for (Schema.Column column : TableColumns.of(source, view.name(), this)) {
-        ColumnType type = ColumnType.of(column.type());
+        ColumnType type = objects.type(column.type());
         staging.add(
             "attribute",
             view.oid(),
-            view.add(column.name()).number(),
+            view.add(column.name(), type).number(),
             column.name(),
             type.oid(),
             type.modifier(),
             false,
             null,
+            "",
             "");
       }
     } catch (SqliteException broken) {
@@ -243,25 +345,7 @@ final class SchemaReader implements Schema {
     return List.of(); // needed only for write statements
   }
 
-  /// Formats a default as PostgreSQL does. A string literal gets a type cast, which clients rely on
-  /// to recognize it.
-  private static @Nullable String formatDefault(@Nullable String declared, ColumnType type) {
-    if (declared == null) {
-      return null;
-    }
-    if (type.oid() == PgType.BOOL.oid() && (declared.equals("0") || declared.equals("1"))) {
-      return declared.equals("1") ? "true" : "false";
-    }
-    // SQLite treats this as a string
-    boolean quoted = declared.startsWith("\"") && declared.length() > 1;
-    String sql =
-        quoted
-            ? SqlNames.literal(declared.substring(1, declared.length() - 1).replace("\"\"", "\""))
-            : declared;
-    return sql.startsWith("'") ? sql + "::" + Types.format(type.oid(), -1) : sql;
-  }
-
-  private void triggers(List<Item> items) {
+  private void triggers() {
     for (Item item : items) {
       Table table = tables.get(Name.of(item.table()).folded());
       if (item.type().equals("trigger")
@@ -275,7 +359,7 @@ final class SchemaReader implements Schema {
             item.name(),
             type(trigger),
             trigger.when() == null ? null : trigger.when().sql(),
-            item.sql());
+            Style.all(_ -> String.valueOf(item.sql())));
       }
     }
   }

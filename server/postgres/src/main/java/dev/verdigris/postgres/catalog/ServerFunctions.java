@@ -4,6 +4,7 @@ import dev.verdigris.sqlite.Arguments;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Registers the functions for privileges, object sizes and other PostgreSQL server information.
 final class ServerFunctions {
@@ -79,7 +80,33 @@ final class ServerFunctions {
           (arguments, result) ->
               result.setLong(session.mayWrite() || !requiresWrite(arguments) ? 1 : 0));
     }
+    functions.add(
+        "acldefault", 2, (arguments, result) -> result.setText(defaultAcl(arguments.textAt(0))));
     functions.add("pg_has_role", 2, 3, (_, result) -> result.setLong(1));
+  }
+
+  /// Returns the privileges of an object that has no ACL of its own.
+  ///
+  /// @param kind the code of the object type, as `acldefault` takes it
+  private static String defaultAcl(@Nullable String kind) {
+    String privileges =
+        switch (String.valueOf(kind)) {
+          case "r" -> "owner=arwdDxt";
+          case "s" -> "owner=rwU";
+          case "n" -> "owner=UC";
+          case "d" -> "=Tc owner=CTc";
+          case "f" -> "=X owner=X";
+          case "l", "T" -> "=U owner=U";
+          case "L" -> "owner=rw";
+          case "t" -> "owner=C";
+          case "F", "S" -> "owner=U";
+          default -> "";
+        };
+    return privileges
+        .replaceAll("\\S+", "\"$0/owner\"")
+        .replace("owner", SessionFunctions.OWNER)
+        .replace(' ', ',')
+        .transform(items -> '[' + items + ']');
   }
 
   /// Returns whether all listed privileges are write privileges. `SELECT, INSERT` tests for either

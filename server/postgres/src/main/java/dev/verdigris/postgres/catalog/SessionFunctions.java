@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Registers the functions that return information about the session and the server.
@@ -12,7 +13,7 @@ final class SessionFunctions {
   /// The owner of all objects. This role is predefined in PostgreSQL 14, so no user has its name.
   static final String OWNER = "pg_database_owner";
 
-  private static final int OWNER_OID = 10;
+  static final int OWNER_OID = 6171;
 
   private static final DateTimeFormatter TIMESTAMP =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
@@ -33,6 +34,7 @@ final class SessionFunctions {
 
     functions.constant("current_setting", 1, null);
     functions.constant("pg_get_userbyid", 1, null);
+    functions.constant("pg_sequence_last_value", 1, null);
   }
 
   static void add(Functions functions, SessionInfo sessionInfo) {
@@ -59,9 +61,16 @@ final class SessionFunctions {
     functions.add(
         "current_schemas",
         1,
-        (arguments, result) ->
-            result.setText(
-                arguments.longAt(0) == 0 ? "[\"public\"]" : "[\"pg_catalog\",\"public\"]"));
+        (arguments, result) -> {
+          var schemas = new StringJoiner(",", "[", "]");
+          if (arguments.longAt(0) != 0) {
+            schemas.add("\"pg_catalog\"");
+          }
+          if (new SearchPath(sessionInfo).hasPublic()) {
+            schemas.add("\"public\"");
+          }
+          result.setText(schemas.toString());
+        });
   }
 
   private void settings() {

@@ -4,48 +4,39 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The staging tables from which `fill.sql` populates the catalogs.
 final class Staging implements AutoCloseable {
-  private static final Map<String, String> TABLES =
-      Map.of(
-          "relation",
-          "oid, namespace, name, kind, tuples, definition",
-          "attribute",
-          "relation, number, name, type, modifier, required, value, generated",
-          "key",
-          "oid, relation, name, is_unique, is_primary, is_table, columns, sorted, options,"
-              + " expressions, predicate, definition",
-          "constraint_",
-          "oid, relation, name, kind, columns, key, expression, definition",
-          "reference",
-          "constraint_, target, columns, sorted, on_update, on_delete, may_wait," + " waits",
-          "trigger_",
-          "oid, relation, name, type, condition, definition",
-          "part",
-          "oid, number, definition",
-          "type_",
-          "oid, name");
+  private static final List<String> TABLES =
+      List.of(
+          "namespace(oid, name)",
+          "relation(oid, namespace, name, kind, tuples, definition)",
+          "attribute(relation, number, name, type, modifier, required, value, generated, identity)",
+          "sequence(oid, namespace, name, type, increment, relation, number, dependency, last)",
+          "key(oid, relation, name, is_unique, is_primary, columns, sorted, options, expressions,"
+              + " predicate, definition)",
+          "constraint_(oid, relation, name, kind, columns, key, expression, definition)",
+          "reference(constraint_, target, columns, sorted, on_update, on_delete, may_wait, waits)",
+          "trigger_(oid, relation, name, type, condition, definition)",
+          "part(oid, number, definition)",
+          "type_(oid, name)",
+          "enum_(oid, array, namespace, name, definition)",
+          "label(oid, type, position, name)");
 
   private final Connection connection;
   private final Map<String, Statement> inserts = new HashMap<>();
 
   Staging(Connection connection) {
     this.connection = connection;
-    TABLES.forEach(
-        (name, columns) -> {
-          connection.exec("CREATE TABLE " + name + "(" + columns + ")");
-          inserts.put(
-              name,
-              connection.prepare(
-                  "INSERT INTO "
-                      + name
-                      + " VALUES("
-                      + "?, ".repeat(columns.split(",").length - 1)
-                      + "?)"));
-        });
+    for (String table : TABLES) {
+      connection.exec("CREATE TABLE " + table);
+      String name = table.substring(0, table.indexOf('('));
+      String parameters = "?, ".repeat(table.split(",").length - 1) + '?';
+      inserts.put(name, connection.prepare("INSERT INTO " + name + " VALUES(" + parameters + ")"));
+    }
   }
 
   /// Creates the indexes for lookups by relation. Call this before the tables are read.

@@ -9,8 +9,10 @@ import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.store.SqlNames;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class TableDefinition {
   /// @param name null if the constraint is unnamed
   /// @param columns the columns that the expression references
-  record Check(@Nullable String name, Set<String> columns, String expression) {}
+  record Check(@Nullable String name, Set<String> columns, Expression expression) {}
 
   /// @param name null if the constraint is unnamed
   record Reference(@Nullable String name, boolean deferrable, boolean deferred) {
@@ -32,7 +34,10 @@ final class TableDefinition {
   final List<Check> checks = new ArrayList<>();
 
   /// The expressions of generated columns, by column name.
-  final Map<String, String> generated = new HashMap<>();
+  final Map<String, Expression> generated = new HashMap<>();
+
+  final Map<String, Expression> defaults = new HashMap<>();
+  final Map<String, ColumnDefinition> columns = new LinkedHashMap<>();
 
   final Map<List<String>, Reference> references = new HashMap<>();
   private final Map<List<String>, String> keyNames = new HashMap<>();
@@ -47,6 +52,7 @@ final class TableDefinition {
     if (sql != null && parsed(sql) instanceof CreateTable table) {
       for (ColumnDefinition column : table.columns()) {
         definition.add(column.constraints(), column.name().folded());
+        definition.columns.put(column.name().folded(), column);
       }
       definition.add(table.constraints(), null);
     }
@@ -79,7 +85,7 @@ final class TableDefinition {
     for (Constraint constraint : constraints) {
       switch (constraint) {
         case Constraint.ConstraintName(Name constraintName, _) -> {
-          name = constraintName.text();
+          name = SqlNames.isInternal(constraintName.text()) ? null : constraintName.text();
           continue; // the name belongs to the next constraint
         }
         case Constraint.PrimaryKey _ -> primaryKeyName = name;
@@ -89,9 +95,10 @@ final class TableDefinition {
           }
         }
         case Constraint.Check check ->
-            checks.add(new Check(name, columnsIn(check.expression()), check.expression().sql()));
+            checks.add(new Check(name, columnsIn(check.expression()), check.expression()));
         case Constraint.Generated computed when column != null ->
-            generated.put(column, computed.value().sql());
+            generated.put(column, computed.value());
+        case Constraint.Default value when column != null -> defaults.put(column, value.value());
         case Constraint.ForeignKey reference -> {
           childColumns =
               column == null

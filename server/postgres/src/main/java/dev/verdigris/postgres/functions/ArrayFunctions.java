@@ -40,6 +40,9 @@ final class ArrayFunctions {
     functions.nonStrict(
         "pg_array_remove",
         (arguments, result) -> {
+          if (arguments.isNull(0)) {
+            return;
+          }
           Object removed = Json.value(arguments, 1);
           var left = new ArrayList<@Nullable Object>(Json.array(arguments, 0));
           left.removeIf(element -> areEqual(element, removed));

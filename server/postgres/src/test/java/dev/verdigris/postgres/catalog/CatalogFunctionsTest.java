@@ -113,9 +113,9 @@ class CatalogFunctionsTest {
         new CatalogFixture("CREATE TABLE \"007\"(\"1e5\" TEXT DEFAULT 0.10)")) {
       assertThat(
               database.query(
-                  "SELECT relname, attname, adbin FROM pg_class c JOIN pg_attribute ON attrelid ="
-                      + " c.oid JOIN pg_attrdef ON adrelid = c.oid"))
-          .containsExactly("007 | 1e5 | 0.10");
+                  "SELECT relname, attname, pg_get_expr(adbin, adrelid) FROM pg_class c JOIN"
+                      + " pg_attribute ON attrelid = c.oid JOIN pg_attrdef ON adrelid = c.oid"))
+          .containsExactly("007 | 1e5 | '0.10'::text");
     }
   }
 
