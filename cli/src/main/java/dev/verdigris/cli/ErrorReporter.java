@@ -9,6 +9,7 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
+import dev.verdigris.logs.SafeText;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.node.storage.BackupRejectedException;
@@ -97,6 +98,6 @@ final class ErrorReporter {
   }
 
   private static void printError(PrintWriter err, String message) {
-    err.println("verdigris: " + message.strip());
+    err.println("verdigris: " + SafeText.redactUrls(message.strip()));
   }
 }

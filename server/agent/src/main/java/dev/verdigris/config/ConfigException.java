@@ -1,11 +1,13 @@
 package dev.verdigris.config;
 
+import dev.verdigris.logs.SafeText;
+
 /// Thrown when the configuration is invalid. The message gives the key, where it is set, and how to
 /// correct it.
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public ConfigException(String message) {
-    super(message);
+    super(SafeText.redactUrls(message));
   }
 }

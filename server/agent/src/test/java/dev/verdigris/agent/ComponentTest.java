@@ -213,11 +213,11 @@ class ComponentTest {
   }
 
   @Test
-  void postgresListenerRestartsWithItsInitialRulesIfTheLatestCertificateIsUnusable()
-      throws Exception {
+  void postgresListenerKeepsTheLatestRulesIfTheirCertificateIsUnusable() throws Exception {
     Path invalid = Files.writeString(directory.resolve("invalid.pem"), "not a certificate");
-    logInBeforeReload(
-        "api.pg.trust = true",
-        "api.pg.tls = { cert_file = '%1$s', key_file = '%1$s' }".formatted(invalid));
+    String latest = "api.pg.tls = { cert_file = '%1$s', key_file = '%1$s' }".formatted(invalid);
+    assertThatThrownBy(() -> logInBeforeReload("api.pg.trust = true", latest))
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).startsWith("28"));
   }
 }
