@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.functions.TypedFunctions;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.sql.postgres.PostgresCommand;
@@ -108,7 +109,7 @@ final class Preparer {
                         : type == PgType.BPCHAR ? type.name() : type.sqlName())
             .toList();
     return new TranslationContext(
-        tables, variables.dialect(), variables.timeZone(), types, _ -> List.of());
+        tables, variables.dialect(), variables.timeZone(), types, TypedFunctions.catalog());
   }
 
   /// Parses SQL text into its statements.
