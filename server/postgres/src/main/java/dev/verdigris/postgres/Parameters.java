@@ -1,10 +1,17 @@
 package dev.verdigris.postgres;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import dev.verdigris.sql.postgres.Dialect;
+import dev.verdigris.postgres.types.TextValues;
+import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.types.ValueReader;
 import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.sqlite.Statement;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,10 +20,13 @@ import java.util.Objects;
 final class Parameters {
   private static final int VALUE_OVERHEAD_BYTES = 24;
 
-  private Parameters() {}
+  /// The position of the scale in a binary `numeric`.
+ private static final int SCALE_OFFSET = 6;
+
+ private Parameters() {}
 
   /// Reads the parameter values of a Bind message.
-  static List<Value> read(MessageReader in, Formats formats, List<PgType> types) {
+  static List<Value> read(MessageReader in, Formats formats, List<PgType> types, Variables settings) {
     int count = in.int16() & 0xffff;
     if (count != types.size() || !formats.isValidFor(count)) {
       throw new PgException(
@@ -31,9 +41,28 @@ final class Parameters {
       int length = in.int32();
       int at = in.position();
       in.skip(Math.max(0, length));
-      values.add(ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i)));
+      Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i));
+      boolean isTyped = settings.dialect() == Dialect.POSTGRES && length >= 0;
+      values.add(isTyped ? exact(value, types.get(i), ByteBuffer.wrap(in.array(), at, length), formats.isBinary(i), settings.timeZone()) : value);
     }
     return values;
+  }
+
+  /// Adds what the stored form of a parameter lacks: the scale of a `numeric`, and the session's
+  /// time zone for a `timestamptz` without an offset.
+  ///
+  /// @param bytes the parameter as the client sent it, which is valid for its type
+  private static Value exact(Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
+    if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
+      BigDecimal number = isBinary
+          ? TextValues.decimal(stored.toString()).setScale(bytes.getShort(bytes.position() + SCALE_OFFSET), RoundingMode.DOWN)
+          : TextValues.decimal(StandardCharsets.UTF_8.decode(bytes).toString());
+      return number.scale() == 0 ? stored : TextValues.text(number.toPlainString());
+    }
+    if (isBinary || !TextValues.isZoned(type) || timeZone.equals("UTC")) {
+      return stored;
+    }
+    return TextValues.parse(StandardCharsets.UTF_8.decode(bytes).toString(), type, TimeZones.ofSetting(timeZone));
   }
 
   /// Reads one value of the statement's current row.

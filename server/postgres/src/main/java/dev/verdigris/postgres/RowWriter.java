@@ -1,5 +1,10 @@
 package dev.verdigris.postgres;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.nio.charset.StandardCharsets;
+import dev.verdigris.sqlite.ValueType;
+import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;
@@ -12,7 +17,11 @@ final class RowWriter implements RowEncoder {
   private final PgType[] types;
   private final boolean[] binary;
 
-  RowWriter(List<Column> columns, Formats formats) {
+  private final ZoneId zone;
+
+/// @param zone the zone in which `timestamptz` values are shown
+RowWriter(List<Column> columns, Formats formats, ZoneId zone) {
+ this.zone = zone;
     types = new PgType[columns.size()];
     binary = new boolean[columns.size()];
     for (int i = 0; i < types.length; i++) {
@@ -27,7 +36,12 @@ final class RowWriter implements RowEncoder {
     try {
       out.begin('D').int16(types.length);
       for (int i = 0; i < types.length; i++) {
-        ValueWriter.write(out, row, i, types[i], binary[i]);
+        if (binary[i] || zone.equals(ZoneOffset.UTC) || !TextValues.isZoned(types[i]) || row.columnType(i) == ValueType.NULL) {
+          ValueWriter.write(out, row, i, types[i], binary[i]);
+        } else {
+          byte[] text = TextValues.format(Parameters.read(row, i), types[i], zone).getBytes(StandardCharsets.UTF_8);
+          out.int32(text.length).put(text);
+        }
       }
       written = true;
     } finally {

@@ -66,7 +66,7 @@ final class Grouping {
   private boolean isGroupedByPrimaryKey(Relation relation) {
     Schema schema = translator.schema();
     String table = relation.table();
-    List<String> key = schema == null || table == null ? List.of() : schema.primaryKey(table);
+    List<String> key = schema == null || table == null ? List.of() : TableKeys.primaryKey(schema, table);
     return !key.isEmpty() && key.stream().allMatch(column -> keys.contains(reference(relation, column).sql()));
   }
 }

@@ -264,7 +264,7 @@ final class TypedTranslator extends Translator {
     }
     Relation owner = ownerOf(column);
     Schema schema = schema();
-    return owner != null && owner.table() != null && schema != null && schema.isNotNull(stored.table(), stored.column());
+    return owner != null && owner.table() != null && schema != null && TableKeys.isNotNull(schema, stored.table(), stored.column());
   }
 
   /// Translates the name of a relation to its row as JSON. Returns null for other expressions.
