@@ -1,6 +1,7 @@
 """Runs generated statements on a node and on PostgreSQL, and reports where they differ."""
 
 import argparse
+import signal
 import sys
 from collections import Counter
 from dataclasses import dataclass
@@ -72,6 +73,7 @@ def main() -> int:
     parser.add_argument("--only", type=int, help="run only the statement with this number")
     parser.add_argument("--verbose", action="store_true", help="also list rejected statements")
     options = parser.parse_args()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # also stops the servers
     numbers = range(options.statements) if options.only is None else [options.only]
     counts: Counter[str] = Counter()
     with servers.postgres() as postgres, servers.node() as node:

@@ -165,8 +165,8 @@ def setup(seed: int) -> list[str]:
     rng = random.Random(f"{seed} tables")
     declarations = [f"{c} {d}" for each in TYPES.values() for c, d in each.columns.items()]
     statements = [
-        f"CREATE TABLE t (id integer PRIMARY KEY, {', '.join(declarations)})",
-        "CREATE TABLE u (k integer PRIMARY KEY, v integer, w numeric(8,3))",
+        f"CREATE TABLE t (id bigint PRIMARY KEY, {', '.join(declarations)})",
+        "CREATE TABLE u (k bigint PRIMARY KEY, v integer, w numeric(8,3))",
         "INSERT INTO u VALUES (1, 1, 0.1), (2, NULL, 2.5), (3, 42, NULL), (5, -7, 10), (8, 1, 9)",
         *(f"CREATE INDEX t_{column} ON t ({column})" for column in ["i", "n", "s", "tz"]),
     ]
