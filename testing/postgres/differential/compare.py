@@ -26,6 +26,7 @@ def outcome(expected: Result, actual: Result) -> str:
 class Pair:
     postgres: Connection
     node: Connection
+    zone: str = ""
 
     def run(self, sql: str, parameters: tuple[str, ...] = ()) -> tuple[Result, Result]:
         return self.postgres.run(sql, parameters), self.node.run(sql, parameters)
@@ -36,7 +37,9 @@ class Pair:
                 sys.exit(f"{sql}: {result}")
 
     def execute(self, statement: Statement) -> tuple[Result, Result]:
-        self.require(f"SET TIME ZONE '{statement.zone}'")
+        if self.zone != statement.zone:
+            self.zone = statement.zone
+            self.require(f"SET TIME ZONE '{statement.zone}'")
         if not statement.check:
             return self.run(statement.sql, tuple(statement.parameters))
         self.require("BEGIN")

@@ -75,6 +75,7 @@ FAMILIES = {
 }
 COLUMNS = {column: key for key, each in TYPES.items() for column in each.columns}
 ZONES = ["UTC", "UTC", "America/New_York", "Europe/Berlin", "Asia/Kolkata"]
+STATEMENTS_PER_ZONE = 50
 ROWS = 12
 
 # Aggregates whose result does not depend on the order of the rows. Equal values can be written
@@ -186,7 +187,7 @@ class Generator:
 
     def __init__(self, seed: int, number: int) -> None:
         self._rng = random.Random(f"{seed} {number}")
-        self._statement = Statement(zone=self._rng.choice(ZONES))
+        self._statement = Statement(zone=ZONES[number // STATEMENTS_PER_ZONE % len(ZONES)])
         self._has_parameters = self._rng.random() < 0.3
 
     def statement(self) -> Statement:
