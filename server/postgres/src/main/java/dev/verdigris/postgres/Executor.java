@@ -1,5 +1,10 @@
 package dev.verdigris.postgres;
 
+import java.time.ZoneId;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import dev.verdigris.postgres.functions.TimeZones;
+import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.Value;
@@ -32,6 +37,7 @@ final class Executor {
   private final Variables variables;
   private int activeReads;
   private boolean holdsSnapshot;
+ private @Nullable Instant transactionStart;
 
   Executor(
       SessionState session,
@@ -56,7 +62,8 @@ final class Executor {
   ///
   /// @param isOnlyStatement whether it is the only statement of its transaction
   Execution start(Run run, Portal portal, boolean isOnlyStatement) {
-    return start(run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats()));
+    ZoneId zone = TimeZones.ofSetting(variables.timeZone());
+ return start(run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone));
   }
 
   /// Starts a statement whose rows need a custom encoding.
@@ -64,7 +71,8 @@ final class Executor {
   /// @param encoderFactory creates the encoder for the result rows
   Execution start(
       Run run, Portal portal, boolean isOnlyStatement, RowEncoder.Factory encoderFactory) {
-    boolean reads = READS.contains(run.tag());
+    TransactionTime.set(transactionStart());
+ boolean reads = READS.contains(run.tag());
     boolean needsSnapshot = variables.needsSnapshot() && (transaction.isOpen() || !isOnlyStatement);
     if (run.locking() instanceof Locking.Acquires) {
       requirePermission("UPDATE");
@@ -105,7 +113,16 @@ final class Executor {
     return holdsSnapshot;
   }
 
+  /// Returns when the transaction ran its first statement.
+  private Instant transactionStart() {
+    if (transactionStart == null) {
+      transactionStart = Instant.now();
+    }
+    return transactionStart;
+  }
+
   void endTransaction() {
+    transactionStart = null;
     catalogs.locks().endTransaction();
     locks.endTransaction();
     if (holdsSnapshot) {
@@ -220,7 +237,7 @@ final class Executor {
     }
     var step =
         new WriterStep(
-            run, portal.parameters(), encoderFactory, portal.described(), tables, catalogs.keys());
+            run, portal.parameters(), encoderFactory, portal.described(), tables, catalogs.keys(), transactionStart());
     WriterStep.Result result =
         reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
     if (result.key() != null) {

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.catalog.Settings;
 import dev.verdigris.sql.postgres.Dialect;
 import java.time.Duration;
@@ -257,7 +258,8 @@ final class Variables {
         }
         yield dialect;
       }
-      case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
+      case "timezone" -> TimeZones.normalize(value);
+ case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
       case READ_ONLY, DEFAULT + READ_ONLY ->
           List.of("on", "true", "yes", "1").contains(value.toLowerCase(Locale.ROOT)) ? "on" : "off";
       case ISOLATION, DEFAULT + ISOLATION -> {

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import java.time.Instant;
+import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
@@ -24,8 +26,7 @@ record WriterStep(
     RowEncoder.Factory encoderFactory,
     @Nullable List<Column> described,
     TableColumnCache tables,
-    InsertedKeys keys)
-    implements InteractiveTransaction.Step<WriterStep.Result> {
+    InsertedKeys keys, Instant transactionStart) implements InteractiveTransaction.Step<WriterStep.Result> {
   private static final int OVERHEAD_BYTES = 200;
 
   /// @param rows the rows, encoded as protocol messages
@@ -45,6 +46,7 @@ record WriterStep(
   }
 
   private Result execute(LocalSession session) {
+ TransactionTime.set(transactionStart);
     try (Statement statement = session.prepare(run.sql())) {
       Parameters.bind(statement, parameters);
       List<Column> columns =

@@ -70,7 +70,7 @@ class DialectTest {
   @MethodSource("statements")
   void statementHasItsResultOrError(String line) {
     String[] parts = line.split(" => ", -1);
-    assertThat(result(parts[0])).isEqualTo(parts[1].replace("|", SEPARATOR));
+    assertThat(result(parts[0])).isEqualTo(parts[1].replace("|", ", "));
   }
 
   @ParameterizedTest

@@ -46,7 +46,7 @@ final class DmlTranslator {
   /// unchanged.
   Command command(Command command) {
     return switch (command) {
-      case Select select -> translator.select(select);
+      case Select select -> translator.result(select);
       case Insert insert -> insert(insert);
       case Update update -> update(update);
       case Delete delete -> delete(delete);

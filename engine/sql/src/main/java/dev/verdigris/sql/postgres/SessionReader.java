@@ -183,8 +183,18 @@ final class SessionReader {
     } while (script.accept(","));
     if (interval) {
       script.rest(); // HOUR TO MINUTE
+      return withPosixSign(value.toString());
     }
     return value.toString();
+  }
+
+  /// An interval is an offset east of Greenwich, but the name `+02:00` is one west of it.
+  private static String withPosixSign(String interval) {
+    if (!interval.matches("[+-]?\\d{1,2}:\\d\\d")) {
+      return interval;
+    }
+    String offset = interval.replaceFirst("[+-]", "");
+    return interval.startsWith("-") ? "<-" + offset + ">+" + offset : "<+" + offset + ">-" + offset;
   }
 
   private PostgresCommand reset() {
