@@ -123,7 +123,7 @@ QUERIES = [
     "SELECT id, o.w FROM t LEFT JOIN u o ON o.w [[=|<]] {number} ORDER BY o.w DESC, o.k, id",
     "SELECT id, e.* FROM t, unnest([[{ints}|{texts}]]) WITH ORDINALITY e (x, y) ORDER BY 1, 3",
     "SELECT [[*|row_to_json(t)|to_jsonb(t)]] FROM t WHERE {bool} ORDER BY id",
-    "SELECT [[i|id]], {aggregate} FROM t GROUP BY [[i|id|j]] ORDER BY 1",
+    "SELECT [[i|id]], {aggregate} FROM t GROUP BY [[i|id|j]] ORDER BY min(id)",
     "SELECT {T} [[+|=|*]] {text} FROM t ORDER BY id",
 ]
 

@@ -209,7 +209,8 @@ final class Variables {
     if (fixed.containsKey(name)) {
       return; // read-only; most clients set it to its current value anyway
     }
-    String normalized = value == null ? null : normalize(name, value);
+    boolean isZone = dialect == Dialect.POSTGRES && name.equalsIgnoreCase(TIME_ZONE);
+    String normalized = value == null ? null : isZone ? TimeZones.normalize(value) : normalize(name, value);
     if (isLocal || isTransactionScoped(name)) {
       localValues.put(name, normalized == null ? startupValue(name) : normalized);
     } else {
@@ -258,7 +259,7 @@ final class Variables {
         }
         yield dialect;
       }
-      case "timezone" -> TimeZones.normalize(value);
+      
  case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
       case READ_ONLY, DEFAULT + READ_ONLY ->
           List.of("on", "true", "yes", "1").contains(value.toLowerCase(Locale.ROOT)) ? "on" : "off";

@@ -190,7 +190,7 @@ final class SessionReader {
 
   /// An interval is an offset east of Greenwich, but the name `+02:00` is one west of it.
   private static String withPosixSign(String interval) {
-    if (!interval.matches("[+-]?\\d{1,2}:\\d\\d")) {
+    if (interval.endsWith("00:00") || !interval.matches("[+-]?\\d{1,2}:\\d\\d")) {
       return interval;
     }
     String offset = interval.replaceFirst("[+-]", "");

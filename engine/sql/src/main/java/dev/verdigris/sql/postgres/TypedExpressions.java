@@ -243,7 +243,15 @@ final class TypedExpressions {
     if (isMembership && array instanceof Expression.Call list && list.function().is("array[]") && list.arguments().stream().noneMatch(TypedExpressions::isArray)) {
       return comparisons.in(translate(left), !isAny, all(list.arguments()));
     }
-    return comparisons.quantified(translate(left), operator, isAny, translate(array));
+    Expression value = translate(left);
+    Expression elements = translate(array);
+    if (array instanceof Expression.Subquery rows) { // further parentheses do not make it a value
+      if (coercions.typeOf(elements).is(Kind.ARRAY)) {
+        throw noOperator(coercions.names(List.of(value, elements), ' ' + operator + ' '));
+      }
+      elements = translator.queries.array(rows.select());
+    }
+    return comparisons.quantified(value, operator, isAny, elements);
   }
 
   private static boolean isArray(Expression written) {
