@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
@@ -362,8 +363,10 @@ final class Commands {
               + " instead of "
               + statement.parameters().size());
     }
-    return start(
-        new Portal(statement.command(), values, outerPortal.formats(), null), isOnlyStatement);
+    if (arguments != null && variables.dialect() == Dialect.POSTGRES) {
+      values = Parameters.converted(values, arguments.outputs(), statement.parameters(), variables.timeZone());
+    }
+    return start( new Portal(statement.command(), values, outerPortal.formats(), null), isOnlyStatement);
   }
 
   private Execution deallocate(@Nullable String name) {

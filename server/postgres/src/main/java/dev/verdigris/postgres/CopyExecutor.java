@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import java.time.ZoneId;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.copy.CopyColumn;
 import dev.verdigris.postgres.copy.CopyOptions;
@@ -56,7 +57,8 @@ final class CopyExecutor {
 
   Execution start(CopyOut copy, Portal portal) {
     CopyOptions options = CopyOptions.of(copy.options(), false);
-    var writers = new ArrayList<CopyWriter>(1);
+    ZoneId zone = executor.timeZone();
+ var writers = new ArrayList<CopyWriter>(1);
     var query = new Portal(copy.query(), portal.parameters(), Formats.TEXT, null);
     Execution execution =
         executor.start(
@@ -68,9 +70,8 @@ final class CopyExecutor {
                   new CopyWriter(
                       options,
                       columns.stream()
-                          .map(column -> new CopyColumn(column.name(), column.type()))
-                          .toList()));
-              return writers.getLast()::row;
+                          .map(column -> new CopyColumn(column.name(), column.type(), zone)).toList()));
+ return writers.getLast()::row;
             });
     Rows rows =
         new Rows() {

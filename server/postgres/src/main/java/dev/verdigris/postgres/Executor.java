@@ -62,7 +62,7 @@ final class Executor {
   ///
   /// @param isOnlyStatement whether it is the only statement of its transaction
   Execution start(Run run, Portal portal, boolean isOnlyStatement) {
-    ZoneId zone = TimeZones.ofSetting(variables.timeZone());
+    ZoneId zone = timeZone();
  return start(run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone));
   }
 
@@ -113,7 +113,9 @@ final class Executor {
     return holdsSnapshot;
   }
 
-  /// Returns when the transaction ran its first statement.
+  ZoneId timeZone() { return TimeZones.ofSetting(variables.timeZone()); }
+
+/// Returns when the transaction ran its first statement.
   private Instant transactionStart() {
     if (transactionStart == null) {
       transactionStart = Instant.now();

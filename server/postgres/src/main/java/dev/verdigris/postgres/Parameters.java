@@ -1,5 +1,10 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.postgres.SqlType;
+import dev.verdigris.postgres.functions.Assignments;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +68,20 @@ final class Parameters {
       return stored;
     }
     return TextValues.parse(StandardCharsets.UTF_8.decode(bytes).toString(), type, TimeZones.ofSetting(timeZone));
+  }
+
+  /// Converts the arguments of `EXECUTE` to the types of the statement's parameters.
+  static List<Value> converted(List<Value> values, List<Output> arguments, List<PgType> types, String timeZone) {
+    var converted = new ArrayList<>(values);
+    for (int i = 0; i < Math.min(values.size(), arguments.size()); i++) {
+      SqlType from = arguments.get(i).type() instanceof TypeHint.Named(String name) ? SqlType.parse(name) : null;
+      PgType type = types.get(i);
+ SqlType to = SqlType.parse(type.elementType() == null ? type.name() : type.sqlName());
+      if (from != null && to != null && !to.is(Kind.NUMERIC)) { // a numeric is read in any form
+        converted.set(i, Assignments.of(from, to, timeZone).apply(values.get(i)));
+      }
+    }
+    return converted;
   }
 
   /// Reads one value of the statement's current row.

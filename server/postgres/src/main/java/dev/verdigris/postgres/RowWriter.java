@@ -36,11 +36,7 @@ RowWriter(List<Column> columns, Formats formats, ZoneId zone) {
     try {
       out.begin('D').int16(types.length);
       for (int i = 0; i < types.length; i++) {
-        if (binary[i] || zone.equals(ZoneOffset.UTC) || !TextValues.isZoned(types[i]) || row.columnType(i) == ValueType.NULL) {
-          ValueWriter.write(out, row, i, types[i], binary[i]);
-        } else {
-          byte[] text = TextValues.format(Parameters.read(row, i), types[i], zone).getBytes(StandardCharsets.UTF_8);
-          out.int32(text.length).put(text);
+        if (binary[i]) { ValueWriter.write(out, row, i, types[i], true); } else { ValueWriter.writeText(out, row, i, types[i], zone);
         }
       }
       written = true;

@@ -69,7 +69,7 @@ final class LineWriter {
     target = out;
     for (int i = 0; i < columns.size(); i++) {
       delimit(i);
-      ValueWriter.write(values, row, i, columns.get(i).type(), false);
+      ValueWriter.writeText(values, row, i, columns.get(i).type(), columns.get(i).zone());
       values.flush();
     }
     out.int8('\n');
