@@ -353,7 +353,7 @@ final class Session implements SessionState {
   private void bind() throws IOException {
     String portal = in.string();
     Prepared statement = commands.prepared(in.string());
-    var values = Parameters.read(in, Formats.read(in), statement.parameters());
+    var values = Parameters.read(in, Formats.read(in), statement.parameters(), variables);
     Formats formats = Formats.read(in);
     commands.open(portal, new Portal(statement, values, formats));
     out.begin('2').end();
