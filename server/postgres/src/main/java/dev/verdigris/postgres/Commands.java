@@ -1,10 +1,10 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.wire.MessageWriter;
+import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.Script;
@@ -364,9 +364,12 @@ final class Commands {
               + statement.parameters().size());
     }
     if (arguments != null && variables.dialect() == Dialect.POSTGRES) {
-      values = Parameters.converted(values, arguments.outputs(), statement.parameters(), variables.timeZone());
+      values =
+          Parameters.converted(
+              values, arguments.outputs(), statement.parameters(), variables.timeZone());
     }
-    return start( new Portal(statement.command(), values, outerPortal.formats(), null), isOnlyStatement);
+    return start(
+        new Portal(statement.command(), values, outerPortal.formats(), null), isOnlyStatement);
   }
 
   private Execution deallocate(@Nullable String name) {

@@ -1,6 +1,5 @@
 package dev.verdigris.postgres;
 
-import java.time.ZoneId;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.copy.CopyColumn;
 import dev.verdigris.postgres.copy.CopyOptions;
@@ -15,6 +14,7 @@ import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.store.LocalSession;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,7 +58,7 @@ final class CopyExecutor {
   Execution start(CopyOut copy, Portal portal) {
     CopyOptions options = CopyOptions.of(copy.options(), false);
     ZoneId zone = executor.timeZone();
- var writers = new ArrayList<CopyWriter>(1);
+    var writers = new ArrayList<CopyWriter>(1);
     var query = new Portal(copy.query(), portal.parameters(), Formats.TEXT, null);
     Execution execution =
         executor.start(
@@ -70,8 +70,9 @@ final class CopyExecutor {
                   new CopyWriter(
                       options,
                       columns.stream()
-                          .map(column -> new CopyColumn(column.name(), column.type(), zone)).toList()));
- return writers.getLast()::row;
+                          .map(column -> new CopyColumn(column.name(), column.type(), zone))
+                          .toList()));
+              return writers.getLast()::row;
             });
     Rows rows =
         new Rows() {

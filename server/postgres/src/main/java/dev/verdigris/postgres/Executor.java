@@ -1,22 +1,22 @@
 package dev.verdigris.postgres;
 
-import java.time.ZoneId;
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.postgres.functions.TimeZones;
-import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
+import dev.verdigris.postgres.functions.TimeZones;
+import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.Locking;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientReader;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Runs statements in SQLite. Queries run on the session's own read connection until the
 /// transaction has written. All other statements run on the writer thread.
@@ -37,7 +37,7 @@ final class Executor {
   private final Variables variables;
   private int activeReads;
   private boolean holdsSnapshot;
- private @Nullable Instant transactionStart;
+  private @Nullable Instant transactionStart;
 
   Executor(
       SessionState session,
@@ -63,7 +63,8 @@ final class Executor {
   /// @param isOnlyStatement whether it is the only statement of its transaction
   Execution start(Run run, Portal portal, boolean isOnlyStatement) {
     ZoneId zone = timeZone();
- return start(run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone));
+    return start(
+        run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone));
   }
 
   /// Starts a statement whose rows need a custom encoding.
@@ -72,7 +73,7 @@ final class Executor {
   Execution start(
       Run run, Portal portal, boolean isOnlyStatement, RowEncoder.Factory encoderFactory) {
     TransactionTime.set(transactionStart());
- boolean reads = READS.contains(run.tag());
+    boolean reads = READS.contains(run.tag());
     boolean needsSnapshot = variables.needsSnapshot() && (transaction.isOpen() || !isOnlyStatement);
     if (run.locking() instanceof Locking.Acquires) {
       requirePermission("UPDATE");
@@ -113,9 +114,11 @@ final class Executor {
     return holdsSnapshot;
   }
 
-  ZoneId timeZone() { return TimeZones.ofSetting(variables.timeZone()); }
+  ZoneId timeZone() {
+    return TimeZones.ofSetting(variables.timeZone());
+  }
 
-/// Returns when the transaction ran its first statement.
+  /// Returns when the transaction ran its first statement.
   private Instant transactionStart() {
     if (transactionStart == null) {
       transactionStart = Instant.now();
@@ -239,7 +242,13 @@ final class Executor {
     }
     var step =
         new WriterStep(
-            run, portal.parameters(), encoderFactory, portal.described(), tables, catalogs.keys(), transactionStart());
+            run,
+            portal.parameters(),
+            encoderFactory,
+            portal.described(),
+            tables,
+            catalogs.keys(),
+            transactionStart());
     WriterStep.Result result =
         reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
     if (result.key() != null) {

@@ -1,22 +1,22 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.SqlType;
 import dev.verdigris.postgres.functions.Assignments;
-import dev.verdigris.sql.postgres.SqlType.Kind;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.PostgresCommand.Output;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
-import dev.verdigris.sql.postgres.Dialect;
-import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.types.ValueReader;
 import dev.verdigris.postgres.wire.MessageReader;
+import dev.verdigris.sql.postgres.Dialect;
+import dev.verdigris.sql.postgres.PostgresCommand.Output;
+import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.SqlType;
+import dev.verdigris.sql.postgres.SqlType.Kind;
 import dev.verdigris.sqlite.Statement;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,12 +26,13 @@ final class Parameters {
   private static final int VALUE_OVERHEAD_BYTES = 24;
 
   /// The position of the scale in a binary `numeric`.
- private static final int SCALE_OFFSET = 6;
+  private static final int SCALE_OFFSET = 6;
 
- private Parameters() {}
+  private Parameters() {}
 
   /// Reads the parameter values of a Bind message.
-  static List<Value> read(MessageReader in, Formats formats, List<PgType> types, Variables settings) {
+  static List<Value> read(
+      MessageReader in, Formats formats, List<PgType> types, Variables settings) {
     int count = in.int16() & 0xffff;
     if (count != types.size() || !formats.isValidFor(count)) {
       throw new PgException(
@@ -48,7 +49,15 @@ final class Parameters {
       in.skip(Math.max(0, length));
       Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i));
       boolean isTyped = settings.dialect() == Dialect.POSTGRES && length >= 0;
-      values.add(isTyped ? exact(value, types.get(i), ByteBuffer.wrap(in.array(), at, length), formats.isBinary(i), settings.timeZone()) : value);
+      values.add(
+          isTyped
+              ? exact(
+                  value,
+                  types.get(i),
+                  ByteBuffer.wrap(in.array(), at, length),
+                  formats.isBinary(i),
+                  settings.timeZone())
+              : value);
     }
     return values;
   }
@@ -57,26 +66,34 @@ final class Parameters {
   /// time zone for a `timestamptz` without an offset.
   ///
   /// @param bytes the parameter as the client sent it, which is valid for its type
-  private static Value exact(Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
+  private static Value exact(
+      Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
     if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
-      BigDecimal number = isBinary
-          ? TextValues.decimal(stored.toString()).setScale(bytes.getShort(bytes.position() + SCALE_OFFSET), RoundingMode.DOWN)
-          : TextValues.decimal(StandardCharsets.UTF_8.decode(bytes).toString());
+      BigDecimal number =
+          isBinary
+              ? TextValues.decimal(stored.toString())
+                  .setScale(bytes.getShort(bytes.position() + SCALE_OFFSET), RoundingMode.DOWN)
+              : TextValues.decimal(StandardCharsets.UTF_8.decode(bytes).toString());
       return number.scale() == 0 ? stored : TextValues.text(number.toPlainString());
     }
     if (isBinary || !TextValues.isZoned(type) || timeZone.equals("UTC")) {
       return stored;
     }
-    return TextValues.parse(StandardCharsets.UTF_8.decode(bytes).toString(), type, TimeZones.ofSetting(timeZone));
+    return TextValues.parse(
+        StandardCharsets.UTF_8.decode(bytes).toString(), type, TimeZones.ofSetting(timeZone));
   }
 
   /// Converts the arguments of `EXECUTE` to the types of the statement's parameters.
-  static List<Value> converted(List<Value> values, List<Output> arguments, List<PgType> types, String timeZone) {
+  static List<Value> converted(
+      List<Value> values, List<Output> arguments, List<PgType> types, String timeZone) {
     var converted = new ArrayList<>(values);
     for (int i = 0; i < Math.min(values.size(), arguments.size()); i++) {
-      SqlType from = arguments.get(i).type() instanceof TypeHint.Named(String name) ? SqlType.parse(name) : null;
+      SqlType from =
+          arguments.get(i).type() instanceof TypeHint.Named(String name)
+              ? SqlType.parse(name)
+              : null;
       PgType type = types.get(i);
- SqlType to = SqlType.parse(type.elementType() == null ? type.name() : type.sqlName());
+      SqlType to = SqlType.parse(type.elementType() == null ? type.name() : type.sqlName());
       if (from != null && to != null && !to.is(Kind.NUMERIC)) { // a numeric is read in any form
         converted.set(i, Assignments.of(from, to, timeZone).apply(values.get(i)));
       }

@@ -1,15 +1,11 @@
 package dev.verdigris.postgres;
 
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.nio.charset.StandardCharsets;
-import dev.verdigris.sqlite.ValueType;
-import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
+import java.time.ZoneId;
 import java.util.List;
 
 /// Encodes a statement's current row as a DataRow message.
@@ -19,9 +15,9 @@ final class RowWriter implements RowEncoder {
 
   private final ZoneId zone;
 
-/// @param zone the zone in which `timestamptz` values are shown
-RowWriter(List<Column> columns, Formats formats, ZoneId zone) {
- this.zone = zone;
+  /// @param zone the zone in which `timestamptz` values are shown
+  RowWriter(List<Column> columns, Formats formats, ZoneId zone) {
+    this.zone = zone;
     types = new PgType[columns.size()];
     binary = new boolean[columns.size()];
     for (int i = 0; i < types.length; i++) {
@@ -36,7 +32,10 @@ RowWriter(List<Column> columns, Formats formats, ZoneId zone) {
     try {
       out.begin('D').int16(types.length);
       for (int i = 0; i < types.length; i++) {
-        if (binary[i]) { ValueWriter.write(out, row, i, types[i], true); } else { ValueWriter.writeText(out, row, i, types[i], zone);
+        if (binary[i]) {
+          ValueWriter.write(out, row, i, types[i], true);
+        } else {
+          ValueWriter.writeText(out, row, i, types[i], zone);
         }
       }
       written = true;

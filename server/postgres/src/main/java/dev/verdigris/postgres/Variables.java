@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.catalog.Settings;
+import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.sql.postgres.Dialect;
 import java.time.Duration;
 import java.util.HashMap;
@@ -210,7 +210,8 @@ final class Variables {
       return; // read-only; most clients set it to its current value anyway
     }
     boolean isZone = dialect == Dialect.POSTGRES && name.equalsIgnoreCase(TIME_ZONE);
-    String normalized = value == null ? null : isZone ? TimeZones.normalize(value) : normalize(name, value);
+    String normalized =
+        value == null ? null : isZone ? TimeZones.normalize(value) : normalize(name, value);
     if (isLocal || isTransactionScoped(name)) {
       localValues.put(name, normalized == null ? startupValue(name) : normalized);
     } else {
@@ -259,8 +260,8 @@ final class Variables {
         }
         yield dialect;
       }
-      
- case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
+
+      case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
       case READ_ONLY, DEFAULT + READ_ONLY ->
           List.of("on", "true", "yes", "1").contains(value.toLowerCase(Locale.ROOT)) ? "on" : "off";
       case ISOLATION, DEFAULT + ISOLATION -> {

@@ -1,6 +1,5 @@
 package dev.verdigris.postgres;
 
-import java.time.Instant;
 import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
@@ -11,6 +10,7 @@ import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,9 @@ record WriterStep(
     RowEncoder.Factory encoderFactory,
     @Nullable List<Column> described,
     TableColumnCache tables,
-    InsertedKeys keys, Instant transactionStart) implements InteractiveTransaction.Step<WriterStep.Result> {
+    InsertedKeys keys,
+    Instant transactionStart)
+    implements InteractiveTransaction.Step<WriterStep.Result> {
   private static final int OVERHEAD_BYTES = 200;
 
   /// @param rows the rows, encoded as protocol messages
@@ -46,7 +48,7 @@ record WriterStep(
   }
 
   private Result execute(LocalSession session) {
- TransactionTime.set(transactionStart);
+    TransactionTime.set(transactionStart);
     try (Statement statement = session.prepare(run.sql())) {
       Parameters.bind(statement, parameters);
       List<Column> columns =

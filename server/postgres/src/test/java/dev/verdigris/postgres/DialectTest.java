@@ -1,14 +1,14 @@
 package dev.verdigris.postgres;
 
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DialectTest {
   private static final PostgresNode NODE =
       new PostgresNode(
-          "CREATE TABLE invoice(id INTEGER PRIMARY KEY NOT NULL, name TEXT, total NUMERIC(12,2), sent TIMESTAMPTZ, took INTERVAL, doc JSONB)",
+          "CREATE TABLE invoice(id INTEGER PRIMARY KEY NOT NULL, name TEXT, total NUMERIC(12,2),"
+              + " sent TIMESTAMPTZ, took INTERVAL, doc JSONB)",
           "CREATE INDEX by_total ON invoice(total)",
           "CREATE INDEX by_name ON invoice(name)",
           "CREATE INDEX by_sent ON invoice(sent, id)");
@@ -30,11 +31,14 @@ class DialectTest {
 
   @BeforeEach
   void insertRows() {
-    assertThat(result("""
-        BEGIN; SET verdigris.dialect = postgres;
-        INSERT INTO invoice VALUES (1, 'a_b', 0.10, '2024-03-10 23:30+00', '5 days', '{"n":5}'),
-          (2, 'axb', 0.20, '2024-03-11 01:00+00', '100 days', NULL), (3, 'Émile', 100, NULL, NULL, NULL)
-        """)).isEmpty();
+    assertThat(
+            result(
+                """
+                BEGIN; SET verdigris.dialect = postgres;
+                INSERT INTO invoice VALUES (1, 'a_b', 0.10, '2024-03-10 23:30+00', '5 days', '{"n":5}'),
+                  (2, 'axb', 0.20, '2024-03-11 01:00+00', '100 days', NULL), (3, 'Émile', 100, NULL, NULL, NULL)
+                """))
+        .isEmpty();
   }
 
   @AfterEach
@@ -56,12 +60,17 @@ class DialectTest {
   private static String summary(List<String> responses) {
     return responses.stream()
         .filter(response -> response.startsWith("D(") || response.startsWith("E "))
-        .map(response -> response.startsWith("E ") ? response.substring(2, 7) : response.substring(2, response.length() - 1))
+        .map(
+            response ->
+                response.startsWith("E ")
+                    ? response.substring(2, 7)
+                    : response.substring(2, response.length() - 1))
         .collect(Collectors.joining(";"));
   }
 
   static Stream<String> statements() throws IOException {
-    try (InputStream in = Objects.requireNonNull(DialectTest.class.getResourceAsStream("/dialect.txt"))) {
+    try (InputStream in =
+        Objects.requireNonNull(DialectTest.class.getResourceAsStream("/dialect.txt"))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines();
     }
   }
@@ -74,30 +83,57 @@ class DialectTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"id = 2", "id = '2'::int", "id = ANY ('{1,2}')", "total = 0.10", "total > 1 / 3.0", "total BETWEEN 1 AND 2.5", "name = 'a'", "name LIKE 'a%'", "sent > now() - interval '1 day'", "sent >= date '2024-03-11'"})
+  @ValueSource(
+      strings = {
+        "id = 2",
+        "id = '2'::int",
+        "id = ANY ('{1,2}')",
+        "total = 0.10",
+        "total > 1 / 3.0",
+        "total BETWEEN 1 AND 2.5",
+        "name = 'a'",
+        "name LIKE 'a%'",
+        "sent > now() - interval '1 day'",
+        "sent >= date '2024-03-11'"
+      })
   void conditionUsesIndex(String condition) {
-    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice WHERE " + condition)).contains("SEARCH invoice USING").doesNotContain("SCAN invoice");
+    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice WHERE " + condition))
+        .contains("SEARCH invoice USING")
+        .doesNotContain("SCAN invoice");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"id", "total DESC", "name", "sent, id"})
   void orderUsesIndex(String order) {
-    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice ORDER BY " + order)).contains("SCAN invoice").doesNotContain("TEMP B-TREE");
+    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice ORDER BY " + order))
+        .contains("SCAN invoice")
+        .doesNotContain("TEMP B-TREE");
   }
 
   @Test
   void sqliteDialectKeepsSqliteSemantics() {
-    assertThat(result("SET verdigris.dialect = sqlite; SELECT total / 8 FROM invoice WHERE name LIKE 'ÉMILE'")).isEqualTo("12");
+    assertThat(
+            result(
+                "SET verdigris.dialect = sqlite; SELECT total / 8 FROM invoice WHERE name LIKE"
+                    + " 'ÉMILE'"))
+        .isEqualTo("12");
     assertThat(result("SET verdigris.dialect = mysql")).isEqualTo("22023");
   }
 
   @Test
   void preparedStatementFollowsTimeZone() {
-    client.parse("day", "SELECT sent::date || ' ' || sent FROM invoice WHERE sent = $1").syncAndRead();
+    client
+        .parse("day", "SELECT sent::date || ' ' || sent FROM invoice WHERE sent = $1")
+        .syncAndRead();
     result("SET TIME ZONE 'Europe/Berlin'");
-    assertThat(summary(client.bind("day", "2024-03-11 00:30").execute(0).syncAndRead())).isEqualTo("2024-03-11 2024-03-11 00:30:00+01");
+    assertThat(summary(client.bind("day", "2024-03-11 00:30").execute(0).syncAndRead()))
+        .isEqualTo("2024-03-11 2024-03-11 00:30:00+01");
     assertThat(result("SELECT sent FROM invoice WHERE id = 2")).isEqualTo("2024-03-11 02:00:00+01");
-    assertThat(result("SET TIME ZONE INTERVAL '+02:00' HOUR TO MINUTE; SELECT sent FROM invoice WHERE id = 2")).isEqualTo("2024-03-11 03:00:00+02");
+    assertThat(
+            result(
+                "SET TIME ZONE INTERVAL '+02:00' HOUR TO MINUTE; SELECT sent FROM invoice WHERE id"
+                    + " = 2"))
+        .isEqualTo("2024-03-11 03:00:00+02");
     assertThat(result("SET TIME ZONE 'Mars/Olympus'")).isEqualTo("22023");
   }
 
@@ -109,11 +145,17 @@ class DialectTest {
 
   @Test
   void nowIsConstantInTransaction() {
-    assertThat(result("SELECT now()")).startsWith("20").isEqualTo(result("SELECT current_timestamp"));
+    assertThat(result("SELECT now()"))
+        .startsWith("20")
+        .isEqualTo(result("SELECT current_timestamp"));
   }
 
   @Test
   void statementSeesTableCreatedEarlierInItsMessage() {
-    assertThat(result("CREATE TABLE price (id bigint PRIMARY KEY, n numeric(5,1)); INSERT INTO price VALUES (1, 0.25) RETURNING n")).isEqualTo("0.3");
+    assertThat(
+            result(
+                "CREATE TABLE price (id bigint PRIMARY KEY, n numeric(5,1)); INSERT INTO price"
+                    + " VALUES (1, 0.25) RETURNING n"))
+        .isEqualTo("0.3");
   }
 }

@@ -1,20 +1,20 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Objects;
-import java.util.HexFormat;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Knows the type of each translated expression, and converts expressions between types.
 ///
@@ -49,12 +49,15 @@ final class Coercions {
   SqlType typeOf(TypeHint hint) {
     SqlType type = resolved.get(hint);
     if (type == null) {
-      type = switch (hint) {
-        case TypeHint.Named(String name) -> Objects.requireNonNullElse(ColumnTypes.named(name, context.schema()), SqlType.DYNAMIC);
-        case TypeHint.ArrayOf(TypeHint element) -> typeOf(element).array();
-        case TypeHint.OfColumn column -> ColumnTypes.of(declaration(column), context.schema());
-        case TypeHint.OfParameter _, TypeHint.Unknown _ -> SqlType.DYNAMIC;
-      };
+      type =
+          switch (hint) {
+            case TypeHint.Named(String name) ->
+                Objects.requireNonNullElse(
+                    ColumnTypes.named(name, context.schema()), SqlType.DYNAMIC);
+            case TypeHint.ArrayOf(TypeHint element) -> typeOf(element).array();
+            case TypeHint.OfColumn column -> ColumnTypes.of(declaration(column), context.schema());
+            case TypeHint.OfParameter _, TypeHint.Unknown _ -> SqlType.DYNAMIC;
+          };
       resolved.put(hint, type);
     }
     return type;
@@ -75,7 +78,10 @@ final class Coercions {
     if (TypeRules.isUntyped(type)) {
       return TypeHint.UNKNOWN;
     }
-    TypeHint hint = type.is(Kind.ARRAY) ? new TypeHint.ArrayOf(hint(type.requireElement())) : new TypeHint.Named(type.toString());
+    TypeHint hint =
+        type.is(Kind.ARRAY)
+            ? new TypeHint.ArrayOf(hint(type.requireElement()))
+            : new TypeHint.Named(type.toString());
     resolved.put(hint, type);
     return hint;
   }
@@ -89,13 +95,16 @@ final class Coercions {
   SqlType common(List<Expression> values, String construct) {
     SqlType common = TypeRules.common(typesOf(values));
     if (common == null) {
-      throw new UnsupportedSqlException("42804", construct + " types " + names(values, " and ") + " cannot be matched");
+      throw new UnsupportedSqlException(
+          "42804", construct + " types " + names(values, " and ") + " cannot be matched");
     }
     return common.is(Kind.UNKNOWN) ? SqlType.TEXT : common;
   }
 
   String names(List<Expression> values, String separator) {
-    return values.stream().map(value -> typeOf(value).sqlName()).collect(Collectors.joining(separator));
+    return values.stream()
+        .map(value -> typeOf(value).sqlName())
+        .collect(Collectors.joining(separator));
   }
 
   // Calls of the server's functions.
@@ -106,10 +115,18 @@ final class Coercions {
     return call(CallSpec.SCALAR, name, 0, values, typesOf(values), result);
   }
 
-  Expression.Call call(String sqlFunction, String name, int overload, List<Expression> values, List<SqlType> valueTypes, SqlType result) {
-    List<SqlType> known = valueTypes.stream().map(type -> type.is(Kind.UNKNOWN) ? SqlType.TEXT : type).toList();
+  Expression.Call call(
+      String sqlFunction,
+      String name,
+      int overload,
+      List<Expression> values,
+      List<SqlType> valueTypes,
+      SqlType result) {
+    List<SqlType> known =
+        valueTypes.stream().map(type -> type.is(Kind.UNKNOWN) ? SqlType.TEXT : type).toList();
     var arguments = new ArrayList<Expression>();
-    arguments.add(Literal.text(new CallSpec(name, overload, known, result, context.timeZone()).toString()));
+    arguments.add(
+        Literal.text(new CallSpec(name, overload, known, result, context.timeZone()).toString()));
     arguments.addAll(values);
     return typed(new Expression.Call(Name.of(sqlFunction), arguments), result);
   }
@@ -124,13 +141,20 @@ final class Coercions {
     for (int i = 0; i < arguments.size(); i++) {
       SqlType from = typeOf(arguments.get(i));
       SqlType to = match.parameters().get(i);
-      boolean isReadable = from.isInteger() && to.is(Kind.NUMERIC) || to.is(Kind.DYNAMIC) && from.is(Kind.DYNAMIC);
+      boolean isReadable =
+          from.isInteger() && to.is(Kind.NUMERIC) || to.is(Kind.DYNAMIC) && from.is(Kind.DYNAMIC);
       values.add(isReadable ? arguments.get(i) : coerce(arguments.get(i), to));
       valueTypes.add(from.name().equals(to.name()) ? from : to.base()); // a column needs its scale
     }
     return inSqlite != null
         ? typed(new Expression.Call(Name.of(inSqlite), values), match.result())
-        : call(sqlFunction, match.signature().name(), match.index(), values, valueTypes, match.result());
+        : call(
+            sqlFunction,
+            match.signature().name(),
+            match.index(),
+            values,
+            valueTypes,
+            match.result());
   }
 
   // Conversions.
@@ -149,7 +173,10 @@ final class Coercions {
     if (hasSameForm(from, to)) {
       return value;
     }
-    if (value instanceof Literal literal && from.isInteger() && to.is(Kind.NUMERIC) && INTEGER.matcher(literal.text()).matches()) {
+    if (value instanceof Literal literal
+        && from.isInteger()
+        && to.is(Kind.NUMERIC)
+        && INTEGER.matcher(literal.text()).matches()) {
       return typed(Literal.text(literal.text()), to);
     }
     return converted("$cast", value, to);
@@ -166,13 +193,25 @@ final class Coercions {
     if (!to.is(Kind.ENUM)) {
       return internal(function, to, value);
     }
-    Expression labels = typed(Literal.text(to.labels().stream().map(Coercions::jsonString).collect(Collectors.joining(",", "[", "]"))), SqlType.TEXT.array());
+    Expression labels =
+        typed(
+            Literal.text(
+                to.labels().stream()
+                    .map(Coercions::jsonString)
+                    .collect(Collectors.joining(",", "[", "]"))),
+            SqlType.TEXT.array());
     return internal("$label", to, coerce(value, SqlType.TEXT), Literal.text(to.name()), labels);
   }
 
   private static String jsonString(String text) {
     var json = new StringBuilder("\"");
-    text.chars().forEach(c -> json.append(c < ' ' || c == '"' || c == '\\' ? "\\" + 'u' + HexFormat.of().toHexDigits((char) c) : (char) c));
+    text.chars()
+        .forEach(
+            c ->
+                json.append(
+                    c < ' ' || c == '"' || c == '\\'
+                        ? "\\" + 'u' + HexFormat.of().toHexDigits((char) c)
+                        : (char) c));
     return json.append('"').toString();
   }
 
@@ -185,14 +224,22 @@ final class Coercions {
       return typed(new Literal(Literal.Kind.NULL, "NULL", Span.SYNTHETIC), to);
     }
     String text = text(literal);
-    if (to.isString() && !(to.is(Kind.BPCHAR) && text.endsWith(" ")) || to.labels().contains(text)) {
+    if (to.isString() && !(to.is(Kind.BPCHAR) && text.endsWith(" "))
+        || to.labels().contains(text)) {
       return typed(Literal.text(text), to);
     }
     if (to.isInteger() && INTEGER.matcher(text).matches() && fits(Long.parseLong(text), to)) {
       return typed(Literal.integer(Long.parseLong(text)), to);
     }
-    boolean isFoldable = to.is(Kind.BOOL) || to.is(Kind.UUID) || to.isDateTime() && !(to.is(Kind.TIMESTAMPTZ) && !context.timeZone().equals("UTC")) && text.matches("(?!0000)\\d{4}-.*");
-    if (isFoldable && new Literals(translator).coerce(Literal.text(text), hint(to)) instanceof Literal folded) {
+    boolean isFoldable =
+        to.is(Kind.BOOL)
+            || to.is(Kind.UUID)
+            || to.isDateTime()
+                && !(to.is(Kind.TIMESTAMPTZ) && !context.timeZone().equals("UTC"))
+                && text.matches("(?!0000)\\d{4}-.*");
+    if (isFoldable
+        && new Literals(translator).coerce(Literal.text(text), hint(to))
+            instanceof Literal folded) {
       return typed(folded, to);
     }
     return converted("$cast", literal, to);
@@ -211,7 +258,9 @@ final class Coercions {
     SqlType from = typeOf(value);
     if (!TypeRules.isCastable(from, to)) {
       boolean existsInPostgres = from.is(Kind.TIMETZ) || to.is(Kind.TIMETZ) || from.is(Kind.INET);
-      throw new UnsupportedSqlException(existsInPostgres ? UnsupportedSqlException.NOT_SUPPORTED : "42846", "cannot cast type " + from.sqlName() + " to " + to.sqlName());
+      throw new UnsupportedSqlException(
+          existsInPostgres ? UnsupportedSqlException.NOT_SUPPORTED : "42846",
+          "cannot cast type " + from.sqlName() + " to " + to.sqlName());
     }
     if (!to.equals(to.base())) {
       return internal("$cast", to, from.is(Kind.UNKNOWN) ? coerce(value, to) : value);
@@ -220,9 +269,12 @@ final class Coercions {
     if (typeOf(converted).name().equals(to.name())) {
       return converted;
     }
-    return typed(converted instanceof Column column
-        ? new Column(null, column.table(), column.name(), column.span()) // an index can still serve it
-        : Casts.call("coalesce", converted, Literal.NULL), to);
+    return typed(
+        converted instanceof Column column
+            ? new Column(
+                null, column.table(), column.name(), column.span()) // an index can still serve it
+            : Casts.call("coalesce", converted, Literal.NULL),
+        to);
   }
 
   /// Converts a value to the form that a column stores.
@@ -235,8 +287,16 @@ final class Coercions {
     Expression value = typeOf(written).is(Kind.UNKNOWN) ? coerce(written, to) : written;
     SqlType from = typeOf(value);
     if (!TypeRules.isAssignable(from, to)) {
-      String name = column instanceof TypeHint.OfColumn of ? "column \"" + of.column() + '"' : "the target";
-      throw new UnsupportedSqlException("42804", name + " is of type " + to.sqlName() + " but expression is of type " + from.sqlName() + "; add an explicit cast");
+      String name =
+          column instanceof TypeHint.OfColumn of ? "column \"" + of.column() + '"' : "the target";
+      throw new UnsupportedSqlException(
+          "42804",
+          name
+              + " is of type "
+              + to.sqlName()
+              + " but expression is of type "
+              + from.sqlName()
+              + "; add an explicit cast");
     }
     if (value.isNull() || isStorable(value, from, to)) {
       return value;
@@ -245,22 +305,40 @@ final class Coercions {
   }
 
   private static boolean isStorable(Expression value, SqlType from, SqlType to) {
-    if (value instanceof Literal literal && from.isInteger() && to.isInteger() && INTEGER.matcher(literal.text()).matches()) {
+    if (value instanceof Literal literal
+        && from.isInteger()
+        && to.isInteger()
+        && INTEGER.matcher(literal.text()).matches()) {
       return fits(Long.parseLong(literal.text()), to);
     }
-    if (!hasSameForm(from, to) || to.is(Kind.NUMERIC) || to.is(Kind.JSONB) || to.is(Kind.ARRAY) || to.is(Kind.BPCHAR)) {
+    if (!hasSameForm(from, to)
+        || to.is(Kind.NUMERIC)
+        || to.is(Kind.JSONB)
+        || to.is(Kind.ARRAY)
+        || to.is(Kind.BPCHAR)) {
       return false;
     }
-    return to.precision() == SqlType.NONE || to.isString() && value instanceof Literal literal && text(literal).length() <= to.precision();
+    return to.precision() == SqlType.NONE
+        || to.isString()
+            && value instanceof Literal literal
+            && text(literal).length() <= to.precision();
   }
 
   /// Converts a value to a type and to that type's computed form.
   Expression computed(Expression value, SqlType type) {
     Expression converted = coerce(value, type);
     SqlType actual = typeOf(converted);
-    boolean isComputed = converted instanceof Literal || converted instanceof Expression.Call call && call.function().text().startsWith("pg_");
-    boolean hasTwoForms = actual.is(Kind.NUMERIC) || actual.is(Kind.JSONB) || actual.is(Kind.ARRAY) && actual.requireElement().is(Kind.NUMERIC);
-    return hasTwoForms && !isComputed && !type.is(Kind.DYNAMIC) ? internal("$cast", actual.base(), converted) : converted;
+    boolean isComputed =
+        converted instanceof Literal
+            || converted instanceof Expression.Call call
+                && call.function().text().startsWith("pg_");
+    boolean hasTwoForms =
+        actual.is(Kind.NUMERIC)
+            || actual.is(Kind.JSONB)
+            || actual.is(Kind.ARRAY) && actual.requireElement().is(Kind.NUMERIC);
+    return hasTwoForms && !isComputed && !type.is(Kind.DYNAMIC)
+        ? internal("$cast", actual.base(), converted)
+        : converted;
   }
 
   /// Converts a value to what SQLite's own functions and operators expect.
@@ -270,7 +348,12 @@ final class Coercions {
     }
     if (value instanceof Literal literal) {
       String digits = text(literal);
-      return typed(new Literal(digits.contains(".") ? Literal.Kind.REAL : Literal.Kind.INTEGER, digits, Span.SYNTHETIC), SqlType.FLOAT8);
+      return typed(
+          new Literal(
+              digits.contains(".") ? Literal.Kind.REAL : Literal.Kind.INTEGER,
+              digits,
+              Span.SYNTHETIC),
+          SqlType.FLOAT8);
     }
     return internal("$nearest", SqlType.DYNAMIC, value);
   }
@@ -284,7 +367,9 @@ final class Coercions {
   Expression condition(Expression value, String construct) {
     SqlType type = typeOf(value);
     if (!TypeRules.isImplicit(type, SqlType.BOOL)) {
-      throw new UnsupportedSqlException("42804", "argument of " + construct + " must be type boolean, not type " + type.sqlName());
+      throw new UnsupportedSqlException(
+          "42804",
+          "argument of " + construct + " must be type boolean, not type " + type.sqlName());
     }
     return type.is(Kind.DYNAMIC) ? value : coerce(value, SqlType.BOOL);
   }

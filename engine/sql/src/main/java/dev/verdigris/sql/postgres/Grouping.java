@@ -1,16 +1,16 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.postgres.Scope.Relation;
-import dev.verdigris.sql.Expression.Column;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
 
 /// Checks that a grouped query uses only values that are the same for all rows of a group. SQLite
 /// would take any other value from an arbitrary row.
@@ -36,7 +36,9 @@ final class Grouping {
       @Override
       public Expression expression(Expression node) {
         Relation owner = node instanceof Column column ? translator.ownerOf(column) : null;
-        return owner == null ? super.expression(node) : reference(owner, ((Column) node).name().text());
+        return owner == null
+            ? super.expression(node)
+            : reference(owner, ((Column) node).name().text());
       }
     }.expression(value).sql();
   }
@@ -46,27 +48,35 @@ final class Grouping {
   }
 
   void check(Node translated) {
-    translated.walk(node -> {
-      if (!(node instanceof Expression value) || translator.isAggregate(value)) {
-        return !(node instanceof Expression);
-      }
-      if ((hasExpressionKeys || value instanceof Column) && keys.contains(canonical(translator, value))) {
-        return false;
-      }
-      Relation owner = value instanceof Column column ? translator.ownerOf(column) : null;
-      if (owner != null && relations.contains(owner) && !isGroupedByPrimaryKey(owner)) {
-        Name table = owner.addCte();
-        throw new UnsupportedSqlException("42803", "column \"" + (table == null ? "" : table.text() + '.') + ((Column) value).name().text()
-            + "\" must appear in the GROUP BY clause or be used in an aggregate function");
-      }
-      return true;
-    });
+    translated.walk(
+        node -> {
+          if (!(node instanceof Expression value) || translator.isAggregate(value)) {
+            return !(node instanceof Expression);
+          }
+          if ((hasExpressionKeys || value instanceof Column)
+              && keys.contains(canonical(translator, value))) {
+            return false;
+          }
+          Relation owner = value instanceof Column column ? translator.ownerOf(column) : null;
+          if (owner != null && relations.contains(owner) && !isGroupedByPrimaryKey(owner)) {
+            Name table = owner.addCte();
+            throw new UnsupportedSqlException(
+                "42803",
+                "column \""
+                    + (table == null ? "" : table.text() + '.')
+                    + ((Column) value).name().text()
+                    + "\" must appear in the GROUP BY clause or be used in an aggregate function");
+          }
+          return true;
+        });
   }
 
   private boolean isGroupedByPrimaryKey(Relation relation) {
     Schema schema = translator.schema();
     String table = relation.table();
-    List<String> key = schema == null || table == null ? List.of() : TableKeys.primaryKey(schema, table);
-    return !key.isEmpty() && key.stream().allMatch(column -> keys.contains(reference(relation, column).sql()));
+    List<String> key =
+        schema == null || table == null ? List.of() : TableKeys.primaryKey(schema, table);
+    return !key.isEmpty()
+        && key.stream().allMatch(column -> keys.contains(reference(relation, column).sql()));
   }
 }

@@ -1,10 +1,10 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Selects the overload of a function or operator for the types of its arguments.
 ///
@@ -19,7 +19,8 @@ final class Overloads {
 
   /// @return null if no overload accepts the arguments
   /// @throws UnsupportedSqlException if several fit equally well
-  static @Nullable Match resolve(List<Signature> overloads, List<SqlType> arguments, boolean isOperator) {
+  static @Nullable Match resolve(
+      List<Signature> overloads, List<SqlType> arguments, boolean isOperator) {
     if (isOperator && arguments.size() == 2) {
       SqlType left = arguments.getFirst();
       SqlType right = arguments.getLast();
@@ -49,7 +50,8 @@ final class Overloads {
   private static List<Match> candidates(List<Signature> overloads, List<SqlType> arguments) {
     var matches = new ArrayList<Match>();
     for (int i = 0; i < overloads.size(); i++) {
-      Match match = overloads.get(i).accepts(arguments.size()) ? match(i, overloads.get(i), arguments) : null;
+      Match match =
+          overloads.get(i).accepts(arguments.size()) ? match(i, overloads.get(i), arguments) : null;
       if (match != null) {
         matches.add(match);
       }
@@ -66,7 +68,10 @@ final class Overloads {
     for (int i = 0; i < arguments.size(); i++) {
       SqlType argument = arguments.get(i);
       SqlType declared = signature.parameter(i);
-      SqlType parameter = !declared.is(Kind.ANY) ? bound(declared, element) : argument.is(Kind.UNKNOWN) ? SqlType.TEXT : argument;
+      SqlType parameter =
+          !declared.is(Kind.ANY)
+              ? bound(declared, element)
+              : argument.is(Kind.UNKNOWN) ? SqlType.TEXT : argument;
       if (!TypeRules.isImplicit(argument, parameter)) {
         return null;
       }
@@ -91,7 +96,9 @@ final class Overloads {
   }
 
   private static SqlType bound(SqlType declared, SqlType element) {
-    return declared.is(Kind.ANYELEMENT) ? element : declared.equals(SqlType.ANY_ARRAY) ? element.array() : declared;
+    return declared.is(Kind.ANYELEMENT)
+        ? element
+        : declared.equals(SqlType.ANY_ARRAY) ? element.array() : declared;
   }
 
   private static int exactCount(Match match, List<SqlType> arguments) {
@@ -107,7 +114,10 @@ final class Overloads {
     for (int i = 0; i < arguments.size(); i++) {
       SqlType argument = arguments.get(i);
       SqlType parameter = match.parameters.get(i);
-      count += parameter.kind() == argument.kind() || parameter.is(TypeRules.preferred(argument)) ? 1 : 0;
+      count +=
+          parameter.kind() == argument.kind() || parameter.is(TypeRules.preferred(argument))
+              ? 1
+              : 0;
     }
     return count;
   }
@@ -116,11 +126,23 @@ final class Overloads {
   /// type of the only category that the overloads accept.
   private static List<Match> bestForUntyped(List<Match> matches, int index, SqlType argument) {
     List<Match> remaining = best(matches, match -> match.parameters.get(index).isString() ? 1 : 0);
-    long categories = remaining.stream().map(match -> TypeRules.preferred(match.parameters.get(index))).distinct().count();
+    long categories =
+        remaining.stream()
+            .map(match -> TypeRules.preferred(match.parameters.get(index)))
+            .distinct()
+            .count();
     if (categories > 1 && argument.is(Kind.UNKNOWN)) {
-      throw new UnsupportedSqlException("42725", matches.getFirst().signature.name() + " is not unique for an argument of unknown type; add an explicit cast");
+      throw new UnsupportedSqlException(
+          "42725",
+          matches.getFirst().signature.name()
+              + " is not unique for an argument of unknown type; add an explicit cast");
     }
-    return best(remaining, match -> match.parameters.get(index).is(TypeRules.preferred(match.parameters.get(index))) ? 1 : 0);
+    return best(
+        remaining,
+        match ->
+            match.parameters.get(index).is(TypeRules.preferred(match.parameters.get(index)))
+                ? 1
+                : 0);
   }
 
   private static List<Match> best(List<Match> matches, ToIntFunction<Match> score) {

@@ -151,8 +151,14 @@ public final class PostgresSql {
           case Select _, Insert _, Update _, Delete _, Command.Explain _ -> true;
           default -> false;
         };
-    boolean isTyped = isQueryOrDml && context.dialect() == Dialect.POSTGRES && !TypedTranslator.readsCatalogs(command, context.schema());
-    Translator translator = isTyped ? new TypedTranslator(context, () -> columns(command)) : new Translator(context, () -> columns(command));
+    boolean isTyped =
+        isQueryOrDml
+            && context.dialect() == Dialect.POSTGRES
+            && !TypedTranslator.readsCatalogs(command, context.schema());
+    Translator translator =
+        isTyped
+            ? new TypedTranslator(context, () -> columns(command))
+            : new Translator(context, () -> columns(command));
     var dml = new DmlTranslator(translator);
     Command translated =
         isQueryOrDml

@@ -1,11 +1,11 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.ArrayList;
-import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Reads the constraints that the translation of queries depends on.
 final class TableKeys {
@@ -25,7 +25,14 @@ final class TableKeys {
     }
     for (Constraint constraint : definition.constraints()) {
       if (constraint instanceof Constraint.PrimaryKey primary) {
-        primary.columns().forEach(term -> key.add(term.expression() instanceof Expression.Column column ? column.name().text() : term.expression().sql()));
+        primary
+            .columns()
+            .forEach(
+                term ->
+                    key.add(
+                        term.expression() instanceof Expression.Column column
+                            ? column.name().text()
+                            : term.expression().sql()));
       }
     }
     return key;
@@ -36,6 +43,9 @@ final class TableKeys {
     CreateTable definition = schema.definition(table);
     return definition != null
         && (primaryKey(schema, table).stream().anyMatch(name::equalsIgnoreCase)
-            || definition.columns().stream().filter(column -> column.name().is(name)).flatMap(column -> column.constraints().stream()).anyMatch(Constraint.NotNull.class::isInstance));
+            || definition.columns().stream()
+                .filter(column -> column.name().is(name))
+                .flatMap(column -> column.constraints().stream())
+                .anyMatch(Constraint.NotNull.class::isInstance));
   }
 }

@@ -185,8 +185,9 @@ class Translator extends Rewriter {
   // Queries.
 
   /// Translates the query whose rows the client receives.
-  Select result(Select select) { return select(select); }
-
+  Select result(Select select) {
+    return select(select);
+  }
 
   @Override
   public Select select(Select select) {

@@ -1,8 +1,8 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 
 /// PostgreSQL's rules for converting between types.
 ///
@@ -81,7 +81,9 @@ final class TypeRules {
   static @Nullable SqlType compared(SqlType left, SqlType right) {
     if (left.isString() && right.isString()) {
       boolean isText = left.is(Kind.TEXT) || right.is(Kind.TEXT);
-      return !isText && (left.is(Kind.BPCHAR) || right.is(Kind.BPCHAR)) ? SqlType.of(Kind.BPCHAR) : SqlType.TEXT;
+      return !isText && (left.is(Kind.BPCHAR) || right.is(Kind.BPCHAR))
+          ? SqlType.of(Kind.BPCHAR)
+          : SqlType.TEXT;
     }
     if (mixesFloat4(left, right)) {
       return SqlType.FLOAT8;
@@ -97,11 +99,18 @@ final class TypeRules {
 
   /// Returns the type that overload resolution prefers among those of the same category.
   static Kind preferred(SqlType type) {
-    return type.isNumber() ? Kind.FLOAT8 : type.isString() ? Kind.TEXT : type.isDateTime() || type.is(Kind.TIME) ? Kind.TIMESTAMPTZ : type.kind();
+    return type.isNumber()
+        ? Kind.FLOAT8
+        : type.isString()
+            ? Kind.TEXT
+            : type.isDateTime() || type.is(Kind.TIME) ? Kind.TIMESTAMPTZ : type.kind();
   }
 
   /// Returns whether SQLite's comparison of two computed values of a type is not PostgreSQL's.
   static boolean needsCollation(SqlType type) {
-    return type.is(Kind.NUMERIC) || type.is(Kind.INTERVAL) || type.is(Kind.JSONB) || type.is(Kind.ARRAY);
+    return type.is(Kind.NUMERIC)
+        || type.is(Kind.INTERVAL)
+        || type.is(Kind.JSONB)
+        || type.is(Kind.ARRAY);
   }
 }

@@ -1,43 +1,54 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.Locale;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.BinaryOperator;
+import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Span;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Over;
-import dev.verdigris.sql.postgres.SqlType.Kind;
+import dev.verdigris.sql.Span;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Expression.BinaryOperator;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Translates the calls of functions, aggregates and window functions in the `postgres` dialect.
 final class TypedCalls {
   /// SQLite's functions that also have typed overloads. They handle arguments without a type.
   private static final Set<String> ALSO_IN_SQLITE =
-      words("abs round sum avg sign ceil ceiling floor trunc sqrt exp ln log log10 pow power mod length octet_length substr substring jsonb_set json_array_length");
+      words(
+          "abs round sum avg sign ceil ceiling floor trunc sqrt exp ln log log10 pow power mod"
+              + " length octet_length substr substring jsonb_set json_array_length");
 
   /// SQLite's functions whose result has no fixed PostgreSQL type.
   private static final Set<String> UNTYPED = words("date time datetime strftime ifnull min max");
 
-  private static final Set<String> SQLITE_AGGREGATES = words("sum avg total group_concat json_group_array json_group_object jsonb_group_array jsonb_group_object median percentile");
+  private static final Set<String> SQLITE_AGGREGATES =
+      words(
+          "sum avg total group_concat json_group_array json_group_object jsonb_group_array"
+              + " jsonb_group_object median percentile");
 
   /// PostgreSQL's functions that have no implementation, or that SQLite evaluates differently.
   private static final Set<String> UNSUPPORTED =
-      words("""
+      words(
+          """
           rollup cube grouping percentile_cont percentile_disc mode corr covar_pop covar_samp width_bucket setseed factorial lcm normalize
           array_fill array_dims trim_array jsonb_insert jsonb_path_query jsonb_path_exists jsonb_path_match jsonb_path_query_first json_strip_nulls
           json_populate_record jsonb_populate_record json_populate_recordset jsonb_populate_recordset to_tsvector to_tsquery plainto_tsquery
-          websearch_to_tsquery ts_rank similarity unaccent crypt digest xmlagg timeofday regexp_instr sha224 sha384 sha512 host network""");
+          websearch_to_tsquery ts_rank similarity unaccent crypt digest xmlagg timeofday regexp_instr sha224 sha384 sha512 host network\
+          """);
 
-  private static final Set<String> ROW_CONSUMERS = words("row_to_json to_json to_jsonb json_agg jsonb_agg json_build_object jsonb_build_object json_build_array jsonb_build_array count");
+  private static final Set<String> ROW_CONSUMERS =
+      words(
+          "row_to_json to_json to_jsonb json_agg jsonb_agg json_build_object jsonb_build_object"
+              + " json_build_array jsonb_build_array count");
 
-  private static final Pattern C_FORMAT = Pattern.compile("(?s).*%[-+ 0#!,.\\d]*[diufeEgGxXocqQw].*");
+  private static final Pattern C_FORMAT =
+      Pattern.compile("(?s).*%[-+ 0#!,.\\d]*[diufeEgGxXocqQw].*");
 
   private final TypedTranslator translator;
   private final Coercions coercions;
@@ -59,7 +70,12 @@ final class TypedCalls {
       throw new UnsupportedSqlException("DEFAULT is not supported here; omit the column instead");
     }
     if (UNSUPPORTED.contains(name)) {
-      throw new UnsupportedSqlException(name + " is not supported; " + (name.equals("rollup") || name.equals("cube") ? "combine one query per grouping with UNION ALL" : "compute the value in the application"));
+      throw new UnsupportedSqlException(
+          name
+              + " is not supported; "
+              + (name.equals("rollup") || name.equals("cube")
+                  ? "combine one query per grouping with UNION ALL"
+                  : "compute the value in the application"));
     }
     var arguments = new ArrayList<Expression>();
     for (Expression argument : written.arguments()) {
@@ -72,7 +88,10 @@ final class TypedCalls {
 
   /// @param arguments the translated arguments of `written`
   Expression call(String name, Expression.Call written, List<Expression> arguments) {
-    Expression special = written.over() != null ? windowFunction(name, written, arguments) : specialForm(name, arguments);
+    Expression special =
+        written.over() != null
+            ? windowFunction(name, written, arguments)
+            : specialForm(name, arguments);
     if (special == null) {
       special = specialAggregate(name, written, arguments);
     }
@@ -81,9 +100,14 @@ final class TypedCalls {
     }
     List<Signature> overloads = overloads(name);
     List<SqlType> types = coercions.typesOf(arguments);
-    boolean isSqliteCall = ALSO_IN_SQLITE.contains(name) && !types.isEmpty() && types.getFirst().is(Kind.DYNAMIC)
-        || name.startsWith("json") && arguments.size() > 1 && ALSO_IN_SQLITE.contains(name) && arguments.get(1) instanceof Literal path && path.text().startsWith("'$")
-        || name.equals("json_array_length") && types.size() == 1 && types.getFirst().isString();
+    boolean isSqliteCall =
+        ALSO_IN_SQLITE.contains(name) && !types.isEmpty() && types.getFirst().is(Kind.DYNAMIC)
+            || name.startsWith("json")
+                && arguments.size() > 1
+                && ALSO_IN_SQLITE.contains(name)
+                && arguments.get(1) instanceof Literal path
+                && path.text().startsWith("'$")
+            || name.equals("json_array_length") && types.size() == 1 && types.getFirst().isString();
     if (overloads.isEmpty() || isSqliteCall) {
       return inSqlite(name, written, arguments);
     }
@@ -116,7 +140,13 @@ final class TypedCalls {
   }
 
   private UnsupportedSqlException noFunction(String name, List<Expression> arguments) {
-    return new UnsupportedSqlException("42883", "function " + name.replace("$", "") + '(' + coercions.names(arguments, ", ") + ") does not exist; add explicit type casts");
+    return new UnsupportedSqlException(
+        "42883",
+        "function "
+            + name.replace("$", "")
+            + '('
+            + coercions.names(arguments, ", ")
+            + ") does not exist; add explicit type casts");
   }
 
   /// Calls a scalar function, or a set-returning function for the array of its rows.
@@ -134,26 +164,36 @@ final class TypedCalls {
     var plain = new Expression.Call(Name.of(name), values);
     if (SQLITE_AGGREGATES.contains(name) || written.over() != null) {
       translator.callInSqlite(plain);
-      return translator.types.record(withClauses(plain, written, written.distinct()), translator.types.of(plain));
+      return translator.types.record(
+          withClauses(plain, written, written.distinct()), translator.types.of(plain));
     }
-    if (written.star() || written.distinct() || written.filter() != null || !written.orderBy().isEmpty()) {
+    if (written.star()
+        || written.distinct()
+        || written.filter() != null
+        || !written.orderBy().isEmpty()) {
       return withClauses(plain, written, written.distinct());
     }
     Expression translated = translator.callInSqlite(plain);
-    return UNTYPED.contains(name) || ALSO_IN_SQLITE.contains(name) ? new Expression.Call(Name.of(name), values) : translated;
+    return UNTYPED.contains(name) || ALSO_IN_SQLITE.contains(name)
+        ? new Expression.Call(Name.of(name), values)
+        : translated;
   }
 
   private @Nullable Expression specialForm(String name, List<Expression> arguments) {
     int count = arguments.size();
     if (count == 0) {
-      return name.equals("random") ? coercions.internal("$fraction", SqlType.FLOAT8, Casts.call("random")) : null;
+      return name.equals("random")
+          ? coercions.internal("$fraction", SqlType.FLOAT8, Casts.call("random"))
+          : null;
     }
     Expression first = arguments.getFirst();
     SqlType firstType = coercions.typeOf(first);
     return switch (name) {
       case "coalesce" -> {
         SqlType type = coercions.common(arguments, "COALESCE");
-        var values = new ArrayList<>(arguments.stream().map(value -> coercions.computed(value, type)).toList());
+        var values =
+            new ArrayList<>(
+                arguments.stream().map(value -> coercions.computed(value, type)).toList());
         if (count == 1) {
           values.add(Literal.NULL);
         }
@@ -163,25 +203,42 @@ final class TypedCalls {
       case "greatest", "least" -> {
         SqlType type = coercions.common(arguments, name.toUpperCase(Locale.ROOT));
         requireOrdered(name, type);
-        yield type.is(Kind.DYNAMIC) ? new Expression.Call(Name.of("pg_" + name), arguments.stream().map(coercions::forSqlite).toList()) : null;
+        yield type.is(Kind.DYNAMIC)
+            ? new Expression.Call(
+                Name.of("pg_" + name), arguments.stream().map(coercions::forSqlite).toList())
+            : null;
       }
       case "position" -> resolved("strpos", arguments.reversed());
-      case "date" -> count == 1 && firstType.isDateTime() ? coercions.cast(first, SqlType.DATE) : null;
+      case "date" ->
+          count == 1 && firstType.isDateTime() ? coercions.cast(first, SqlType.DATE) : null;
       case "row_to_json" -> count == 1 && firstType.is(Kind.JSON) ? first : null;
-      case "pg_typeof" -> firstType.is(Kind.DYNAMIC) ? null : coercions.typed(Literal.text(firstType.sqlName()), SqlType.TEXT);
-      case "format" -> first instanceof Literal format && C_FORMAT.matcher(format.text().replace("%%", "")).matches() ? null
-          : resolved("$format", arguments.stream().map(this::output).toList());
+      case "pg_typeof" ->
+          firstType.is(Kind.DYNAMIC)
+              ? null
+              : coercions.typed(Literal.text(firstType.sqlName()), SqlType.TEXT);
+      case "format" ->
+          first instanceof Literal format
+                  && C_FORMAT.matcher(format.text().replace("%%", "")).matches()
+              ? null
+              : resolved("$format", arguments.stream().map(this::output).toList());
       default -> null;
     };
   }
 
   private Expression output(Expression value) {
-    return coercions.internal("$output", SqlType.TEXT, coercions.typeOf(value).is(Kind.UNKNOWN) ? coercions.coerce(value, SqlType.TEXT) : value);
+    return coercions.internal(
+        "$output",
+        SqlType.TEXT,
+        coercions.typeOf(value).is(Kind.UNKNOWN) ? coercions.coerce(value, SqlType.TEXT) : value);
   }
 
   private static void requireOrdered(String function, SqlType type) {
     if (!TypedComparisons.isOrderedByValue(type)) {
-      throw new UnsupportedSqlException(function + " is not supported for type " + type.sqlName() + "; use ORDER BY with LIMIT, or CASE");
+      throw new UnsupportedSqlException(
+          function
+              + " is not supported for type "
+              + type.sqlName()
+              + "; use ORDER BY with LIMIT, or CASE");
     }
   }
 
@@ -193,34 +250,53 @@ final class TypedCalls {
       throw TypedExpressions.noOperator(own.sqlName() + " = " + otherType.sqlName());
     }
     // The result has the type of the operator's left side, and some operators mix two types.
-    boolean keepsType = own.isInteger() && otherType.isInteger() || own.isFloat() || own.isDateTime() || own.name().equals(compared.name());
+    boolean keepsType =
+        own.isInteger() && otherType.isInteger()
+            || own.isFloat()
+            || own.isDateTime()
+            || own.name().equals(compared.name());
     SqlType result = keepsType ? own : compared;
     if (result.name().equals(compared.name()) && TypeRules.needsCollation(compared)) {
-      return coercions.internal("$nullif", result, coercions.coerce(value, compared), coercions.coerce(other, compared));
+      return coercions.internal(
+          "$nullif", result, coercions.coerce(value, compared), coercions.coerce(other, compared));
     }
     if (result.name().equals(compared.name()) || result.isNumber()) {
-      return coercions.typed(Casts.call("nullif", coercions.coerce(value, compared), coercions.coerce(other, compared)), result);
+      return coercions.typed(
+          Casts.call(
+              "nullif", coercions.coerce(value, compared), coercions.coerce(other, compared)),
+          result);
     }
-    var when = new Expression.When(comparisons.compare(value, BinaryOperator.EQUAL, other), Literal.NULL, Span.SYNTHETIC);
+    var when =
+        new Expression.When(
+            comparisons.compare(value, BinaryOperator.EQUAL, other), Literal.NULL, Span.SYNTHETIC);
     return coercions.typed(new Expression.Case(null, List.of(when), value, Span.SYNTHETIC), result);
   }
 
   // Aggregates and window functions.
 
-  private @Nullable Expression specialAggregate(String name, Expression.Call written, List<Expression> arguments) {
+  private @Nullable Expression specialAggregate(
+      String name, Expression.Call written, List<Expression> arguments) {
     if (name.equals("count") && written.star()) {
       return coercions.typed(withClauses(Casts.call(name), written, false), SqlType.INT8);
     }
-    if (arguments.size() != 1 || !name.equals("count") && !name.equals("min") && !name.equals("max")) {
+    if (arguments.size() != 1
+        || !name.equals("count") && !name.equals("min") && !name.equals("max")) {
       return null;
     }
     Expression value = arguments.getFirst();
-    SqlType type = coercions.typeOf(value).is(Kind.UNKNOWN) ? SqlType.TEXT : coercions.typeOf(value);
-    Expression key = name.equals("count") && !written.distinct() ? value : comparisons.groupKey(value);
+    SqlType type =
+        coercions.typeOf(value).is(Kind.UNKNOWN) ? SqlType.TEXT : coercions.typeOf(value);
+    Expression key =
+        name.equals("count") && !written.distinct() ? value : comparisons.groupKey(value);
     boolean isNative = !TypeRules.needsCollation(type) || !(key instanceof Expression.Collate);
     if (name.equals("count")) {
-      Expression count = isNative ? withClauses(Casts.call(name, key), written, written.distinct())
-          : Casts.call("coalesce", aggregate(match("$count", arguments), written, arguments), Literal.integer(0));
+      Expression count =
+          isNative
+              ? withClauses(Casts.call(name, key), written, written.distinct())
+              : Casts.call(
+                  "coalesce",
+                  aggregate(match("$count", arguments), written, arguments),
+                  Literal.integer(0));
       return coercions.typed(count, SqlType.INT8);
     }
     requireOrdered(name, type);
@@ -228,58 +304,99 @@ final class TypedCalls {
       return aggregate(match('$' + name, arguments), written, arguments);
     }
     // A stored numeric stays in its stored form, so that an index can find the extreme.
-    TypeHint result = type.is(Kind.NUMERIC) ? translator.types.of(value) : coercions.hint(type.is(Kind.VARCHAR) ? SqlType.TEXT : type);
+    TypeHint result =
+        type.is(Kind.NUMERIC)
+            ? translator.types.of(value)
+            : coercions.hint(type.is(Kind.VARCHAR) ? SqlType.TEXT : type);
     return translator.types.record(withClauses(Casts.call(name, key), written, false), result);
   }
 
-  private Expression aggregate(Overloads.Match match, Expression.Call written, List<Expression> arguments) {
+  private Expression aggregate(
+      Overloads.Match match, Expression.Call written, List<Expression> arguments) {
     if (written.over() != null && written.distinct()) {
       throw new UnsupportedSqlException("DISTINCT is not implemented for window functions");
     }
-    String function = written.over() != null ? CallSpec.WINDOW_AGGREGATE : written.distinct() ? CallSpec.DISTINCT_AGGREGATE : CallSpec.AGGREGATE;
+    String function =
+        written.over() != null
+            ? CallSpec.WINDOW_AGGREGATE
+            : written.distinct() ? CallSpec.DISTINCT_AGGREGATE : CallSpec.AGGREGATE;
     Expression.Call plain = coercions.call(match, arguments, function);
     boolean isInSqlite = match.signature().sqlFunction() != null;
     Expression.Call call = withClauses(plain, written, isInSqlite && written.distinct());
     if (!isInSqlite && written.distinct() && written.orderBy().isEmpty()) {
       // PostgreSQL finds duplicates by sorting, and applications rely on the resulting order.
-      List<OrderTerm> sorted = List.of(translator.queries.orderTerm(arguments.getFirst(), new OrderTerm(arguments.getFirst())));
-      call = translator.aggregated(new Expression.Call(call.function(), false, false, call.arguments(), sorted, call.filter(), null, Span.SYNTHETIC));
+      List<OrderTerm> sorted =
+          List.of(
+              translator.queries.orderTerm(
+                  arguments.getFirst(), new OrderTerm(arguments.getFirst())));
+      call =
+          translator.aggregated(
+              new Expression.Call(
+                  call.function(),
+                  false,
+                  false,
+                  call.arguments(),
+                  sorted,
+                  call.filter(),
+                  null,
+                  Span.SYNTHETIC));
     }
     return coercions.typed(call, match.result());
   }
 
-  private @Nullable Expression windowFunction(String name, Expression.Call written, List<Expression> arguments) {
+  private @Nullable Expression windowFunction(
+      String name, Expression.Call written, List<Expression> arguments) {
     var values = new ArrayList<>(arguments);
-    SqlType type = switch (name) {
-      case "row_number", "rank", "dense_rank" -> SqlType.INT8;
-      case "percent_rank", "cume_dist" -> SqlType.FLOAT8;
-      case "ntile" -> SqlType.INT4;
-      case "lag", "lead", "first_value", "last_value", "nth_value" -> {
-        if (values.isEmpty()) {
-          throw noFunction(name, values);
-        }
-        yield coercions.common(values.size() > 2 ? List.of(values.get(0), values.get(2)) : values.subList(0, 1), name);
-      }
-      default -> null;
-    };
+    SqlType type =
+        switch (name) {
+          case "row_number", "rank", "dense_rank" -> SqlType.INT8;
+          case "percent_rank", "cume_dist" -> SqlType.FLOAT8;
+          case "ntile" -> SqlType.INT4;
+          case "lag", "lead", "first_value", "last_value", "nth_value" -> {
+            if (values.isEmpty()) {
+              throw noFunction(name, values);
+            }
+            yield coercions.common(
+                values.size() > 2 ? List.of(values.get(0), values.get(2)) : values.subList(0, 1),
+                name);
+          }
+          default -> null;
+        };
     if (type == null) {
       return null;
     }
     for (int i = 0; i < values.size(); i++) {
       Expression value = values.get(i);
-      if (i == 1 && !(value instanceof Expression.Parameter || value instanceof Literal offset && offset.text().matches("\\d+"))) {
-        throw new UnsupportedSqlException("the offset of " + name + " must be a constant that is not negative");
+      if (i == 1
+          && !(value instanceof Expression.Parameter
+              || value instanceof Literal offset && offset.text().matches("\\d+"))) {
+        throw new UnsupportedSqlException(
+            "the offset of " + name + " must be a constant that is not negative");
       }
       values.set(i, coercions.computed(value, i == 1 ? SqlType.INT4 : type));
     }
-    return coercions.typed(withClauses(new Expression.Call(Name.of(name), values), written, false), type);
+    return coercions.typed(
+        withClauses(new Expression.Call(Name.of(name), values), written, false), type);
   }
 
   /// Adds the translated `ORDER BY`, `FILTER` and `OVER` of `written` to a call.
-  private Expression.Call withClauses(Expression.Call plain, Expression.Call written, boolean isDistinct) {
-    Expression filter = written.filter() == null ? null : coercions.condition(translator.expression(written.filter()), "FILTER");
+  private Expression.Call withClauses(
+      Expression.Call plain, Expression.Call written, boolean isDistinct) {
+    Expression filter =
+        written.filter() == null
+            ? null
+            : coercions.condition(translator.expression(written.filter()), "FILTER");
     Over over = written.over() instanceof Over.Window window ? window(window) : written.over();
-    var call = new Expression.Call(plain.function(), written.star(), isDistinct, plain.arguments(), orderTerms(written.orderBy()), filter, over, Span.SYNTHETIC);
+    var call =
+        new Expression.Call(
+            plain.function(),
+            written.star(),
+            isDistinct,
+            plain.arguments(),
+            orderTerms(written.orderBy()),
+            filter,
+            over,
+            Span.SYNTHETIC);
     return over == null ? translator.aggregated(call) : call;
   }
 
@@ -288,22 +405,41 @@ final class TypedCalls {
   }
 
   Over.Window window(Over.Window written) {
-    List<Expression> partition = written.partitionBy().stream().map(key -> comparisons.groupKey(translator.expression(key))).toList();
+    List<Expression> partition =
+        written.partitionBy().stream()
+            .map(key -> comparisons.groupKey(translator.expression(key)))
+            .toList();
     List<OrderTerm> orderBy = orderTerms(written.orderBy());
     Over.Frame frame = written.frame();
     if (frame != null) {
-      boolean hasDistance = frame.start().distance() != null || frame.end() != null && frame.end().distance() != null;
-      SqlType key = orderBy.isEmpty() ? SqlType.UNKNOWN : coercions.typeOf(orderBy.getFirst().expression());
-      if (frame.unit() == Over.Frame.Unit.RANGE && hasDistance && !key.isInteger() && !key.isFloat()) {
-        throw new UnsupportedSqlException("RANGE with an offset is supported only for integers and floats; use ROWS, or order by a number");
+      boolean hasDistance =
+          frame.start().distance() != null || frame.end() != null && frame.end().distance() != null;
+      SqlType key =
+          orderBy.isEmpty() ? SqlType.UNKNOWN : coercions.typeOf(orderBy.getFirst().expression());
+      if (frame.unit() == Over.Frame.Unit.RANGE
+          && hasDistance
+          && !key.isInteger()
+          && !key.isFloat()) {
+        throw new UnsupportedSqlException(
+            "RANGE with an offset is supported only for integers and floats; use ROWS, or order by"
+                + " a number");
       }
-      frame = new Over.Frame(frame.unit(), bound(frame.start()), frame.end() == null ? null : bound(frame.end()), frame.exclude(), frame.span());
+      frame =
+          new Over.Frame(
+              frame.unit(),
+              bound(frame.start()),
+              frame.end() == null ? null : bound(frame.end()),
+              frame.exclude(),
+              frame.span());
     }
     return new Over.Window(written.base(), partition, orderBy, frame, written.span());
   }
 
   private Over.Bound bound(Over.Bound written) {
-    Expression distance = written.distance() == null ? null : coercions.forSqlite(translator.expression(written.distance()));
+    Expression distance =
+        written.distance() == null
+            ? null
+            : coercions.forSqlite(translator.expression(written.distance()));
     translator.types.expect(distance, Types.INT8);
     return new Over.Bound(written.kind(), distance, written.span());
   }

@@ -1,22 +1,22 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Objects;
-import dev.verdigris.sql.Expression.UnaryOperator;
-import java.math.BigDecimal;
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
-import dev.verdigris.sql.From;
-import dev.verdigris.sql.Span;
-import dev.verdigris.sql.ResultColumn;
-import dev.verdigris.sql.postgres.SqlType.Kind;
-import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.Expression.UnaryOperator;
+import dev.verdigris.sql.From;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.ResultColumn;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Translates comparisons and sort keys. Wherever the stored form orders correctly, SQLite compares
 /// it directly, so that indexes apply. All operands are already translated.
@@ -43,7 +43,8 @@ final class TypedComparisons {
   private SqlType comparedType(Expression left, String operator, SqlType right) {
     SqlType type = TypeRules.compared(coercions.typeOf(left), right);
     if (type == null || type.is(Kind.JSON)) {
-      throw TypedExpressions.noOperator(coercions.typeOf(left).sqlName() + ' ' + operator + ' ' + right.sqlName());
+      throw TypedExpressions.noOperator(
+          coercions.typeOf(left).sqlName() + ' ' + operator + ' ' + right.sqlName());
     }
     return type;
   }
@@ -60,7 +61,9 @@ final class TypedComparisons {
     SqlType type = comparedType(left, operator.sql, coercions.typeOf(right));
     if (!TypeRules.needsCollation(type)) {
       boolean isOrdering = operator.precedence == BinaryOperator.LESS.precedence;
-      return bool(new Expression.Binary(operand(left, type, isOrdering), operator, operand(right, type, isOrdering)));
+      return bool(
+          new Expression.Binary(
+              operand(left, type, isOrdering), operator, operand(right, type, isOrdering)));
     }
     Expression one = exactOperand(left, type);
     Expression other = exactOperand(right, type);
@@ -69,12 +72,22 @@ final class TypedComparisons {
     if (nativeOne != null && nativeOther != null) {
       return bool(new Expression.Binary(nativeOne, operator, nativeOther));
     }
-    Expression order = coercions.internal("$compare", SqlType.INT4, coercions.coerce(one, type), coercions.coerce(other, type));
+    Expression order =
+        coercions.internal(
+            "$compare", SqlType.INT4, coercions.coerce(one, type), coercions.coerce(other, type));
     if (isNullSafe) {
-      Expression equal = Casts.call("coalesce", new Expression.Binary(order, BinaryOperator.EQUAL, Literal.integer(0)), Expression.and(isNull(one), isNull(other)));
-      return bool(operator == BinaryOperator.IS ? equal : new Expression.Unary(UnaryOperator.NOT, equal));
+      Expression equal =
+          Casts.call(
+              "coalesce",
+              new Expression.Binary(order, BinaryOperator.EQUAL, Literal.integer(0)),
+              Expression.and(isNull(one), isNull(other)));
+      return bool(
+          operator == BinaryOperator.IS ? equal : new Expression.Unary(UnaryOperator.NOT, equal));
     }
-    return bool(Expression.and(indexBound(one, operator, other), new Expression.Binary(order, operator, Literal.integer(0))));
+    return bool(
+        Expression.and(
+            indexBound(one, operator, other),
+            new Expression.Binary(order, operator, Literal.integer(0))));
   }
 
   private Expression exactOperand(Expression value, SqlType type) {
@@ -97,21 +110,30 @@ final class TypedComparisons {
   }
 
   private Expression bytewise(Expression value, SqlType type) {
-    boolean isSimple = value instanceof Column || value instanceof Literal || value instanceof Expression.Parameter || value instanceof Expression.Collate;
-    return hasInnerCollation && type.isString() && !isSimple ? coercions.typed(new Expression.Collate(value, Name.of("BINARY"), Span.SYNTHETIC), type) : value;
+    boolean isSimple =
+        value instanceof Column
+            || value instanceof Literal
+            || value instanceof Expression.Parameter
+            || value instanceof Expression.Collate;
+    return hasInnerCollation && type.isString() && !isSimple
+        ? coercions.typed(new Expression.Collate(value, Name.of("BINARY"), Span.SYNTHETIC), type)
+        : value;
   }
 
   /// Returns a value that SQLite orders as PostgreSQL orders a type without a collation.
   private Expression ordered(Expression value, SqlType type) {
     if (type.is(Kind.TIMETZ) || type.is(Kind.INET) || type.is(Kind.CIDR)) {
-      throw new UnsupportedSqlException("ordering values of type " + type.sqlName() + " is not supported; cast them to text");
+      throw new UnsupportedSqlException(
+          "ordering values of type " + type.sqlName() + " is not supported; cast them to text");
     }
     if (!type.is(Kind.ENUM) || type.labels().isEmpty()) {
       return bytewise(value, type);
     }
     var positions = new ArrayList<Expression.When>();
     for (String label : type.labels()) {
-      positions.add(new Expression.When(Literal.text(label), Literal.integer(positions.size()), Span.SYNTHETIC));
+      positions.add(
+          new Expression.When(
+              Literal.text(label), Literal.integer(positions.size()), Span.SYNTHETIC));
     }
     return new Expression.Case(value, positions, null, Span.SYNTHETIC);
   }
@@ -126,25 +148,30 @@ final class TypedComparisons {
       return value.isNull() || coercions.isStoredColumn(value) ? value : null;
     }
     BigDecimal number = new BigDecimal(Coercions.text(literal)).stripTrailingZeros();
-    boolean isExact = number.precision() <= EXACT_DIGITS_MAX && Math.abs(number.scale()) < 4 * EXACT_DIGITS_MAX;
+    boolean isExact =
+        number.precision() <= EXACT_DIGITS_MAX && Math.abs(number.scale()) < 4 * EXACT_DIGITS_MAX;
     return isExact ? coercions.internal("$nearest", SqlType.DYNAMIC, value) : null;
   }
 
   /// Returns a weaker comparison of a column with a constant that an index can serve, or null.
-  private @Nullable Expression indexBound(Expression left, BinaryOperator operator, Expression right) {
-    BinaryOperator weaker = switch (operator) {
-      case LESS -> BinaryOperator.LESS_OR_EQUAL;
-      case GREATER -> BinaryOperator.GREATER_OR_EQUAL;
-      default -> operator;
-    };
+  private @Nullable Expression indexBound(
+      Expression left, BinaryOperator operator, Expression right) {
+    BinaryOperator weaker =
+        switch (operator) {
+          case LESS -> BinaryOperator.LESS_OR_EQUAL;
+          case GREATER -> BinaryOperator.GREATER_OR_EQUAL;
+          default -> operator;
+        };
     if (operator == BinaryOperator.NOT_EQUAL) {
       return null;
     }
     if (left instanceof Column && nativeNumber(left) != null && isConstant(right)) {
-      return new Expression.Binary(left, weaker, coercions.internal("$nearest", SqlType.DYNAMIC, right));
+      return new Expression.Binary(
+          left, weaker, coercions.internal("$nearest", SqlType.DYNAMIC, right));
     }
     if (right instanceof Column && nativeNumber(right) != null && isConstant(left)) {
-      return new Expression.Binary(coercions.internal("$nearest", SqlType.DYNAMIC, left), weaker, right);
+      return new Expression.Binary(
+          coercions.internal("$nearest", SqlType.DYNAMIC, left), weaker, right);
     }
     return null;
   }
@@ -152,7 +179,9 @@ final class TypedComparisons {
   private static boolean isConstant(Expression value) {
     return value instanceof Literal
         || value instanceof Expression.Parameter
-        || value instanceof Expression.Call call && call.function().is(CallSpec.SCALAR) && call.arguments().stream().allMatch(TypedComparisons::isConstant);
+        || value instanceof Expression.Call call
+            && call.function().is(CallSpec.SCALAR)
+            && call.arguments().stream().allMatch(TypedComparisons::isConstant);
   }
 
   private Expression rows(Expression.Row left, BinaryOperator operator, Expression right) {
@@ -164,7 +193,8 @@ final class TypedComparisons {
       return bool(Objects.requireNonNull(all));
     }
     if (!(right instanceof Expression.Row row)) {
-      throw new UnsupportedSqlException("a row can be compared only with another row; use IN for a subquery");
+      throw new UnsupportedSqlException(
+          "a row can be compared only with another row; use IN for a subquery");
     }
     requireSameSize(left.values().size(), row.values().size());
     var one = new ArrayList<Expression>();
@@ -173,21 +203,27 @@ final class TypedComparisons {
       Expression first = left.values().get(i);
       Expression second = row.values().get(i);
       SqlType type = comparedType(first, operator.sql, coercions.typeOf(second));
-      boolean isOrdering = operator.precedence == BinaryOperator.LESS.precedence && !TypeRules.needsCollation(type);
+      boolean isOrdering =
+          operator.precedence == BinaryOperator.LESS.precedence && !TypeRules.needsCollation(type);
       one.add(isOrdering ? operand(first, type, true) : innerKey(first, type));
       other.add(isOrdering ? operand(second, type, true) : innerKey(second, type));
     }
-    return bool(new Expression.Binary(new Expression.Row(one), operator, new Expression.Row(other)));
+    return bool(
+        new Expression.Binary(new Expression.Row(one), operator, new Expression.Row(other)));
   }
 
   private static void requireSameSize(int left, int right) {
     if (left != right) {
-      throw new UnsupportedSqlException("42601", "cannot compare " + left + " values with " + right);
+      throw new UnsupportedSqlException(
+          "42601", "cannot compare " + left + " values with " + right);
     }
   }
 
   Expression between(Expression value, boolean not, Expression low, Expression high) {
-    Expression within = Expression.and(compare(value, BinaryOperator.GREATER_OR_EQUAL, low), compare(value, BinaryOperator.LESS_OR_EQUAL, high));
+    Expression within =
+        Expression.and(
+            compare(value, BinaryOperator.GREATER_OR_EQUAL, low),
+            compare(value, BinaryOperator.LESS_OR_EQUAL, high));
     return negated(within, not);
   }
 
@@ -201,8 +237,11 @@ final class TypedComparisons {
     }
     var all = new ArrayList<>(items);
     all.addFirst(value);
-    SqlType common = value instanceof Expression.Row ? null : TypeRules.common(coercions.typesOf(all));
-    if (common == null || items.size() == 1 || common.is(Kind.NUMERIC) && items.size() <= DISJUNCTS_MAX) {
+    SqlType common =
+        value instanceof Expression.Row ? null : TypeRules.common(coercions.typesOf(all));
+    if (common == null
+        || items.size() == 1
+        || common.is(Kind.NUMERIC) && items.size() <= DISJUNCTS_MAX) {
       return negated(anyEqual(value, items, common), not);
     }
     SqlType type = comparedType(value, "=", common);
@@ -214,10 +253,16 @@ final class TypedComparisons {
   private Expression anyEqual(Expression value, List<Expression> items, @Nullable SqlType common) {
     if (items.size() == 1) {
       boolean adoptsCommon = common != null && common.is(Kind.NUMERIC);
-      return compare(value, BinaryOperator.EQUAL, adoptsCommon ? exactOperand(items.getFirst(), SqlType.NUMERIC) : items.getFirst());
+      return compare(
+          value,
+          BinaryOperator.EQUAL,
+          adoptsCommon ? exactOperand(items.getFirst(), SqlType.NUMERIC) : items.getFirst());
     }
     int half = items.size() / 2;
-    return new Expression.Binary(anyEqual(value, items.subList(0, half), common), BinaryOperator.OR, anyEqual(value, items.subList(half, items.size()), common));
+    return new Expression.Binary(
+        anyEqual(value, items.subList(0, half), common),
+        BinaryOperator.OR,
+        anyEqual(value, items.subList(half, items.size()), common));
   }
 
   /// @param columns references to the columns of `query` from an enclosing query
@@ -228,12 +273,20 @@ final class TypedComparisons {
     var right = new ArrayList<Expression>();
     for (int i = 0; i < values.size(); i++) {
       SqlType type = comparedType(values.get(i), "=", coercions.typeOf(columns.get(i)));
-      boolean isNative = nativeNumber(values.get(i)) != null && nativeNumber(columns.get(i)) != null && !(values.get(i) instanceof Literal);
+      boolean isNative =
+          nativeNumber(values.get(i)) != null
+              && nativeNumber(columns.get(i)) != null
+              && !(values.get(i) instanceof Literal);
       left.add(isNative ? values.get(i) : coercions.computed(values.get(i), type));
       right.add(isNative ? columns.get(i) : equalityKey(columns.get(i), type));
     }
     Select keys = right.equals(columns) ? query : TypedQueries.over(query, right);
-    return bool(new Expression.InSelect(left.size() == 1 ? left.getFirst() : new Expression.Row(left), not, keys, Span.SYNTHETIC));
+    return bool(
+        new Expression.InSelect(
+            left.size() == 1 ? left.getFirst() : new Expression.Row(left),
+            not,
+            keys,
+            Span.SYNTHETIC));
   }
 
   /// Translates `value operator ANY (array)` or `ALL`.
@@ -242,21 +295,54 @@ final class TypedComparisons {
     if (!arrayType.is(Kind.ARRAY) && !TypeRules.isUntyped(arrayType)) {
       throw new UnsupportedSqlException("42809", "ANY and ALL require an array on the right side");
     }
-    SqlType type = operator.contains("~") ? SqlType.TEXT : comparedType(value, operator, arrayType.is(Kind.ARRAY) ? arrayType.requireElement() : SqlType.UNKNOWN);
-    Expression elements = type.is(Kind.DYNAMIC) && arrayType.is(Kind.ARRAY) ? array : coercions.coerce(array, (type.is(Kind.DYNAMIC) ? SqlType.TEXT : type).array());
+    SqlType type =
+        operator.contains("~")
+            ? SqlType.TEXT
+            : comparedType(
+                value,
+                operator,
+                arrayType.is(Kind.ARRAY) ? arrayType.requireElement() : SqlType.UNKNOWN);
+    Expression elements =
+        type.is(Kind.DYNAMIC) && arrayType.is(Kind.ARRAY)
+            ? array
+            : coercions.coerce(array, (type.is(Kind.DYNAMIC) ? SqlType.TEXT : type).array());
     boolean isMembership = operator.equals(isAny ? "=" : "<>");
-    if (isMembership && !TypeRules.needsCollation(type) && !type.is(Kind.BYTEA) && !type.isFloat()) {
+    if (isMembership
+        && !TypeRules.needsCollation(type)
+        && !type.is(Kind.BYTEA)
+        && !type.isFloat()) {
       Expression nullAsUnknown = Casts.call("coalesce", elements, Literal.text("[null]"));
-      var rows = new Source.Function(null, Name.of(SetReturningFunctions.FUNCTION), List.of(nullAsUnknown), null, Span.SYNTHETIC);
-      var select = new Select(new Select.Plain(List.of(new ResultColumn.Single(SetReturningFunctions.column(null, 0), null)), new From(rows), null));
-      return bool(new Expression.InSelect(bytewise(coercions.coerce(value, type), type), !isAny, select, Span.SYNTHETIC));
+      var rows =
+          new Source.Function(
+              null,
+              Name.of(SetReturningFunctions.FUNCTION),
+              List.of(nullAsUnknown),
+              null,
+              Span.SYNTHETIC);
+      var select =
+          new Select(
+              new Select.Plain(
+                  List.of(new ResultColumn.Single(SetReturningFunctions.column(null, 0), null)),
+                  new From(rows),
+                  null));
+      return bool(
+          new Expression.InSelect(
+              bytewise(coercions.coerce(value, type), type), !isAny, select, Span.SYNTHETIC));
     }
-    if (!operator.matches("[<>]=?|=|<>|!?~~?\\*?") || type.is(Kind.DYNAMIC) || !isOrderedByValue(type)) {
-      throw new UnsupportedSqlException(operator + " ANY and ALL are not supported for type " + type.sqlName() + "; use EXISTS");
+    if (!operator.matches("[<>]=?|=|<>|!?~~?\\*?")
+        || type.is(Kind.DYNAMIC)
+        || !isOrderedByValue(type)) {
+      throw new UnsupportedSqlException(
+          operator + " ANY and ALL are not supported for type " + type.sqlName() + "; use EXISTS");
     }
     Expression converted = coercions.coerce(value, type);
-    return coercions.call(CallSpec.SCALAR, "$quantified", 0, List.of(converted, Literal.text(operator), Literal.integer(isAny ? 1 : 0), elements),
-        List.of(type, SqlType.TEXT, SqlType.BOOL, type.array()), SqlType.BOOL);
+    return coercions.call(
+        CallSpec.SCALAR,
+        "$quantified",
+        0,
+        List.of(converted, Literal.text(operator), Literal.integer(isAny ? 1 : 0), elements),
+        List.of(type, SqlType.TEXT, SqlType.BOOL, type.array()),
+        SqlType.BOOL);
   }
 
   /// Returns whether the server's functions, which see enums and addresses as text, can order a type.
@@ -276,13 +362,19 @@ final class TypedComparisons {
   /// Converts a value to a type, in a form that `DISTINCT` and `UNION` compare correctly.
   Expression equalityKey(Expression value, SqlType type) {
     if (type.is(Kind.JSON)) {
-      throw new UnsupportedSqlException("42883", "could not identify an equality or ordering operator for type json; cast the value to jsonb");
+      throw new UnsupportedSqlException(
+          "42883",
+          "could not identify an equality or ordering operator for type json; cast the value to"
+              + " jsonb");
     }
     Expression computed = coercions.computed(value, type);
     if (!TypeRules.needsCollation(type)) {
       return bytewise(computed, type);
     }
-    return coercions.typed(new Expression.Collate(computed, Name.of(CallSpec.collation(collated(type))), Span.SYNTHETIC), type);
+    return coercions.typed(
+        new Expression.Collate(
+            computed, Name.of(CallSpec.collation(collated(type))), Span.SYNTHETIC),
+        type);
   }
 
   /// Returns the type whose collation orders a type.
@@ -292,16 +384,22 @@ final class TypedComparisons {
     }
     SqlType element = type.requireElement();
     if (!isOrderedByValue(element) || element.is(Kind.JSONB)) {
-      throw new UnsupportedSqlException("comparing values of type " + type.sqlName() + " is not supported here; cast them to text");
+      throw new UnsupportedSqlException(
+          "comparing values of type "
+              + type.sqlName()
+              + " is not supported here; cast them to text");
     }
-    SqlType array = (element.isInteger() ? SqlType.INT8 : element.isFloat() ? SqlType.FLOAT8 : element.base()).array();
+    SqlType array =
+        (element.isInteger() ? SqlType.INT8 : element.isFloat() ? SqlType.FLOAT8 : element.base())
+            .array();
     return CallSpec.COLLATED_TYPES.contains(array) ? array : SqlType.TEXT.array();
   }
 
   /// Returns the key by which `GROUP BY` and `PARTITION BY` compare a value.
   Expression groupKey(Expression value) {
     SqlType type = coercions.typeOf(value);
-    boolean isNative = type.is(Kind.DYNAMIC) || type.is(Kind.NUMERIC) && coercions.isStoredColumn(value);
+    boolean isNative =
+        type.is(Kind.DYNAMIC) || type.is(Kind.NUMERIC) && coercions.isStoredColumn(value);
     return isNative ? value : equalityKey(value, type.is(Kind.UNKNOWN) ? SqlType.TEXT : type);
   }
 

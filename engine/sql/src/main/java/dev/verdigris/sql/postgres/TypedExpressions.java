@@ -1,37 +1,48 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.Locale;
-import java.util.Collections;
-import dev.verdigris.sql.Expression.UnaryOperator;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.util.regex.Pattern;
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Span;
-import dev.verdigris.sql.postgres.SqlType.Kind;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.Expression.UnaryOperator;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Translates the expressions of the `postgres` dialect, and resolves the type of each.
 final class TypedExpressions {
   /// Functions that PostgreSQL calls without parentheses.
-  private static final Set<String> BARE_FUNCTIONS = Set.of("current_user", "session_user", "current_role", "current_catalog", "current_schema", "user");
+  private static final Set<String> BARE_FUNCTIONS =
+      Set.of(
+          "current_user",
+          "session_user",
+          "current_role",
+          "current_catalog",
+          "current_schema",
+          "user");
 
   /// The names of the collations that order by code point.
-  private static final Set<String> BYTEWISE = Set.of("c", "posix", "ucs_basic", "c.utf8", "c.utf-8");
+  private static final Set<String> BYTEWISE =
+      Set.of("c", "posix", "ucs_basic", "c.utf8", "c.utf-8");
 
   private static final Set<String> SQLITE_COLLATIONS = Set.of("binary", "nocase", "rtrim");
 
   /// Types without a [SqlType], whose casts [Casts] translates.
-  private static final Pattern CATALOG_TYPES = Pattern.compile("(?:oid|xid|reg\\w+|\"char\"|int2vector|oidvector)(?:\\[])?");
+  private static final Pattern CATALOG_TYPES =
+      Pattern.compile("(?:oid|xid|reg\\w+|\"char\"|int2vector|oidvector)(?:\\[])?");
 
-  private static final Pattern SQLITE_TYPES = Pattern.compile("blob|clob|double|any|none|nchar|nvarchar|tinyint|mediumint|unsigned big int|");
+  private static final Pattern SQLITE_TYPES =
+      Pattern.compile(
+          "blob|clob|double|any|none|nchar|nvarchar|tinyint|mediumint|unsigned big int|");
 
   /// The largest exponent of a numeric literal.
   private static final int EXPONENT_MAX = 1_000;
@@ -41,7 +52,11 @@ final class TypedExpressions {
   private final TypedComparisons comparisons;
   private final TypedCalls calls;
 
-  TypedExpressions(TypedTranslator translator, Coercions coercions, TypedComparisons comparisons, TypedCalls calls) {
+  TypedExpressions(
+      TypedTranslator translator,
+      Coercions coercions,
+      TypedComparisons comparisons,
+      TypedCalls calls) {
     this.translator = translator;
     this.coercions = coercions;
     this.comparisons = comparisons;
@@ -49,7 +64,8 @@ final class TypedExpressions {
   }
 
   static UnsupportedSqlException noOperator(String signature) {
-    return new UnsupportedSqlException("42883", "operator does not exist: " + signature + "; add explicit type casts");
+    return new UnsupportedSqlException(
+        "42883", "operator does not exist: " + signature + "; add explicit type casts");
   }
 
   Expression translate(Expression written) {
@@ -59,18 +75,29 @@ final class TypedExpressions {
       case Expression.CurrentTime now -> currentTime(now.part());
       case Column column -> column(column);
       case Expression.Unary unary -> unary(unary);
-      case Expression.Binary binary -> binary(translate(binary.left()), binary.operator(), translate(binary.right()));
+      case Expression.Binary binary ->
+          binary(translate(binary.left()), binary.operator(), translate(binary.right()));
       case Expression.Like like -> like(like);
-      case Expression.Between between -> comparisons.between(translate(between.left()), between.not(), translate(between.low()), translate(between.high()));
+      case Expression.Between between ->
+          comparisons.between(
+              translate(between.left()),
+              between.not(),
+              translate(between.low()),
+              translate(between.high()));
       case Expression.InList in -> comparisons.in(translate(in.left()), in.not(), all(in.items()));
       case Expression.InSelect in -> in(in);
-      case Expression.Exists exists -> coercions.typed(new Expression.Exists(translator.queries.operand(exists.select()).select()), SqlType.BOOL);
+      case Expression.Exists exists ->
+          coercions.typed(
+              new Expression.Exists(translator.queries.operand(exists.select()).select()),
+              SqlType.BOOL);
       case Expression.Subquery subquery -> translator.queries.scalar(subquery.select());
       case Expression.Case choice -> choice(choice);
       case Expression.Cast cast -> cast(cast.operand(), cast.type());
       case Expression.Collate collate -> collate(collate);
-      case Expression.Call call -> Operators.isOperator(call.function().folded()) ? operator(call) : calls.call(call);
-      case Expression.InTable _ -> coercions.typed(translator.translateChildren(written), SqlType.BOOL);
+      case Expression.Call call ->
+          Operators.isOperator(call.function().folded()) ? operator(call) : calls.call(call);
+      case Expression.InTable _ ->
+          coercions.typed(translator.translateChildren(written), SqlType.BOOL);
       case Expression.Row _, Expression.Raise _ -> translator.translateChildren(written);
     };
   }
@@ -88,20 +115,35 @@ final class TypedExpressions {
   /// @param sign `-` or an empty string
   private Expression literal(Literal literal, String sign) {
     if (literal.kind() != Literal.Kind.INTEGER && literal.kind() != Literal.Kind.REAL) {
-      return literal.kind() == Literal.Kind.BLOB ? coercions.typed(literal, SqlType.BYTEA) : literal;
+      return literal.kind() == Literal.Kind.BLOB
+          ? coercions.typed(literal, SqlType.BYTEA)
+          : literal;
     }
     String digits = literal.text().replace("_", "").toLowerCase(Locale.ROOT);
     int exponent = digits.startsWith("0x") ? -1 : digits.indexOf('e');
-    if (exponent >= 0 && Math.abs(Double.parseDouble(digits.substring(exponent + 1))) > EXPONENT_MAX) {
-      throw new UnsupportedSqlException("number " + literal.text() + " is not supported; its exponent must not exceed " + EXPONENT_MAX);
+    if (exponent >= 0
+        && Math.abs(Double.parseDouble(digits.substring(exponent + 1))) > EXPONENT_MAX) {
+      throw new UnsupportedSqlException(
+          "number "
+              + literal.text()
+              + " is not supported; its exponent must not exceed "
+              + EXPONENT_MAX);
     }
     if (digits.length() > 2 * EXPONENT_MAX) {
-      throw new UnsupportedSqlException("numbers of more than " + 2 * EXPONENT_MAX + " digits are not supported; cast a string instead");
+      throw new UnsupportedSqlException(
+          "numbers of more than "
+              + 2 * EXPONENT_MAX
+              + " digits are not supported; cast a string instead");
     }
-    BigDecimal number = digits.startsWith("0x") ? new BigDecimal(new BigInteger(sign + digits.substring(2), 16)) : new BigDecimal(sign + digits);
-    int bits = literal.kind() == Literal.Kind.INTEGER ? number.toBigInteger().bitLength() : Long.SIZE;
+    BigDecimal number =
+        digits.startsWith("0x")
+            ? new BigDecimal(new BigInteger(sign + digits.substring(2), 16))
+            : new BigDecimal(sign + digits);
+    int bits =
+        literal.kind() == Literal.Kind.INTEGER ? number.toBigInteger().bitLength() : Long.SIZE;
     return bits < Long.SIZE
-        ? coercions.typed(Literal.integer(number.longValue()), bits < Integer.SIZE ? SqlType.INT4 : SqlType.INT8)
+        ? coercions.typed(
+            Literal.integer(number.longValue()), bits < Integer.SIZE ? SqlType.INT4 : SqlType.INT8)
         : coercions.typed(Literal.text(number.toPlainString()), SqlType.NUMERIC);
   }
 
@@ -111,7 +153,8 @@ final class TypedExpressions {
     String name = parameter.number() <= declared.size() ? declared.get(parameter.number() - 1) : "";
     if (!name.isEmpty()) {
       SqlType type = SqlType.parse(name);
-      translator.types.expect(parameter, type == null ? new TypeHint.Named(name) : coercions.hint(type.base()));
+      translator.types.expect(
+          parameter, type == null ? new TypeHint.Named(name) : coercions.hint(type.base()));
     }
     return parameter;
   }
@@ -148,7 +191,9 @@ final class TypedExpressions {
   // Operators.
 
   private Expression unary(Expression.Unary unary) {
-    if (unary.operator() == UnaryOperator.MINUS && unary.operand() instanceof Literal literal && (literal.kind() == Literal.Kind.INTEGER || literal.kind() == Literal.Kind.REAL)) {
+    if (unary.operator() == UnaryOperator.MINUS
+        && unary.operand() instanceof Literal literal
+        && (literal.kind() == Literal.Kind.INTEGER || literal.kind() == Literal.Kind.REAL)) {
       return literal(literal, "-");
     }
     Expression operand = translate(unary.operand());
@@ -158,23 +203,40 @@ final class TypedExpressions {
     if (coercions.typeOf(operand).is(Kind.DYNAMIC)) {
       return new Expression.Unary(unary.operator(), operand);
     }
-    return resolved(unary.operator() == UnaryOperator.MINUS ? "-" : unary.operator() == UnaryOperator.PLUS ? "+" : "~", List.of(operand));
+    return resolved(
+        unary.operator() == UnaryOperator.MINUS
+            ? "-"
+            : unary.operator() == UnaryOperator.PLUS ? "+" : "~",
+        List.of(operand));
   }
 
   private Expression binary(Expression left, BinaryOperator operator, Expression right) {
     return switch (operator) {
-      case AND, OR -> coercions.typed(new Expression.Binary(coercions.condition(left, operator.sql), operator, coercions.condition(right, operator.sql)), SqlType.BOOL);
-      case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> comparisons.compare(left, operator, right);
+      case AND, OR ->
+          coercions.typed(
+              new Expression.Binary(
+                  coercions.condition(left, operator.sql),
+                  operator,
+                  coercions.condition(right, operator.sql)),
+              SqlType.BOOL);
+      case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+          comparisons.compare(left, operator, right);
       case CONCAT -> concatenation(left, right);
       case JSON, JSON_VALUE -> {
         // PostgreSQL has no such operator for text, and treats a path as a key.
         boolean isPath = right instanceof Literal path && path.text().matches("'\\$[.\\[].*");
-        yield coercions.typeOf(left).isJson() && !isPath ? resolved(operator.sql, List.of(left, right)) : inSqlite(left, operator, right);
+        yield coercions.typeOf(left).isJson() && !isPath
+            ? resolved(operator.sql, List.of(left, right))
+            : inSqlite(left, operator, right);
       }
       case BIT_AND, BIT_OR, SHIFT_LEFT, SHIFT_RIGHT, PLUS, MINUS, TIMES, DIVIDE, REMAINDER -> {
         List<SqlType> types = coercions.typesOf(List.of(left, right));
-        boolean isDynamic = types.contains(SqlType.DYNAMIC) && types.stream().allMatch(type -> type.isNumber() || TypeRules.isUntyped(type));
-        yield isDynamic ? inSqlite(left, operator, right) : resolved(operator.sql, List.of(left, right));
+        boolean isDynamic =
+            types.contains(SqlType.DYNAMIC)
+                && types.stream().allMatch(type -> type.isNumber() || TypeRules.isUntyped(type));
+        yield isDynamic
+            ? inSqlite(left, operator, right)
+            : resolved(operator.sql, List.of(left, right));
       }
     };
   }
@@ -186,11 +248,14 @@ final class TypedExpressions {
   private Expression resolved(String symbol, List<Expression> operands) {
     List<Signature> overloads = translator.context().functions().overloads(symbol);
     if (overloads.isEmpty()) {
-      throw new UnsupportedSqlException("the operator " + symbol + " is not supported; use a function instead");
+      throw new UnsupportedSqlException(
+          "the operator " + symbol + " is not supported; use a function instead");
     }
     Overloads.Match match = Overloads.resolve(overloads, coercions.typesOf(operands), true);
     if (match == null) {
-      throw noOperator((operands.size() == 1 ? symbol + ' ' : "") + coercions.names(operands, ' ' + symbol + ' '));
+      throw noOperator(
+          (operands.size() == 1 ? symbol + ' ' : "")
+              + coercions.names(operands, ' ' + symbol + ' '));
     }
     return coercions.call(match, operands, CallSpec.SCALAR);
   }
@@ -199,13 +264,17 @@ final class TypedExpressions {
     List<SqlType> types = coercions.typesOf(List.of(left, right));
     SqlType common = TypeRules.common(types);
     if (common != null && common.is(Kind.BYTEA)) {
-      return coercions.internal("$bytes", common, coercions.coerce(left, common), coercions.coerce(right, common));
+      return coercions.internal(
+          "$bytes", common, coercions.coerce(left, common), coercions.coerce(right, common));
     }
     boolean hasText = types.stream().anyMatch(type -> type.isString() || TypeRules.isUntyped(type));
-    if (!hasText || types.stream().anyMatch(type -> type.is(Kind.ARRAY)) || common != null && common.is(Kind.JSONB)) {
+    if (!hasText
+        || types.stream().anyMatch(type -> type.is(Kind.ARRAY))
+        || common != null && common.is(Kind.JSONB)) {
       return resolved("||", List.of(left, right));
     }
-    return coercions.typed(new Expression.Binary(asText(left), BinaryOperator.CONCAT, asText(right)), SqlType.TEXT);
+    return coercions.typed(
+        new Expression.Binary(asText(left), BinaryOperator.CONCAT, asText(right)), SqlType.TEXT);
   }
 
   private Expression asText(Expression value) {
@@ -223,24 +292,39 @@ final class TypedExpressions {
       return translator.queries.array(((Expression.Subquery) written.getFirst()).select());
     }
     if (name.endsWith(" any") || name.endsWith(" all")) {
-      return quantified(name.substring(0, name.length() - " any".length()), name.endsWith(" any"), written.getFirst(), written.getLast());
+      return quantified(
+          name.substring(0, name.length() - " any".length()),
+          name.endsWith(" any"),
+          written.getFirst(),
+          written.getLast());
     }
     List<Expression> operands = all(written);
     return switch (name) {
-      case "array[]" -> array(operands, operands.isEmpty() ? SqlType.TEXT : coercions.common(operands, "ARRAY"));
+      case "array[]" ->
+          array(operands, operands.isEmpty() ? SqlType.TEXT : coercions.common(operands, "ARRAY"));
       case "[]" -> subscript(operands.getFirst(), operands.getLast());
-      case "~~", "~~*", "!~~", "!~~*" -> comparisons.negated(like(operands, name.endsWith("*")), name.startsWith("!"));
+      case "~~", "~~*", "!~~", "!~~*" ->
+          comparisons.negated(like(operands, name.endsWith("*")), name.startsWith("!"));
       case "~", "!~" -> comparisons.negated(resolved("~", operands), name.startsWith("!"));
-      case "~*", "!~*" -> comparisons.negated(calls.resolved("regexp_like", List.of(operands.getFirst(), operands.getLast(), Literal.text("i"))), name.startsWith("!"));
+      case "~*", "!~*" ->
+          comparisons.negated(
+              calls.resolved(
+                  "regexp_like",
+                  List.of(operands.getFirst(), operands.getLast(), Literal.text("i"))),
+              name.startsWith("!"));
       case "similar to" -> calls.resolved("$similar", operands);
-      case "." -> new Expression.Binary(operands.getFirst(), BinaryOperator.JSON_VALUE, operands.getLast());
+      case "." ->
+          new Expression.Binary(operands.getFirst(), BinaryOperator.JSON_VALUE, operands.getLast());
       default -> resolved(name, operands);
     };
   }
 
   private Expression quantified(String operator, boolean isAny, Expression left, Expression array) {
     boolean isMembership = operator.equals(isAny ? "=" : "<>");
-    if (isMembership && array instanceof Expression.Call list && list.function().is("array[]") && list.arguments().stream().noneMatch(TypedExpressions::isArray)) {
+    if (isMembership
+        && array instanceof Expression.Call list
+        && list.function().is("array[]")
+        && list.arguments().stream().noneMatch(TypedExpressions::isArray)) {
       return comparisons.in(translate(left), !isAny, all(list.arguments()));
     }
     Expression value = translate(left);
@@ -259,15 +343,26 @@ final class TypedExpressions {
   }
 
   private Expression array(List<Expression> elements, SqlType type) {
-    List<Expression> values = elements.stream().map(element -> coercions.computed(element, type)).toList();
-    return coercions.call(CallSpec.SCALAR, "$array", 0, values, Collections.nCopies(values.size(), type), type.array());
+    List<Expression> values =
+        elements.stream().map(element -> coercions.computed(element, type)).toList();
+    return coercions.call(
+        CallSpec.SCALAR,
+        "$array",
+        0,
+        values,
+        Collections.nCopies(values.size(), type),
+        type.array());
   }
 
   private Expression subscript(Expression container, Expression index) {
     if (coercions.typeOf(container).is(Kind.JSONB)) {
       return resolved("->", List.of(container, index));
     }
-    return calls.resolved("$element", List.of(container, coercions.typeOf(index).isNumber() ? coercions.cast(index, SqlType.INT4) : index));
+    return calls.resolved(
+        "$element",
+        List.of(
+            container,
+            coercions.typeOf(index).isNumber() ? coercions.cast(index, SqlType.INT4) : index));
   }
 
   private Expression like(Expression.Like like) {
@@ -275,34 +370,54 @@ final class TypedExpressions {
       return coercions.typed(translator.translateChildren(like), SqlType.BOOL);
     }
     Expression escape = like.escape();
-    List<Expression> operands = all(escape == null ? List.of(like.left(), like.pattern()) : List.of(like.left(), like.pattern(), escape));
+    List<Expression> operands =
+        all(
+            escape == null
+                ? List.of(like.left(), like.pattern())
+                : List.of(like.left(), like.pattern(), escape));
     return comparisons.negated(like(operands, false), like.not());
   }
 
   /// @param operands the string, the pattern and optionally the escape character
   private Expression like(List<Expression> operands, boolean ignoresCase) {
-    if (!operands.stream().allMatch(operand -> TypeRules.isImplicit(coercions.typeOf(operand), SqlType.TEXT))) {
+    if (!operands.stream()
+        .allMatch(operand -> TypeRules.isImplicit(coercions.typeOf(operand), SqlType.TEXT))) {
       throw noOperator(coercions.names(operands.subList(0, 2), ignoresCase ? " ~~* " : " ~~ "));
     }
     Expression text = operands.getFirst();
-    text = coercions.typeOf(text).is(Kind.BPCHAR) ? coercions.internal("$output", SqlType.TEXT, text) : asText(text);
+    text =
+        coercions.typeOf(text).is(Kind.BPCHAR)
+            ? coercions.internal("$output", SqlType.TEXT, text)
+            : asText(text);
     Expression pattern = coercions.coerce(operands.get(1), SqlType.TEXT);
-    Expression escape = operands.size() > 2 ? coercions.coerce(operands.get(2), SqlType.TEXT) : Literal.text("\\");
-    String constant = pattern instanceof Literal one && escape instanceof Literal other && !one.isNull() && !other.isNull() && Coercions.text(other).length() < 2
-        ? LikePatterns.toGlob(Coercions.text(one), Coercions.text(other)) : null;
-    Expression glob = constant != null ? Literal.text(constant) : coercions.internal("$glob", SqlType.TEXT, pattern, escape);
+    Expression escape =
+        operands.size() > 2 ? coercions.coerce(operands.get(2), SqlType.TEXT) : Literal.text("\\");
+    String constant =
+        pattern instanceof Literal one
+                && escape instanceof Literal other
+                && !one.isNull()
+                && !other.isNull()
+                && Coercions.text(other).length() < 2
+            ? LikePatterns.toGlob(Coercions.text(one), Coercions.text(other))
+            : null;
+    Expression glob =
+        constant != null
+            ? Literal.text(constant)
+            : coercions.internal("$glob", SqlType.TEXT, pattern, escape);
     if (ignoresCase) {
       text = calls.resolved("lower", List.of(text));
       glob = calls.resolved("lower", List.of(glob));
     }
-    return new Expression.Like(text, false, Expression.Like.Matcher.GLOB, glob, null, Span.SYNTHETIC);
+    return new Expression.Like(
+        text, false, Expression.Like.Matcher.GLOB, glob, null, Span.SYNTHETIC);
   }
 
   private Expression in(Expression.InSelect in) {
     Expression value = translate(in.left());
     TypedQueries.Operand query = translator.queries.operand(in.select());
     return query.columns().isEmpty()
-        ? coercions.typed(new Expression.InSelect(value, in.not(), query.select(), Span.SYNTHETIC), SqlType.BOOL)
+        ? coercions.typed(
+            new Expression.InSelect(value, in.not(), query.select(), Span.SYNTHETIC), SqlType.BOOL)
         : comparisons.in(value, in.not(), query.select(), query.columns());
   }
 
@@ -317,13 +432,29 @@ final class TypedExpressions {
     // PostgreSQL gives ELSE the first say in the result type.
     results.addFirst(written.otherwise() == null ? Literal.NULL : translate(written.otherwise()));
     SqlType type = coercions.common(results, "CASE");
-    boolean keepsOperand = operand != null && coercions.typeOf(operand).isInteger() && coercions.typesOf(conditions).stream().allMatch(SqlType::isInteger);
+    boolean keepsOperand =
+        operand != null
+            && coercions.typeOf(operand).isInteger()
+            && coercions.typesOf(conditions).stream().allMatch(SqlType::isInteger);
     var whens = new ArrayList<Expression.When>();
     for (Expression condition : conditions) {
-      Expression test = keepsOperand ? condition : operand == null ? coercions.condition(condition, "CASE/WHEN") : comparisons.compare(operand, BinaryOperator.EQUAL, condition);
-      whens.add(new Expression.When(test, coercions.computed(results.get(whens.size() + 1), type), Span.SYNTHETIC));
+      Expression test =
+          keepsOperand
+              ? condition
+              : operand == null
+                  ? coercions.condition(condition, "CASE/WHEN")
+                  : comparisons.compare(operand, BinaryOperator.EQUAL, condition);
+      whens.add(
+          new Expression.When(
+              test, coercions.computed(results.get(whens.size() + 1), type), Span.SYNTHETIC));
     }
-    return coercions.typed(new Expression.Case(keepsOperand ? operand : null, whens, coercions.computed(results.getFirst(), type), Span.SYNTHETIC), type);
+    return coercions.typed(
+        new Expression.Case(
+            keepsOperand ? operand : null,
+            whens,
+            coercions.computed(results.getFirst(), type),
+            Span.SYNTHETIC),
+        type);
   }
 
   private Expression cast(Expression operand, String typeName) {
@@ -336,10 +467,18 @@ final class TypedExpressions {
       return new Expression.Cast(coercions.forSqlite(translate(operand)), typeName, Span.SYNTHETIC);
     }
     if (type == null) {
-      throw new UnsupportedSqlException("type \"" + typeName + "\" does not exist or is not supported; cast to text instead");
+      throw new UnsupportedSqlException(
+          "type \"" + typeName + "\" does not exist or is not supported; cast to text instead");
     }
-    if (type.is(Kind.ARRAY) && operand instanceof Expression.Call list && isArray(list) && list.arguments().stream().noneMatch(TypedExpressions::isArray)) {
-      return array(all(list.arguments()).stream().map(element -> coercions.cast(element, type.requireElement())).toList(), type.requireElement());
+    if (type.is(Kind.ARRAY)
+        && operand instanceof Expression.Call list
+        && isArray(list)
+        && list.arguments().stream().noneMatch(TypedExpressions::isArray)) {
+      return array(
+          all(list.arguments()).stream()
+              .map(element -> coercions.cast(element, type.requireElement()))
+              .toList(),
+          type.requireElement());
     }
     return coercions.cast(new Casts(translator).oidToName(translate(operand)), type);
   }
@@ -348,9 +487,16 @@ final class TypedExpressions {
     Expression value = translate(collate.left());
     String name = collate.collation().folded();
     if (!BYTEWISE.contains(name) && !SQLITE_COLLATIONS.contains(name)) {
-      throw new UnsupportedSqlException("collation \"" + collate.collation().text() + "\" is not supported; text sorts by code point, so sort by lower(value) or in the application");
+      throw new UnsupportedSqlException(
+          "collation \""
+              + collate.collation().text()
+              + "\" is not supported; text sorts by code point, so sort by lower(value) or in the"
+              + " application");
     }
     SqlType type = coercions.typeOf(value);
-    return coercions.typed(new Expression.Collate(value, Name.of(BYTEWISE.contains(name) ? "BINARY" : name), Span.SYNTHETIC), type.is(Kind.UNKNOWN) ? SqlType.TEXT : type);
+    return coercions.typed(
+        new Expression.Collate(
+            value, Name.of(BYTEWISE.contains(name) ? "BINARY" : name), Span.SYNTHETIC),
+        type.is(Kind.UNKNOWN) ? SqlType.TEXT : type);
   }
 }

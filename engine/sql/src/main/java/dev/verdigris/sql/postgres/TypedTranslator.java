@@ -1,35 +1,35 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.List;
+import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.BinaryOperator;
+import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.From;
+import dev.verdigris.sql.Join;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.ResultColumn;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.With;
+import dev.verdigris.sql.postgres.PostgresCommand.Output;
+import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.Scope.KnownColumn;
+import dev.verdigris.sql.postgres.Scope.Relation;
+import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.ArrayList;
-import java.util.Map;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Objects;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
-import dev.verdigris.sql.From;
-import dev.verdigris.sql.Join;
-import dev.verdigris.sql.Span;
-import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.ResultColumn;
-import dev.verdigris.sql.With;
-import dev.verdigris.sql.Command;
-import dev.verdigris.sql.postgres.SqlType.Kind;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.PostgresCommand.Output;
-import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Expression.BinaryOperator;
-import dev.verdigris.sql.postgres.Scope.KnownColumn;
-import dev.verdigris.sql.postgres.Scope.Relation;
-import dev.verdigris.sql.Expression.Column;
 
 /// Translates a query or DML statement in the `postgres` dialect. The type of every expression is
 /// resolved once and selects its operators and casts; a combination without a rule is rejected.
@@ -77,20 +77,26 @@ final class TypedTranslator extends Translator {
   static boolean readsCatalogs(Command command, @Nullable Schema schema) {
     var tables = new ArrayList<Source.Table>();
     var ctes = new HashSet<String>();
-    command.walk(node -> {
-      if (node instanceof Source.Table table) {
-        tables.add(table);
-      } else if (node instanceof With.Table cte) {
-        ctes.add(cte.name().folded());
-      }
-      return true;
-    });
-    return tables.stream().anyMatch(table -> {
-      Name qualifier = table.schema();
-      String name = table.name().folded();
-      return qualifier != null && (qualifier.is("pg_catalog") || qualifier.is("information_schema"))
-          || name.startsWith("pg_") && !ctes.contains(name) && (schema == null || schema.columns(name) == null);
-    });
+    command.walk(
+        node -> {
+          if (node instanceof Source.Table table) {
+            tables.add(table);
+          } else if (node instanceof With.Table cte) {
+            ctes.add(cte.name().folded());
+          }
+          return true;
+        });
+    return tables.stream()
+        .anyMatch(
+            table -> {
+              Name qualifier = table.schema();
+              String name = table.name().folded();
+              return qualifier != null
+                      && (qualifier.is("pg_catalog") || qualifier.is("information_schema"))
+                  || name.startsWith("pg_")
+                      && !ctes.contains(name)
+                      && (schema == null || schema.columns(name) == null);
+            });
   }
 
   // The entry points of the statement's clauses.
@@ -157,12 +163,13 @@ final class TypedTranslator extends Translator {
   Expression indexExpression(Expression written) {
     var untyped = new Translator(context(), Set::of);
     untyped.enter(scope());
-    written.walk(node -> {
-      if (node instanceof Expression.Parameter) {
-        expression((Expression) node);
-      }
-      return true;
-    });
+    written.walk(
+        node -> {
+          if (node instanceof Expression.Parameter) {
+            expression((Expression) node);
+          }
+          return true;
+        });
     return untyped.expression(written);
   }
 
@@ -171,9 +178,17 @@ final class TypedTranslator extends Translator {
     Relation table = scope().relations().getFirst();
     var columns = new ArrayList<ResultColumn>();
     for (ResultColumn column : written) {
-      boolean isStar = column instanceof ResultColumn.All || column instanceof ResultColumn.AllOf all && all.table().is(table.addCte());
+      boolean isStar =
+          column instanceof ResultColumn.All
+              || column instanceof ResultColumn.AllOf all && all.table().is(table.addCte());
       if (isStar && table.columns() != null) {
-        table.columns().forEach(known -> columns.add(new ResultColumn.Single(new Column(null, null, Name.inQuotes(known.addCte())), null)));
+        table
+            .columns()
+            .forEach(
+                known ->
+                    columns.add(
+                        new ResultColumn.Single(
+                            new Column(null, null, Name.inQuotes(known.addCte())), null)));
       } else {
         columns.add(column);
       }
@@ -188,7 +203,8 @@ final class TypedTranslator extends Translator {
       return column;
     }
     Expression value = expression(single.expression());
-    if (value instanceof Column reference && owners.get(reference.name()) == scope().relations().getFirst()) {
+    if (value instanceof Column reference
+        && owners.get(reference.name()) == scope().relations().getFirst()) {
       // SQLite does not accept the table's alias here.
       value = types.record(new Column(null, null, reference.name()), types.of(value));
     }
@@ -214,27 +230,48 @@ final class TypedTranslator extends Translator {
     }
     Name name = written.name();
     if (known == null && written.table() == null && wholeRow(written) != null) {
-      throw new UnsupportedSqlException("a whole row is supported only as an argument of JSON functions; list the columns of " + name.text());
+      throw new UnsupportedSqlException(
+          "a whole row is supported only as an argument of JSON functions; list the columns of "
+              + name.text());
     }
     if (known == null && written.table() == null && queries.isAlias(name)) {
-      throw new UnsupportedSqlException("42703", "column \"" + name.text() + "\" does not exist; repeat the expression instead of its alias");
+      throw new UnsupportedSqlException(
+          "42703",
+          "column \""
+              + name.text()
+              + "\" does not exist; repeat the expression instead of its alias");
     }
     // SQLite reads a name in double quotes as a string if there is no such column.
-    var strict = new Name(name.text(), name.quotes() == Name.Quotes.DOUBLE ? Name.Quotes.BACKTICK : name.quotes(), name.span());
+    var strict =
+        new Name(
+            name.text(),
+            name.quotes() == Name.Quotes.DOUBLE ? Name.Quotes.BACKTICK : name.quotes(),
+            name.span());
     Name schema = written.schema();
-    var column = new Column(schema != null && schema.is("public") ? null : schema, written.table(), strict, written.span());
+    var column =
+        new Column(
+            schema != null && schema.is("public") ? null : schema,
+            written.table(),
+            strict,
+            written.span());
     Relation owner = owner(written);
     if (owner != null) {
       owners.put(strict, owner);
     }
-    return types.record(column, owner == null && ROWID.contains(name.folded()) ? Types.INT8 : known == null ? TypeHint.UNKNOWN : known.type());
+    return types.record(
+        column,
+        owner == null && ROWID.contains(name.folded())
+            ? Types.INT8
+            : known == null ? TypeHint.UNKNOWN : known.type());
   }
 
   private Expression replacement(KnownColumn known) {
     Expression value = Objects.requireNonNull(known.replacement());
     SqlType type = coercions.typeOf(known.type());
     // The members of a JSON record have SQLite's types.
-    return value instanceof Expression.Binary member && member.right() instanceof Literal key && key.kind() == Literal.Kind.TEXT
+    return value instanceof Expression.Binary member
+            && member.right() instanceof Literal key
+            && key.kind() == Literal.Kind.TEXT
         ? coercions.coerce(new Expression.Binary(member.left(), member.operator(), key), type)
         : types.record(value, known.type());
   }
@@ -242,7 +279,8 @@ final class TypedTranslator extends Translator {
   private @Nullable Relation owner(Column column) {
     for (Scope level = scope(); ; level = level.enclosing()) {
       for (Relation relation : level.relations()) {
-        if ((column.table() == null || column.table().is(relation.addCte())) && relation.column(column.name()) != null) {
+        if ((column.table() == null || column.table().is(relation.addCte()))
+            && relation.column(column.name()) != null) {
           return relation;
         }
       }
@@ -259,17 +297,24 @@ final class TypedTranslator extends Translator {
 
   /// Returns whether a translated value is a column that cannot be NULL.
   boolean isNeverNull(Expression value) {
-    if (hasOuterJoin || !(value instanceof Column column) || !(types.of(value) instanceof TypeHint.OfColumn stored)) {
+    if (hasOuterJoin
+        || !(value instanceof Column column)
+        || !(types.of(value) instanceof TypeHint.OfColumn stored)) {
       return false;
     }
     Relation owner = ownerOf(column);
     Schema schema = schema();
-    return owner != null && owner.table() != null && schema != null && TableKeys.isNotNull(schema, stored.table(), stored.column());
+    return owner != null
+        && owner.table() != null
+        && schema != null
+        && TableKeys.isNotNull(schema, stored.table(), stored.column());
   }
 
   /// Translates the name of a relation to its row as JSON. Returns null for other expressions.
   @Nullable Expression wholeRow(Expression written) {
-    if (!(written instanceof Column column) || column.table() != null || scope().has(column.name())) {
+    if (!(written instanceof Column column)
+        || column.table() != null
+        || scope().has(column.name())) {
       return null;
     }
     for (Relation relation : scope().relations()) {
@@ -280,11 +325,21 @@ final class TypedTranslator extends Translator {
         for (NamedValue member : columns) {
           members.add(Literal.text(member.name));
           members.add(member.value);
-          allNull = Expression.and(allNull, new Expression.Binary(member.value, BinaryOperator.IS, Literal.NULL));
+          allNull =
+              Expression.and(
+                  allNull, new Expression.Binary(member.value, BinaryOperator.IS, Literal.NULL));
         }
-        Expression row = coercions.internal("$row", SqlType.JSON, members.toArray(Expression[]::new));
-        return !hasOuterJoin || allNull == null ? row
-            : coercions.typed(new Expression.Case(null, List.of(new Expression.When(allNull, Literal.NULL, Span.SYNTHETIC)), row, Span.SYNTHETIC), SqlType.JSON);
+        Expression row =
+            coercions.internal("$row", SqlType.JSON, members.toArray(Expression[]::new));
+        return !hasOuterJoin || allNull == null
+            ? row
+            : coercions.typed(
+                new Expression.Case(
+                    null,
+                    List.of(new Expression.When(allNull, Literal.NULL, Span.SYNTHETIC)),
+                    row,
+                    Span.SYNTHETIC),
+                SqlType.JSON);
       }
     }
     return null;
@@ -296,11 +351,17 @@ final class TypedTranslator extends Translator {
       return null;
     }
     var columns = new ArrayList<NamedValue>();
-    List<String> names = TypedQueries.uniqueNames(relation.columns().stream().map(KnownColumn::addCte).toList());
+    List<String> names =
+        TypedQueries.uniqueNames(relation.columns().stream().map(KnownColumn::addCte).toList());
     for (KnownColumn known : relation.columns()) {
       Name name = Name.inQuotes(names.get(columns.size()));
       owners.put(name, relation);
-      columns.add(new NamedValue(known.addCte(), known.replacement() != null ? replacement(known) : types.record(new Column(null, relation.addCte(), name), known.type())));
+      columns.add(
+          new NamedValue(
+              known.addCte(),
+              known.replacement() != null
+                  ? replacement(known)
+                  : types.record(new Column(null, relation.addCte(), name), known.type())));
     }
     return columns;
   }
@@ -322,7 +383,8 @@ final class TypedTranslator extends Translator {
   Expression addSet(Expression array, String function) {
     SetReturningFunctions sets = queries.sets();
     if (sets == null) {
-      throw new UnsupportedSqlException("the set-returning function " + function + " is not allowed here; move it to FROM");
+      throw new UnsupportedSqlException(
+          "the set-returning function " + function + " is not allowed here; move it to FROM");
     }
     return element(sets.add(array), array);
   }
@@ -333,7 +395,9 @@ final class TypedTranslator extends Translator {
     if (!type.is(Kind.ARRAY)) {
       return column;
     }
-    return coercions.typed(type.requireElement().is(Kind.BYTEA) ? Casts.call("unhex", column) : column, type.requireElement());
+    return coercions.typed(
+        type.requireElement().is(Kind.BYTEA) ? Casts.call("unhex", column) : column,
+        type.requireElement());
   }
 
   // The FROM clause.
@@ -351,13 +415,18 @@ final class TypedTranslator extends Translator {
     boolean followsComma = false;
     for (Join join : from.joins()) {
       if (followsComma && (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL)) {
-        throw new UnsupportedSqlException("RIGHT and FULL JOIN are not supported after a comma; put the join in parentheses");
+        throw new UnsupportedSqlException(
+            "RIGHT and FULL JOIN are not supported after a comma; put the join in parentheses");
       }
       followsComma |= join.kind() == Join.Kind.INNER && join.condition() == null && !join.natural();
       hasOuterJoin |= join.kind() != Join.Kind.INNER && join.kind() != Join.Kind.CROSS;
       Source source = source(join.source());
-      columns = columns == null || sourceColumns == null ? null : joined(columns, join, sourceColumns);
-      Join.Condition condition = join.condition() instanceof Join.On on ? new Join.On(coercions.condition(expression(on.expression()), "JOIN/ON")) : join.condition();
+      columns =
+          columns == null || sourceColumns == null ? null : joined(columns, join, sourceColumns);
+      Join.Condition condition =
+          join.condition() instanceof Join.On on
+              ? new Join.On(coercions.condition(expression(on.expression()), "JOIN/ON"))
+              : join.condition();
       joins.add(join.withSource(source).withCondition(condition));
     }
     sourceColumns = columns;
@@ -368,22 +437,39 @@ final class TypedTranslator extends Translator {
   private List<NamedValue> joined(List<NamedValue> left, Join join, List<NamedValue> right) {
     var rest = new ArrayList<>(left);
     var rightRest = new ArrayList<>(right);
-    List<Name> merged = join.condition() instanceof Join.Using using ? using.columns()
-        : join.natural() ? left.stream().map(column -> Name.of(column.name)).filter(name -> right.stream().anyMatch(column -> name.is(column.name))).toList() : List.of();
+    List<Name> merged =
+        join.condition() instanceof Join.Using using
+            ? using.columns()
+            : join.natural()
+                ? left.stream()
+                    .map(column -> Name.of(column.name))
+                    .filter(name -> right.stream().anyMatch(column -> name.is(column.name)))
+                    .toList()
+                : List.of();
     var columns = new ArrayList<NamedValue>();
     for (Name name : merged) {
       NamedValue one = take(rest, name);
       NamedValue other = take(rightRest, name);
       List<Expression> both = List.of(one.value, other.value);
       SqlType type = coercions.common(both, "JOIN/USING");
-      if (!type.isInteger() && !type.isString() && !type.is(Kind.DYNAMIC) && !both.stream().allMatch(value -> comparesAsStored(value, type))) {
-        throw new UnsupportedSqlException("USING and NATURAL are not supported for column \"" + name.text() + "\" of type " + type.sqlName() + "; use ON");
+      if (!type.isInteger()
+          && !type.isString()
+          && !type.is(Kind.DYNAMIC)
+          && !both.stream().allMatch(value -> comparesAsStored(value, type))) {
+        throw new UnsupportedSqlException(
+            "USING and NATURAL are not supported for column \""
+                + name.text()
+                + "\" of type "
+                + type.sqlName()
+                + "; use ON");
       }
-      columns.add(switch (join.kind()) {
-        case RIGHT -> other;
-        case FULL -> new NamedValue(one.name, calls.call("coalesce", Casts.call("coalesce"), both));
-        case INNER, CROSS, LEFT -> one;
-      });
+      columns.add(
+          switch (join.kind()) {
+            case RIGHT -> other;
+            case FULL ->
+                new NamedValue(one.name, calls.call("coalesce", Casts.call("coalesce"), both));
+            case INNER, CROSS, LEFT -> one;
+          });
     }
     columns.addAll(rest);
     columns.addAll(rightRest);
@@ -391,7 +477,9 @@ final class TypedTranslator extends Translator {
   }
 
   private boolean comparesAsStored(Expression value, SqlType type) {
-    return coercions.typeOf(value).name().equals(type.name()) && (!TypeRules.needsCollation(type) || type.is(Kind.NUMERIC) && coercions.isStoredColumn(value));
+    return coercions.typeOf(value).name().equals(type.name())
+        && (!TypeRules.needsCollation(type)
+            || type.is(Kind.NUMERIC) && coercions.isStoredColumn(value));
   }
 
   private static NamedValue take(List<NamedValue> columns, Name name) {
@@ -400,7 +488,9 @@ final class TypedTranslator extends Translator {
         return columns.remove(i);
       }
     }
-    throw new UnsupportedSqlException("42703", "column \"" + name.text() + "\" specified in USING clause does not exist in both tables");
+    throw new UnsupportedSqlException(
+        "42703",
+        "column \"" + name.text() + "\" specified in USING clause does not exist in both tables");
   }
 
   @Override
@@ -408,7 +498,13 @@ final class TypedTranslator extends Translator {
     Source source = written instanceof Source.Function function ? setSource(function) : null;
     if (source == null) {
       boolean needsAlias = written instanceof Source.Subselect && written.alias() == null;
-      source = super.source(needsAlias ? new Source.Subselect(((Source.Subselect) written).select(), Name.of("pg_query_" + ++generatedAliases)) : written);
+      source =
+          super.source(
+              needsAlias
+                  ? new Source.Subselect(
+                      ((Source.Subselect) written).select(),
+                      Name.of("pg_query_" + ++generatedAliases))
+                  : written);
     }
     if (!(written instanceof Source.Group)) {
       sourceColumns = columnsOf(scope().relations().getLast());
@@ -429,8 +525,15 @@ final class TypedTranslator extends Translator {
     int usesBefore = scope().uses();
     for (Expression argument : function.arguments()) {
       if (argument instanceof Expression.Call call && call.function().is("as")) {
-        call.arguments().forEach(alias -> aliases.add(((Column) Objects.requireNonNullElse(alias.operandOfCast(), alias)).name().text()));
-      } else if (argument instanceof Expression.Call call && call.function().is("with ordinality")) {
+        call.arguments()
+            .forEach(
+                alias ->
+                    aliases.add(
+                        ((Column) Objects.requireNonNullElse(alias.operandOfCast(), alias))
+                            .name()
+                            .text()));
+      } else if (argument instanceof Expression.Call call
+          && call.function().is("with ordinality")) {
         hasOrdinality = true;
       } else {
         arguments.add(expression(argument));
@@ -438,10 +541,22 @@ final class TypedTranslator extends Translator {
     }
     List<SqlType> given = coercions.typesOf(arguments);
     boolean isUntyped = given.stream().noneMatch(type -> type.isJson() || type.is(Kind.ARRAY));
-    boolean isInSqlite = name.equals("json_each") && (isUntyped || given.size() > 1 || SQLITE_EACH_COLUMNS.stream().anyMatch(this::referencesColumn))
-        || name.equals("unnest") && isUntyped
-        || name.equals("generate_series") && !hasOrdinality && scope().uses() == usesBefore && given.stream().allMatch(type -> type.isInteger() || type.is(Kind.UNKNOWN))
-            && arguments.stream().noneMatch(value -> value instanceof Literal step && step.text().equals("0") && value == arguments.getLast());
+    boolean isInSqlite =
+        name.equals("json_each")
+                && (isUntyped
+                    || given.size() > 1
+                    || SQLITE_EACH_COLUMNS.stream().anyMatch(this::referencesColumn))
+            || name.equals("unnest") && isUntyped
+            || name.equals("generate_series")
+                && !hasOrdinality
+                && scope().uses() == usesBefore
+                && given.stream().allMatch(type -> type.isInteger() || type.is(Kind.UNKNOWN))
+                && arguments.stream()
+                    .noneMatch(
+                        value ->
+                            value instanceof Literal step
+                                && step.text().equals("0")
+                                && value == arguments.getLast());
     if (isInSqlite) {
       return null; // streams its rows, or has untyped ones
     }
@@ -449,19 +564,44 @@ final class TypedTranslator extends Translator {
     List<Expression> arrays;
     List<String> names;
     if (each.matches()) {
-      List<Expression> document = arguments.stream().map(value -> coercions.cast(value, each.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB)).toList();
-      arrays = List.of(calls.resolved(each.group(1) + "_object_keys", document), calls.resolved(each.group(2) == null ? "$values" : "$values_text", document));
+      List<Expression> document =
+          arguments.stream()
+              .map(
+                  value ->
+                      coercions.cast(
+                          value, each.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB))
+              .toList();
+      arrays =
+          List.of(
+              calls.resolved(each.group(1) + "_object_keys", document),
+              calls.resolved(each.group(2) == null ? "$values" : "$values_text", document));
       names = List.of("key", "value");
     } else {
-      arrays = name.equals("unnest") ? arguments.stream().map(array -> calls.resolved(name, List.of(array))).toList() : List.of(calls.resolved(name, arguments));
-      names = Collections.nCopies(arrays.size(), name.contains("_array_elements") ? "value" : arrays.size() == 1 ? alias.text() : name);
+      arrays =
+          name.equals("unnest")
+              ? arguments.stream().map(array -> calls.resolved(name, List.of(array))).toList()
+              : List.of(calls.resolved(name, arguments));
+      names =
+          Collections.nCopies(
+              arrays.size(),
+              name.contains("_array_elements")
+                  ? "value"
+                  : arrays.size() == 1 ? alias.text() : name);
     }
     var columns = new ArrayList<KnownColumn>();
     for (int i = 0; i < arrays.size() + (hasOrdinality ? 1 : 0); i++) {
-      Expression value = i < arrays.size() ? element(SetReturningFunctions.column(alias, i), arrays.get(i)) : coercions.typed(new Column(null, alias, Name.of("pg_n")), SqlType.INT8);
-      columns.add(new KnownColumn(i < aliases.size() ? aliases.get(i) : i < names.size() ? names.get(i) : "ordinality", types.of(value), value));
+      Expression value =
+          i < arrays.size()
+              ? element(SetReturningFunctions.column(alias, i), arrays.get(i))
+              : coercions.typed(new Column(null, alias, Name.of("pg_n")), SqlType.INT8);
+      columns.add(
+          new KnownColumn(
+              i < aliases.size() ? aliases.get(i) : i < names.size() ? names.get(i) : "ordinality",
+              types.of(value),
+              value));
     }
     scope().add(new Relation(alias, null, columns));
-    return new Source.Function(null, Name.of(SetReturningFunctions.FUNCTION), arrays, alias, Span.SYNTHETIC);
+    return new Source.Function(
+        null, Name.of(SetReturningFunctions.FUNCTION), arrays, alias, Span.SYNTHETIC);
   }
 }

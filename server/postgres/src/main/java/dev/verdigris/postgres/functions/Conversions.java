@@ -40,7 +40,7 @@ final class Conversions {
         a -> fit(convert(a.get(0), a.type(0), a.result(), a.zone()), a.result(), true));
     table.strict("$assign(any) any", a -> stored(a.get(0), a.type(0), a.result(), a.zone()));
     table.strict("$padded(bpchar[]) text[]", a -> a.get(0));
- table.strict("$output(any) text", a -> a.output(0));
+    table.strict("$output(any) text", a -> a.output(0));
     table.strict("$label(text,text,text[]) text", a -> label(a.text(0), a.text(1), a.list(2)));
   }
 

@@ -1,13 +1,13 @@
 package dev.verdigris.postgres.types;
 
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import dev.verdigris.sqlite.ValueType;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.sqlite.ValueType;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -63,14 +63,19 @@ public final class ValueWriter {
   }
 
   /// Writes one column in the text format, showing a `timestamptz` in the given zone.
-  public static void writeText(MessageWriter out, Statement row, int column, PgType type, ZoneId zone) {
-    ValueType stored = zone.equals(ZoneOffset.UTC) || !TextValues.isZoned(type) ? ValueType.NULL : row.columnType(column);
-    Value value = switch (stored) {
-      case INTEGER -> new Value.Int(row.columnLong(column));
-      case FLOAT -> new Value.Real(row.columnDouble(column));
-      case TEXT -> new Value.Text(row.columnBytes(column).toArray(ValueLayout.JAVA_BYTE));
-      case BLOB, NULL -> null;
-    };
+  public static void writeText(
+      MessageWriter out, Statement row, int column, PgType type, ZoneId zone) {
+    ValueType stored =
+        zone.equals(ZoneOffset.UTC) || !TextValues.isZoned(type)
+            ? ValueType.NULL
+            : row.columnType(column);
+    Value value =
+        switch (stored) {
+          case INTEGER -> new Value.Int(row.columnLong(column));
+          case FLOAT -> new Value.Real(row.columnDouble(column));
+          case TEXT -> new Value.Text(row.columnBytes(column).toArray(ValueLayout.JAVA_BYTE));
+          case BLOB, NULL -> null;
+        };
     if (value == null) {
       write(out, row, column, type, false);
     } else {
