@@ -133,7 +133,7 @@ final class PkiComponent implements Component<PkiConfig> {
                 Optional.ofNullable(managed)
                     .map(
                         node ->
-                            (node.certificate().getNotAfter().getTime()
+                            (node.certificate().getNotAfter().toInstant().toEpochMilli()
                                     - System.currentTimeMillis())
                                 / 1e3)
                     .orElse(Double.NaN)),
