@@ -333,7 +333,7 @@ public final class CatchUpTracker {
   /// Returns whether this node covers the transitive closure of its contacts.
   private boolean coversAllContacts() {
     boolean isComplete = hasAllContacts;
-    var seen = new TreeSet<>(Set.of(self));
+    var seen = new TreeSet<>(List.of(self));
     var pending = new ArrayDeque<>(contacts);
     while (!pending.isEmpty()) {
       ActorId peer = pending.remove();

@@ -64,7 +64,7 @@ record ShellBlock(Path page, int line, Kind kind, String commands) {
   }
 
   private static final Pattern FENCED =
-      Pattern.compile("(?ms)(?:^<!-- sh: ([^>]*) -->\\n)?^ *```sh\\n(.*?)^ *```$");
+      Pattern.compile("(?ms)(?:^ *<!-- sh: ([^>]*) -->\\n)?^ *```sh\\n(.*?)^ *```$");
 
   /// Returns the blocks of a page, in order.
   static List<ShellBlock> parse(Path page) throws IOException {
