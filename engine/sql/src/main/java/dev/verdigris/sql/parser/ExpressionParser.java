@@ -442,6 +442,13 @@ final class ExpressionParser {
         type = hasZone ? type.replaceFirst("\\s*\\(", "tz(") : type;
       }
     }
+    if (tokens.isPostgres() && !type.isEmpty()) { // the standard's `text ARRAY`
+      String element = type.replaceFirst("(?i)\\sarray$", "").strip();
+      if (element.length() < type.length() || tokens.accept("array")) {
+        tokens.markPostgresOnly();
+        type = tokens.is(TokenKind.LEFT_BRACKET) ? element : element + "[]";
+      }
+    }
     // a PostgreSQL array type; SQLite sees a quoted name
     while (tokens.accept(TokenKind.LEFT_BRACKET)) {
       tokens.accept(TokenKind.INTEGER);
