@@ -33,7 +33,7 @@ def main() -> int:
     if arguments.write:
         matrix.write(HERE.parent.parent.parent / "docs/reference/postgres-clients.md", results)
     failed = sum(result.has_failed for result in results)
-    print(f"{failed} of {len(results)} clients failed" if failed else "All is well.")
+    print(matrix.summary(results))
     return 1 if failed else 0
 
 

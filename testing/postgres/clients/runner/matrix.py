@@ -32,6 +32,12 @@ def line(result: Result) -> str:
     return f"{result.client:24} {result.version:24} {ok:3} ok" + "".join(others)
 
 
+def summary(results: Sequence[Result]) -> str:
+    """Counts the cases of all clients, except those that a client does not support."""
+    states = [state for result in results for state, _ in result.cases.values()]
+    return f"{states.count('ok')} passed, {states.count('failed')} failed"
+
+
 def write(document: Path, results: Sequence[Result]) -> None:
     """Replaces what stands between the two lines."""
     text = document.read_text()

@@ -1,5 +1,0 @@
-INSERT INTO shelf (label) VALUES ('old');
-ALTER TABLE book ADD COLUMN edition INTEGER DEFAULT 1 NOT NULL, ADD COLUMN isbn VARCHAR(13);
-ALTER TABLE book ALTER COLUMN edition DROP DEFAULT;
-ALTER TABLE book ADD CONSTRAINT book_isbn UNIQUE (isbn);
-COMMENT ON TABLE book IS 'what stands on a shelf';
