@@ -76,7 +76,8 @@ def node() -> Iterator[Connection]:
             f'db.path = "{home}/node.db"\n'
             f'admin.path = "{home}/admin.sock"\n'
             'gossip = { addr = "127.0.0.1:0", plaintext = true }\n'
-            f'api = {{ addr = "127.0.0.1:0", pg = {{ addr = "127.0.0.1:{port}", trust = true }} }}\n'
+            'api.addr = "127.0.0.1:0"\n'
+            f'api.pg = {{ addr = "127.0.0.1:{port}", trust = true }}\n'
         )
         command = [launcher, "agent", "--config", str(config)]
         with _serve(command, Path(home), port, "verdigris", None) as connection:

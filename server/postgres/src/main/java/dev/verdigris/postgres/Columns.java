@@ -29,7 +29,13 @@ final class Columns {
       if (type == null) {
         type = isAtRow ? ofValue(statement.columnType(i)) : PgType.TEXT;
       }
-      columns.add(Column.of(name, type, statement.columnDeclaredType(i)));
+      String declaration = statement.columnDeclaredType(i);
+      if (declaration == null
+          && output != null
+          && output.type() instanceof TypeHint.Named(String computed)) {
+        declaration = computed; // has the modifier, such as the scale of a numeric column
+      }
+      columns.add(Column.of(name, type, declaration));
     }
     return columns;
   }

@@ -127,10 +127,6 @@ final class TypedCalls {
     return overloads(name).stream().anyMatch(overload -> overload.form() == Signature.Form.SET);
   }
 
-  boolean isScalar(String name) {
-    return overloads(name).stream().anyMatch(overload -> overload.form() == Signature.Form.SCALAR);
-  }
-
   private Overloads.Match match(String name, List<Expression> arguments) {
     Overloads.Match match = Overloads.resolve(overloads(name), coercions.typesOf(arguments), false);
     if (match == null) {

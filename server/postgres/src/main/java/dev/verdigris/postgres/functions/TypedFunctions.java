@@ -33,8 +33,6 @@ public final class TypedFunctions {
   /// The number of rows that a `DISTINCT` or window aggregate keeps. More fail the statement.
   private static final int RETAINED_ROWS_MAX = 2_000_000;
 
-  private static final FunctionTable TABLE = createTable();
-
   private final Map<String, Call> calls = new HashMap<>();
 
   private record Call(CallSpec spec, ZoneId zone, FunctionTable.Implementation implementation) {
@@ -55,6 +53,11 @@ public final class TypedFunctions {
     }
   }
 
+  /// Loaded on first use, because creating hundreds of lambdas would delay the node's start.
+  private static final class Loaded {
+    static final FunctionTable TABLE = createTable();
+  }
+
   private TypedFunctions() {}
 
   private static FunctionTable createTable() {
@@ -73,7 +76,7 @@ public final class TypedFunctions {
   }
 
   public static FunctionCatalog catalog() {
-    return TABLE;
+    return name -> Loaded.TABLE.overloads(name);
   }
 
   static void register(Connection connection) {
@@ -99,7 +102,8 @@ public final class TypedFunctions {
     Call call = calls.get(text);
     if (call == null) {
       CallSpec spec = CallSpec.parse(text);
-      call = new Call(spec, TimeZones.ofSetting(spec.timeZone()), TABLE.implementation(spec));
+      call =
+          new Call(spec, TimeZones.ofSetting(spec.timeZone()), Loaded.TABLE.implementation(spec));
       if (calls.size() == CACHED_CALLS_MAX) {
         calls.clear();
       }
