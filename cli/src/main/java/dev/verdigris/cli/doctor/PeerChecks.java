@@ -47,7 +47,8 @@ public final class PeerChecks {
                     + " s: "
                     + peer.text("why"),
                 "check that the peer is running, that UDP is allowed in both directions, and that"
-                    + " both nodes have certificates from the same CA"));
+                    + " both nodes have certificates from the same CA; if the peer is gone for good,"
+                    + " remove it from gossip.bootstrap"));
       }
     }
     if (stats.number("peers") == 0
@@ -92,7 +93,10 @@ public final class PeerChecks {
               "run `verdigris cluster membership-states` twice to find the member whose `ts`"
                   + " changes, then check its log, memory and network"));
     }
-    if (members.number("health") >= 3 && !isIsolated) {
+    // Probes of members that are gone also raise the score, although this node is not slow.
+    boolean hasLostAllMembers =
+        members.number("alive") == 0 && members.number("suspected") + members.number("down") > 0;
+    if (members.number("health") >= 3 && !hasLostAllMembers) {
       findings.add(
           Finding.fault(
               "this node responds too slowly to its peers",

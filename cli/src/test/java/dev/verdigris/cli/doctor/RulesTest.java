@@ -228,6 +228,22 @@ class RulesTest {
         .satisfies(found -> assertThat(found.problem()).contains("is isolated: 1 member is down"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"suspected", "down"})
+  void nodeWithoutRespondingMemberIsNotReportedAsSlow(String state) {
+    Object stats = with(with(stats(), 2L, "membership", state), 8L, "membership", "health");
+    assertThat(peers(stats)).noneMatch(found -> found.problem().contains("too slowly"));
+    assertFound(peers(with(stats, 1L, "membership", "alive")), "too slowly");
+  }
+
+  @Test
+  void suggestsRemovingUnreachableAddressFromBootstrapList() {
+    var peer = new AdminResponse(Map.of("addr", "127.0.0.1:1", "seconds", 600L, "why", "no response"));
+    assertThat(peers(stats(), List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of(peer)))
+        .singleElement()
+        .satisfies(found -> assertThat(found.fix()).contains("remove it from gossip.bootstrap"));
+  }
+
   @Test
   void ignoresMemberThatLeftGracefully() {
     assertThat(peers(with(stats(), 1L, "membership", "down"))).isEmpty();
