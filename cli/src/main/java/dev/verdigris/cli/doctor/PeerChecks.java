@@ -47,8 +47,8 @@ public final class PeerChecks {
                     + " s: "
                     + peer.text("why"),
                 "check that the peer is running, that UDP is allowed in both directions, and that"
-                    + " both nodes have certificates from the same CA; if the peer is gone for good,"
-                    + " remove it from gossip.bootstrap"));
+                    + " both nodes have certificates from the same CA; if the peer is gone for"
+                    + " good, remove it from gossip.bootstrap"));
       }
     }
     if (stats.number("peers") == 0

@@ -238,8 +238,11 @@ class RulesTest {
 
   @Test
   void suggestsRemovingUnreachableAddressFromBootstrapList() {
-    var peer = new AdminResponse(Map.of("addr", "127.0.0.1:1", "seconds", 600L, "why", "no response"));
-    assertThat(peers(stats(), List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of(peer)))
+    var peer =
+        new AdminResponse(Map.of("addr", "127.0.0.1:1", "seconds", 600L, "why", "no response"));
+    assertThat(
+            peers(
+                stats(), List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of(peer)))
         .singleElement()
         .satisfies(found -> assertThat(found.fix()).contains("remove it from gossip.bootstrap"));
   }

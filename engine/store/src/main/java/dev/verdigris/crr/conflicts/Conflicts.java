@@ -38,6 +38,9 @@ public final class Conflicts {
 
   /// Creates the table if it is missing, which changes the schema. Must be called when a table
   /// gains a constraint that concurrent writes can violate.
+  ///
+  /// Keys and values are declared `ANY` because PostgreSQL clients receive a column without a type
+  /// as `bytea`. `STRICT` prevents `ANY` from converting text such as `'007'` to a number.
   public void create() {
     if (tables.haveConflicts()) {
       return;
@@ -46,11 +49,10 @@ public final class Conflicts {
         .exec(
             "CREATE TABLE "
                 + Names.CONFLICTS
-                + "(kind TEXT NOT NULL, "
-                + "table_name TEXT NOT NULL, \"key\", columns TEXT NOT NULL, value, "
-                + "other_table TEXT NOT NULL, other_key, since TEXT NOT NULL, pk BLOB NOT NULL, "
-                + "other_pk BLOB NOT NULL, PRIMARY KEY (kind, table_name, pk, columns)) "
-                + "WITHOUT ROWID");
+                + "(kind TEXT NOT NULL, table_name TEXT NOT NULL, \"key\" ANY, columns TEXT NOT"
+                + " NULL, value ANY, other_table TEXT NOT NULL, other_key ANY, since TEXT NOT NULL,"
+                + " pk BLOB NOT NULL, other_pk BLOB NOT NULL, PRIMARY KEY (kind, table_name, pk,"
+                + " columns)) STRICT, WITHOUT ROWID");
     sql.connection()
         .exec(
             "CREATE INDEX __vg_conflicts_other ON "
