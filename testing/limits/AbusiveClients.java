@@ -1,14 +1,19 @@
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +40,7 @@ import java.util.stream.Stream;
 /// -p MemoryMax=512M`.
 public final class AbusiveClients {
   private static final int CAP_MIB = 512;
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String ENDLESS =
       "WITH RECURSIVE c(x) AS (SELECT %d UNION ALL SELECT x + 1 FROM c) SELECT count(*) FROM c";
   private static final String HUGE_VALUES =
@@ -176,7 +181,8 @@ public final class AbusiveClients {
   private String canceledRead() throws Exception {
     var read = target.send("abuser", "queries", ENDLESS.formatted(1));
     await("the read", () -> read.isDone() || target.statements().contains("reading"));
-    target.cli("statements", "cancel", find("\"id\": (\\d+)", target.statements()));
+    String id = find("\"id\":\\s*(\\d+)", target.statements());
+    target.admin("{\"Statements\":{\"Cancel\":" + id + "}}");
     return error(read);
   }
 
@@ -190,11 +196,11 @@ public final class AbusiveClients {
           .getOutputStream()
           .write(
               ("POST /v1/subscriptions HTTP/1.1\r\n"
-                   + "host: 127.0.0.1\r\n"
-                   + "authorization: Bearer abuser\r\n"
-                   + "content-type: application/json\r\n"
-                   + "content-length: %d\r\n\r\n"
-                   + "%s")
+                      + "host: 127.0.0.1\r\n"
+                      + "authorization: Bearer abuser\r\n"
+                      + "content-type: application/json\r\n"
+                      + "content-length: %d\r\n\r\n"
+                      + "%s")
                   .formatted(body.length(), body)
                   .getBytes(StandardCharsets.UTF_8));
     }
@@ -202,13 +208,17 @@ public final class AbusiveClients {
     for (Socket socket : sockets) {
       socket.close();
     }
-    await("the end of the live queries", () -> !target.cli("subs", "list").contains("RECURSIVE"));
+    await("the end of the live queries", () -> !target.statements().contains("live_query"));
     return target.log().lines().anyMatch(line -> line.matches(".*time limit.*live_query.*"))
         ? "stopped only by the time limit"
         : "all stopped after their clients had disconnected";
   }
 
   private String largeTemplate() throws Exception {
+    // On a slow host, the time limit would stop the template before it reaches the memory budget.
+    Path config = target.directory.resolve("node.toml");
+    Files.writeString(config, Files.readString(config).replace("read_timeout_secs = 10, ", ""));
+    await("the reload", () -> target.log().contains("configuration changed"));
     for (int first = 0; first < 1_500; first += 50) {
       target.require(
           "transactions",
@@ -313,13 +323,20 @@ public final class AbusiveClients {
       return new String(Files.readAllBytes(directory.resolve("log")), StandardCharsets.UTF_8);
     }
 
-    String cli(String... arguments) throws IOException {
-      return new String(
-          builder(arguments).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    /// Sends a request to the admin socket, and returns the first frame of the reply.
+    String admin(String request) throws IOException {
+      try (var socket =
+          SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("admin.sock")))) {
+        byte[] json = request.getBytes(StandardCharsets.UTF_8);
+        socket.write(
+            ByteBuffer.allocate(Integer.BYTES + json.length).putInt(json.length).put(json).flip());
+        var reply = new DataInputStream(Channels.newInputStream(socket));
+        return new String(reply.readNBytes(reply.readInt()), StandardCharsets.UTF_8);
+      }
     }
 
     String statements() throws IOException {
-      return cli("statements", "list", "--json");
+      return admin("{\"Statements\":\"List\"}");
     }
 
     /// Returns 0 if the process has ended.
