@@ -1,5 +1,6 @@
 package dev.verdigris.sql;
 
+import java.util.Objects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,11 @@ public record AlterTable(
   ///
   /// @param using computes the new values; null if unspecified. The translator turns it into an
   ///     `UPDATE`, so it is never printed
-  public record SetType(Name column, String type, @Nullable Expression using, Span span)
-      implements Change {}
+  public record SetType(Name column, String type, @Nullable Expression using, Span span) implements Change {
+    /// Returns whether `USING` is more than a cast of the column.
+    public boolean computesValues() {
+      return using != null
+          && !(Objects.requireNonNullElse(using.operandOfCast(), using) instanceof Expression.Column same && same.name().is(column));
+    }
+  }
 }

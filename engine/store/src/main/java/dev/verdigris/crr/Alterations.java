@@ -1,5 +1,7 @@
 package dev.verdigris.crr;
 
+import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.crr.tables.Layout;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.conflicts.Conflicts;
@@ -240,6 +242,9 @@ public final class Alterations {
     ReplicatedTable indexed = Objects.requireNonNull(tables.find(table));
     List<UniqueKey> before = UniqueKeys.of(sql, table);
     sql.connection().prepare(statement).close(); // any later error is caused by the rows
+    if (UniqueKeys.createsPartialKey(Sql.parse(statement))) {
+      Layout.flagExtendedMetadata(sql);
+    }
     try {
       exec(statement);
     } catch (SqliteException e) {
@@ -292,7 +297,7 @@ public final class Alterations {
       return UniqueKeys.of(scratchSql, table).stream()
           .filter(
               unique ->
-                  before.stream().noneMatch(known -> known.columns().equals(unique.columns())))
+                  before.stream().noneMatch(known -> known.columns().equals(unique.columns()) && Objects.equals(known.condition(), unique.condition())))
           .findFirst()
           .orElseThrow();
     }

@@ -11,8 +11,6 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sql.postgres.ColumnTypes;
-import dev.verdigris.sql.postgres.TableConstraints;
 import dev.verdigris.sqlite.Connection;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -130,11 +128,12 @@ final class AlterTableEvaluator {
                 return set.value() == null
                     ? plain
                     : GeneratedDefault.is(set.value())
-                        ? with(withWideIntegers(plain), GeneratedDefault.of(Name.of(table)))
+                        ? with(plain, GeneratedDefault.of(Name.of(table)))
                         : with(plain, set.value());
               });
-      case AlterTable.SetType set ->
-          alterColumn(set.column(), column -> retype(column, set.type()));
+      case AlterTable.SetType set when set.computesValues() ->
+ throw new SchemaException(SchemaException.Code.UNSUPPORTED_STATEMENT, "USING supports only a cast of the column; convert the values with UPDATE before or after the type change");
+ case AlterTable.SetType set -> alterColumn(set.column(), column -> retype(column, set.type()));
     }
   }
 
@@ -143,18 +142,9 @@ final class AlterTableEvaluator {
     boolean isGeneratedKey =
         column.type().equals("INTEGER")
             && column.constraints().stream().anyMatch(GeneratedDefault::isMarker);
-    return isGeneratedKey && ColumnTypes.of(type, null).isInteger()
+    return isGeneratedKey && type.matches("(?i)(pg_|big|small)?int(eger|[248])?")
         ? GeneratedDefault.retypeKey(column, type)
         : with(column, type, column.constraints());
-  }
-
-  /// Generated values need 64 bits, unless the column is or becomes the key, as it does in a dump.
-  private ColumnDefinition withWideIntegers(ColumnDefinition column) {
-    List<Name> key = TableConstraints.primaryKey(definition());
-    boolean mayBeKey = key.isEmpty() || key.size() == 1 && key.getFirst().is(column.name());
-    return !mayBeKey && column.type().startsWith("pg_int")
-        ? with(column, "integer", column.constraints())
-        : column;
   }
 
   private void runInSqlite(AlterTable.Change change) {
@@ -239,9 +229,12 @@ final class AlterTableEvaluator {
                       keys.size() == 1 && keys.getFirst().is(column.name())
                           || column.constraints().stream()
                               .anyMatch(Constraint.PrimaryKey.class::isInstance);
-                  if (!isKey || column.constraints().stream().noneMatch(GeneratedDefault::is)) {
-                    return column;
-                  }
+                  if (column.constraints().stream().noneMatch(GeneratedDefault::is)) {
+ return column;
+}
+if (!isKey) { // its values need 64 bits, unless it becomes the key, as it does in a dump
+  return hasKey(table) && column.type().startsWith("pg_int") ? with(column, "integer", column.constraints()) : column;
+}
                   List<Constraint> others = without(column.constraints(), Constraint.Default.class);
                   return hadKey && column.type().equalsIgnoreCase("INTEGER")
                       ? with(column, column.type(), others)

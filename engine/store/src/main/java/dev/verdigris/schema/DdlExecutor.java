@@ -1,5 +1,6 @@
 package dev.verdigris.schema;
 
+import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -54,6 +55,11 @@ final class DdlExecutor {
         change(new ClusterStatement(single, statement.table()), enforcesForeignKeys);
       }
       return List.of(statement.table());
+    }
+    if (!outdatedMembers.isEmpty() && UniqueKeys.createsPartialKey(statement.command())) {
+      throw new SchemaException(
+          Code.UNSUPPORTED_STATEMENT,
+          "cannot create a partial unique index because the member " + outdatedMembers.getFirst() + " runs Verdigris 0.1.0, which would ignore it; upgrade all nodes first");
     }
     String table = statement.table();
     ParsedSchema.Table local = materializer.localDefinition(table);

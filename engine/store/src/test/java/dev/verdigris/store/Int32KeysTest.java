@@ -93,4 +93,17 @@ class Int32KeysTest {
         "INSERT INTO other(name) VALUES ('last that fits'), ('long'), ('longer')");
     assertThat(number(one, "SELECT count(*) FROM other WHERE id > 1 << 40")).isEqualTo(2);
   }
+
+  @Test
+  void int4KeysContinueInAnotherRange() {
+    var schema = new ArrayList<>(SCHEMA);
+    schema.add("CREATE TABLE narrow(id INTEGER PRIMARY KEY CONSTRAINT __vg_int4 CONSTRAINT __vg_32_bits, name TEXT)");
+    one.applySchema(schema);
+    write(one, "INSERT INTO guest(name) VALUES ('first')");
+    write(
+        one,
+        "INSERT INTO narrow VALUES (" + (number(one, "SELECT id FROM guest") + KEYS_PER_NODE - 3) + ", 'given')",
+        "INSERT INTO narrow(name) VALUES ('last of the range'), ('next'), ('another')");
+    assertThat(number(one, "SELECT count(*) FROM narrow WHERE id BETWEEN 1 AND " + Integer.MAX_VALUE)).isEqualTo(4);
+  }
 }

@@ -623,7 +623,7 @@ class SchemaChangeTest {
           CREATE TABLE x(a PRIMARY KEY, b, c, d, UNIQUE (b, c), \
           UNIQUE (c, d), UNIQUE (d, b)) | UNIQUE_CONSTRAINT
           CREATE UNIQUE INDEX i ON t(lower(a)) | UNIQUE_CONSTRAINT
-          CREATE UNIQUE INDEX i ON t(a) WHERE id > 1 | UNIQUE_CONSTRAINT
+          CREATE UNIQUE INDEX i ON t(a) WHERE a > 10 | UNIQUE_CONSTRAINT
           CREATE TABLE x(id TEXT PRIMARY KEY NOT NULL, a REFERENCES t) | FOREIGN_KEY
           CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, b) | TABLE_DIFFERS
           """)

@@ -268,4 +268,18 @@ class DefinitionsTest {
         "CLOSE \"all\"");
     assertThat(db.run("FETCH other")).containsExactly("2");
   }
+
+  @Test
+  void rebuildKeepsQualifiedCheckAndPartialIndex() throws SQLException {
+    db.run(
+        "SET verdigris.dialect = sqlite",
+        "CREATE TABLE t (id INTEGER PRIMARY KEY, x INTEGER CHECK (t.x > 0), gone BOOLEAN)",
+        "CREATE UNIQUE INDEX ON t (x) WHERE NOT gone",
+        "INSERT INTO t VALUES (1, 1, 0), (2, 1, 1)",
+        "ALTER TABLE t ALTER x SET DEFAULT 1",
+        "ALTER TABLE t ALTER x TYPE TEXT");
+    assertThat(db.run("SELECT x FROM t")).containsExactly("1", "1");
+    assertThat(db.state("UPDATE t SET x = 0 WHERE gone")).isEqualTo("23514");
+    assertThat(fields("INSERT INTO t (id, gone) VALUES (3, 0)")).isEqualTo("t null t_x_idx Key (x)=(1) already exists.");
+  }
 }

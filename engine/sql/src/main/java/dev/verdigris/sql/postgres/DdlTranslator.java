@@ -216,11 +216,7 @@ final class DdlTranslator {
                   ? GeneratedDefault.of(table)
                   : (Constraint.Default) constraint(set.value()),
               set.span());
-      case AlterTable.SetType set
-          when set.using() != null
-              && !(Objects.requireNonNullElse(set.using().operandOfCast(), set.using())
-                      instanceof Expression.Column same
-                  && same.name().is(set.column())) ->
+      case AlterTable.SetType set when set.computesValues() ->
           throw new UnsupportedSqlException(
               "in the sqlite dialect, USING supports only a cast of the column; convert the values"
                   + " with UPDATE before or after the type change");

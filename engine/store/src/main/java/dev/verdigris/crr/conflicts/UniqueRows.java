@@ -157,12 +157,30 @@ final class UniqueRows {
           .append(" COLLATE ")
           .append(unique.collations().get(i));
     }
-    Statement row = sql.get(query.toString());
+    Statement row = sql.get(query + andCondition(unique));
     for (int i = 0; i < values.size(); i++) {
       SqlValues.bind(row, i + 1, values.get(i));
     }
     try {
       return row.step() ? key(row) : null;
+    } finally {
+      row.reset();
+    }
+  }
+
+  private static String andCondition(UniqueKey unique) {
+    return unique.condition() == null ? "" : " AND (" + unique.condition() + ')';
+  }
+
+  /// Returns whether a key applies to a row, which a partial index may exclude.
+  boolean appliesTo(UniqueKey unique, PackedKey key) {
+    if (unique.condition() == null) {
+      return true;
+    }
+    String isRow = String.join(" AND ", table.keys().stream().map(name -> Names.quoted(name) + " = ?").toList());
+    Statement row = KeyBinder.bind(sql.get("SELECT 1 FROM " + Names.quoted(table.name()) + " WHERE " + isRow + andCondition(unique)), key);
+    try {
+      return row.step();
     } finally {
       row.reset();
     }
@@ -191,7 +209,7 @@ final class UniqueRows {
                     + ") AS n FROM "
                     + Names.quoted(table.name())
                     + " WHERE "
-                    + String.join(" AND ", notNull)
+                    + String.join(" AND ", notNull) + andCondition(unique)
                     + ") WHERE n > 1")) {
       while (row.step()) {
         found.add(key(row));

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.keys;
 
+import java.util.List;
+import dev.verdigris.sql.ColumnDefinition;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
@@ -20,17 +22,27 @@ import java.util.Set;
 /// that of its actor. If both are exhausted, or there are more nodes than slots, the node falls
 /// back to ordinary 64-bit keys. A node that has never had a peer uses only its actor's slot, so
 /// that its keys increase across restarts.
+///
+/// A key that is announced as `int4` must keep fitting, so such a table continues in spare slots.
+/// Other nodes cannot derive those, so each node enters only a slot near which it sees no key.
 final class Int32KeyGenerator {
   static final int SLOT_SIZE = 1 << 20;
   static final long NONE = -1;
 
   private static final int BITS = 31;
+  private static final int SPARE_SLOTS_MAX = 4_096;
   private static final String STATE_KEY_PREFIX = "small_key_";
 
   private final EngineSql sql;
 
   /// Caches by table ID whether a table uses 32-bit keys.
   private final Map<Integer, Boolean> appliesByTable = new HashMap<>();
+
+  /// The IDs of the tables whose keys are announced as `int4`, among those in [#appliesByTable].
+  private final Set<Integer> int4Tables = new HashSet<>();
+
+  /// The current slot of each of those tables.
+  private final Map<Integer, Long> int4Slots = new HashMap<>();
 
   private final Map<Integer, Long> last = new HashMap<>();
   private final Set<Integer> dirtyTables = new HashSet<>();
@@ -45,10 +57,12 @@ final class Int32KeyGenerator {
   /// Must be called when a new actor or epoch becomes known.
   void invalidateSlot() {
     isSlotValid = false;
+    int4Slots.clear();
   }
 
   void clearTableCache() {
     appliesByTable.clear();
+    int4Tables.clear();
   }
 
   /// Returns whether a table uses 32-bit keys.
@@ -60,9 +74,11 @@ final class Int32KeyGenerator {
           boolean exists = row.bindText(1, table.name()).step();
           String create = exists ? Objects.requireNonNull(row.columnText(0)) : "";
           row.reset();
-          return exists
-              && Sql.parse(create) instanceof CreateTable parsed
-              && parsed.columns().stream().anyMatch(GeneratedDefault::isInt32Key);
+          List<ColumnDefinition> columns = exists && Sql.parse(create) instanceof CreateTable parsed ? parsed.columns() : List.of();
+          if (columns.stream().anyMatch(GeneratedDefault::isInt4Key)) {
+            int4Tables.add(table.id());
+          }
+          return columns.stream().anyMatch(GeneratedDefault::isInt32Key);
         });
   }
 
@@ -74,8 +90,30 @@ final class Int32KeyGenerator {
       actorSlot = owners.actorSlot(BITS, SLOT_SIZE);
       isSlotValid = true;
     }
+    if (int4Tables.contains(table.id())) {
+      return nextInt4(table, owners);
+    }
     long key = nextInSlot(table, epochSlot);
     return key != NONE ? key : nextInSlot(table, actorSlot);
+  }
+
+  private long nextInt4(ReplicatedTable table, SlotOwners owners) {
+    long key = nextInSlot(table, int4Slots.getOrDefault(table.id(), NONE));
+    for (int number = -1; key == NONE && number <= SPARE_SLOTS_MAX; number++) {
+      long slot = number < 0 ? epochSlot : number == 0 ? actorSlot : owners.spareSlot(number, BITS, SLOT_SIZE);
+      long previous = last.computeIfAbsent(table.id(), this::stored);
+      boolean isOwn = number == 0 || slot <= previous && previous < slot + SLOT_SIZE;
+      if (slot >= 0 && (isOwn || isVacant(table, slot))) {
+        int4Slots.put(table.id(), slot);
+        key = nextInSlot(table, slot);
+      }
+    }
+    return key;
+  }
+
+  /// Returns whether no key is in a slot, or in one that overlaps it.
+  private boolean isVacant(ReplicatedTable table, long slot) {
+    return lastUsed(table, slot) == slot && (slot < SLOT_SIZE || lastUsed(table, slot - SLOT_SIZE) == slot - SLOT_SIZE);
   }
 
   private long nextInSlot(ReplicatedTable table, long slot) {

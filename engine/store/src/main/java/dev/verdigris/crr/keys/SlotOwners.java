@@ -57,4 +57,11 @@ final class SlotOwners {
   long actorSlot(int bits, int slotSize) {
     return KeySlots.slotOf(self, actors, bits, slotSize);
   }
+
+  /// Returns one of this run's further slots, which avoid those of the known actors and epochs.
+  ///
+  /// @return a negative number if that slot is not free
+  long spareSlot(int number, int bits, int slotSize) {
+    return KeySlots.slotOfEpoch(epochId + number, actors, newestEpochs.values(), bits, slotSize);
+  }
 }

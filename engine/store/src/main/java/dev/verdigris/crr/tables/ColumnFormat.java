@@ -59,6 +59,15 @@ public enum ColumnFormat {
     };
   }
 
+  /// Returns the width of a type that is announced as `int2` or `int4`, and 0 for any other.
+  static int narrowIntegerBits(String type) {
+    return switch (Names.lowerAscii(type)) {
+      case "pg_int2" -> Short.SIZE;
+      case "pg_int4" -> Integer.SIZE;
+      default -> 0;
+    };
+  }
+
   /// Returns whether a declared type is an array, which is stored as JSON.
   static boolean isArray(String type) {
     return type.endsWith("]") || type.startsWith("_");

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.tables;
 
+import org.jspecify.annotations.Nullable;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,8 @@ import java.util.stream.Collectors;
 /// @param affinity the affinity of that column
 /// @param type the declared type of that column
 /// @param resolution how the schema resolves duplicates
+/// @param condition selects the rows of a partial index, and reads no placeholder column; null if
+///     the key applies to all rows
 public record UniqueKey(
     List<String> columns,
     List<String> collations,
@@ -27,7 +30,7 @@ public record UniqueKey(
     boolean mayBeNull,
     Affinity affinity,
     String type,
-    Resolution resolution) {
+    Resolution resolution, @Nullable String condition) {
   /// Determines which of several rows with the same values wins, and what happens to the others.
   public enum Resolution {
     /// The first row wins, and the others are listed as conflicts until a client resolves them.
@@ -61,6 +64,10 @@ public record UniqueKey(
     if (mayBeNull) {
       return SqlValue.NULL;
     }
+    int bits = ColumnFormat.narrowIntegerBits(type);
+    if (bits > 0) {
+      return SqlValue.of(-1 - (hash(row, written, attempt) & (1L << bits - 1) - 1));
+    }
     ColumnFormat format = ColumnFormat.of(type);
     if (ColumnFormat.isArray(type)) {
       return arrayOf(format.placeholder(SqlValue.NULL, hash(row, written, attempt)));
@@ -91,7 +98,7 @@ public record UniqueKey(
 
   /// Returns whether the type has so few placeholders that two rows may need the same one.
   public boolean placeholdersMayCollide() {
-    return !mayBeNull && ColumnFormat.of(type) == ColumnFormat.DATE;
+    return !mayBeNull && (ColumnFormat.of(type) == ColumnFormat.DATE || ColumnFormat.narrowIntegerBits(type) > 0);
   }
 
   private static SqlValue arrayOf(SqlValue element) {

@@ -1,5 +1,8 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Expression.Binary;
+import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.crr.tables.UniqueKey.Resolution;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -29,9 +32,14 @@ public final class UniqueKeys {
   }
 
   /// A unique index as SQLite reports it.
-  private record Index(List<String> columns, List<String> collations) implements Comparable<Index> {
+  ///
+  /// @param conditions the conjuncts of a partial index's `WHERE` clause
+  private record Index(List<String> columns, List<String> collations, List<Expression> conditions) implements Comparable<Index> {
     /// Returns whether rows that are equal under this index are also equal under `other`.
     boolean implies(Index other) {
+      if (!conditions.containsAll(other.conditions)) {
+        return false;
+      }
       for (int i = 0; i < other.columns.size(); i++) {
         int position = columns.indexOf(other.columns.get(i));
         if (position < 0
@@ -43,6 +51,14 @@ public final class UniqueKeys {
       return true;
     }
 
+    boolean isConditionalOn(String column) {
+      var reads = new boolean[1];
+      for (Expression condition : conditions) {
+        condition.walk(node -> !(reads[0] |= node instanceof Expression.Column name && name.name().is(column)));
+      }
+      return reads[0];
+    }
+
     /// Returns whether `other` makes this index redundant. Of two equivalent indexes, the one that
     /// sorts first is kept.
     boolean isRedundantWith(Index other) {
@@ -51,7 +67,11 @@ public final class UniqueKeys {
 
     @Override
     public int compareTo(Index other) {
-      return toString().compareTo(other.toString());
+      return sortKey().compareTo(other.sortKey());
+    }
+
+    private String sortKey() {
+      return columns + ", " + collations + conditions.stream().map(Expression::sql).toList();
     }
   }
 
@@ -106,6 +126,14 @@ public final class UniqueKeys {
       List<Index> all,
       Map<String, Column> columns,
       Resolution resolution) {
+    columns.forEach(
+        (name, column) -> {
+          if (column.isGenerated && index.isConditionalOn(name)) {
+            throw new UnsupportedUniqueKeyException(
+                "a partial unique index of table '%s' depends on the generated column '%s'; use the columns that it is computed from instead"
+                    .formatted(table, name));
+          }
+        });
     String placeholderColumn = null;
     for (String name : index.columns) {
       Column column = Objects.requireNonNull(columns.get(name));
@@ -120,7 +148,7 @@ public final class UniqueKeys {
                 + "'; use the columns that it is computed from instead");
       }
       boolean isShared =
-          all.stream().anyMatch(other -> other != index && other.columns.contains(name));
+          all.stream().anyMatch(other -> other != index && other.columns.contains(name) || other.isConditionalOn(name));
       if (column.canHoldPlaceholder
           && !isShared
           && (placeholderColumn == null
@@ -135,9 +163,7 @@ public final class UniqueKeys {
               + String.join(", ", index.columns)
               + ") in table '"
               + table
-              + "' has no column of its own: each is also in the primary key or in another UNIQUE"
-              + " constraint; remove one of the constraints, or make these columns the primary"
-              + " key");
+              + "' has no column of its own: each is also in the primary key, in another UNIQUE constraint or in the WHERE clause of a unique index; remove one of the constraints, or make these columns the primary key");
     }
     Column column = Objects.requireNonNull(columns.get(placeholderColumn));
     return new UniqueKey(
@@ -146,8 +172,7 @@ public final class UniqueKeys {
         placeholderColumn,
         column.mayBeNull,
         column.affinity,
-        column.type,
-        resolution);
+        column.type, resolution, index.conditions.stream().reduce(Expression::and).map(Expression::sql).orElse(null));
   }
 
   /// Returns the resolutions declared with `ON CONFLICT`, keyed by the constraint's columns.
@@ -199,7 +224,7 @@ public final class UniqueKeys {
   private static List<Index> indexes(EngineSql sql, String table, List<Index> primary) {
     Statement rows =
         sql.get(
-            "SELECT i.name, i.origin, i.partial, c.name, upper(c.coll) "
+            "SELECT i.name, i.origin, i.partial, c.name, upper(c.coll), (SELECT sql FROM sqlite_schema WHERE name = i.name AND i.partial) "
                 + "FROM pragma_index_list(?1, 'main') i, pragma_index_xinfo(i.name, 'main') c "
                 + "WHERE i.\"unique\" AND c.key ORDER BY i.seq DESC, c.seqno");
     rows.bindText(1, table);
@@ -209,27 +234,24 @@ public final class UniqueKeys {
         String name = Objects.requireNonNull(rows.columnText(0));
         boolean isPrimary = "pk".equals(rows.columnText(1));
         String column = rows.columnText(3);
-        if (rows.columnLong(2) != 0 || column == null) {
+        if (column == null) {
           throw new UnsupportedUniqueKeyException(
-              "unique index "
-                  + name
-                  + " is on "
-                  + (column == null
-                      ? "an expression; index plain columns instead, with COLLATE NOCASE for"
-                          + " case-insensitive uniqueness"
-                      : "a subset of the rows; remove the WHERE clause, and store NULL in an"
-                          + " indexed column of the rows that may be duplicates"));
+              "unique index " + name + " is on an expression; index plain columns instead, with COLLATE NOCASE for case-insensitive uniqueness");
         }
         if (isPrimary && primary.isEmpty()) {
-          primary.add(new Index(new ArrayList<>(), new ArrayList<>()));
+          primary.add(new Index(new ArrayList<>(), new ArrayList<>(), List.of()));
         }
         Index index =
             isPrimary
                 ? primary.getFirst()
                 : others.computeIfAbsent(
-                    name, _ -> new Index(new ArrayList<>(), new ArrayList<>()));
+                    name, _ -> new Index(new ArrayList<>(), new ArrayList<>(), conditions(rows.columnLong(2) != 0 ? rows.columnText(5) : null)));
         index.columns.add(column);
         index.collations.add(Objects.requireNonNull(rows.columnText(4)));
+        // A row with NULL in the key is never a duplicate, so this condition changes nothing.
+        if (!isPrimary) {
+          index.conditions.removeIf(condition -> isNotNullTest(condition, column));
+        }
       }
     } finally {
       rows.reset();
@@ -245,7 +267,7 @@ public final class UniqueKeys {
       columns.add(Objects.requireNonNull(row.columnText(0)));
     }
     row.reset();
-    return new Index(columns, columns.stream().map(_ -> "BINARY").toList());
+    return new Index(columns, columns.stream().map(_ -> "BINARY").toList(), List.of());
   }
 
   private static Map<String, Column> columns(EngineSql sql, String table) {
@@ -268,5 +290,32 @@ public final class UniqueKeys {
     }
     rows.reset();
     return columns;
+  }
+
+  /// @param definition the statement that created a partial index; null for any other index
+  private static List<Expression> conditions(@Nullable String definition) {
+    var conditions = new ArrayList<Expression>();
+    Expression rest = definition == null ? null : ((Command.CreateIndex) Sql.parse(definition)).where();
+    while (rest instanceof Binary and && and.operator() == BinaryOperator.AND) {
+      conditions.addFirst(and.right());
+      rest = and.left();
+    }
+    if (rest != null) {
+      conditions.addFirst(rest);
+    }
+    return conditions;
+  }
+
+  private static boolean isNotNullTest(Expression condition, String column) {
+    return condition instanceof Binary test
+        && test.operator() == BinaryOperator.IS_NOT
+        && test.right().isNull()
+        && test.left() instanceof Expression.Column name
+        && name.name().is(column);
+  }
+
+  /// Returns whether a statement creates a partial unique index, which release 0.1.0 cannot maintain.
+  public static boolean createsPartialKey(Command command) {
+    return command instanceof Command.CreateIndex index && index.unique() && index.where() != null;
   }
 }
