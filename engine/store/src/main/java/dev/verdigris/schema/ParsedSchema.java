@@ -167,9 +167,9 @@ record ParsedSchema(Map<String, Table> tables) {
     }
     var columns = new LinkedHashMap<String, Column>();
     var constraints = new ArrayList<String>();
-    if (Sql.parse(sql) instanceof CreateTable create) {
-      create
-          .columns()
+    String unqualified = withoutQualifiers(sql);
+    if (Sql.parse(unqualified) instanceof CreateTable create) {
+ create.columns()
           .forEach(
               column ->
                   columns.put(
@@ -187,7 +187,26 @@ record ParsedSchema(Map<String, Table> tables) {
       constraints.add(sql);
     }
     return new Table(
-        name, sql, keys, keyCollations(connection, name, keys), columns, constraints, indexes);
+        name, unqualified, keys, keyCollations(connection, name, keys), columns, constraints, indexes);
+  }
+
+  /// Rewrites `CHECK (t.x > 0)` as `CHECK (x > 0)`, because a table is rebuilt under another name.
+  private static String withoutQualifiers(String sql) {
+    if (sql.indexOf('.') < 0) {
+      return sql;
+    }
+    var columns = new ArrayList<Expression.Column>();
+    Sql.parse(sql)
+        .walk(
+            node -> {
+              if (node instanceof Expression.Column column && column.table() != null) {
+                columns.add(column);
+              }
+              return true;
+            });
+    var text = new StringBuilder(sql);
+    columns.reversed().forEach(column -> text.delete(column.span().start(), column.name().span().start()));
+    return text.toString();
   }
 
   /// A rowid key has no index and never holds text, so it counts as BINARY.
