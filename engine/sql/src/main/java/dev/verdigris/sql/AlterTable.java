@@ -1,7 +1,7 @@
 package dev.verdigris.sql;
 
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER TABLE`. SQLite allows one change per statement and cannot alter the default, type,
@@ -81,11 +81,14 @@ public record AlterTable(
   ///
   /// @param using computes the new values; null if unspecified. The translator turns it into an
   ///     `UPDATE`, so it is never printed
-  public record SetType(Name column, String type, @Nullable Expression using, Span span) implements Change {
+  public record SetType(Name column, String type, @Nullable Expression using, Span span)
+      implements Change {
     /// Returns whether `USING` is more than a cast of the column.
     public boolean computesValues() {
       return using != null
-          && !(Objects.requireNonNullElse(using.operandOfCast(), using) instanceof Expression.Column same && same.name().is(column));
+          && !(Objects.requireNonNullElse(using.operandOfCast(), using)
+                  instanceof Expression.Column same
+              && same.name().is(column));
     }
   }
 }

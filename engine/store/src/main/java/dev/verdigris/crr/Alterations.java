@@ -1,7 +1,5 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.crr.tables.Layout;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.conflicts.Conflicts;
@@ -12,6 +10,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyNormalization;
+import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
@@ -24,6 +23,7 @@ import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.crr.tables.UnwrittenCells;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -297,7 +297,11 @@ public final class Alterations {
       return UniqueKeys.of(scratchSql, table).stream()
           .filter(
               unique ->
-                  before.stream().noneMatch(known -> known.columns().equals(unique.columns()) && Objects.equals(known.condition(), unique.condition())))
+                  before.stream()
+                      .noneMatch(
+                          known ->
+                              known.columns().equals(unique.columns())
+                                  && Objects.equals(known.condition(), unique.condition())))
           .findFirst()
           .orElseThrow();
     }

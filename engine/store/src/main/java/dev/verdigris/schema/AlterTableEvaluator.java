@@ -132,8 +132,12 @@ final class AlterTableEvaluator {
                         : with(plain, set.value());
               });
       case AlterTable.SetType set when set.computesValues() ->
- throw new SchemaException(SchemaException.Code.UNSUPPORTED_STATEMENT, "USING supports only a cast of the column; convert the values with UPDATE before or after the type change");
- case AlterTable.SetType set -> alterColumn(set.column(), column -> retype(column, set.type()));
+          throw new SchemaException(
+              SchemaException.Code.UNSUPPORTED_STATEMENT,
+              "USING supports only a cast of the column; convert the values with UPDATE before or"
+                  + " after the type change");
+      case AlterTable.SetType set ->
+          alterColumn(set.column(), column -> retype(column, set.type()));
     }
   }
 
@@ -230,11 +234,14 @@ final class AlterTableEvaluator {
                           || column.constraints().stream()
                               .anyMatch(Constraint.PrimaryKey.class::isInstance);
                   if (column.constraints().stream().noneMatch(GeneratedDefault::is)) {
- return column;
-}
-if (!isKey) { // its values need 64 bits, unless it becomes the key, as it does in a dump
-  return hasKey(table) && column.type().startsWith("pg_int") ? with(column, "integer", column.constraints()) : column;
-}
+                    return column;
+                  }
+                  if (!isKey) { // its values need 64 bits, unless it becomes the key, as it does in
+                                // a dump
+                    return hasKey(table) && column.type().startsWith("pg_int")
+                        ? with(column, "integer", column.constraints())
+                        : column;
+                  }
                   List<Constraint> others = without(column.constraints(), Constraint.Default.class);
                   return hadKey && column.type().equalsIgnoreCase("INTEGER")
                       ? with(column, column.type(), others)

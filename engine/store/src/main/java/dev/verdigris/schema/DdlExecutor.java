@@ -1,9 +1,9 @@
 package dev.verdigris.schema;
 
-import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.CreateTable;
@@ -59,7 +59,9 @@ final class DdlExecutor {
     if (!outdatedMembers.isEmpty() && UniqueKeys.createsPartialKey(statement.command())) {
       throw new SchemaException(
           Code.UNSUPPORTED_STATEMENT,
-          "cannot create a partial unique index because the member " + outdatedMembers.getFirst() + " runs Verdigris 0.1.0, which would ignore it; upgrade all nodes first");
+          "cannot create a partial unique index because the member "
+              + outdatedMembers.getFirst()
+              + " runs Verdigris 0.1.0, which would ignore it; upgrade all nodes first");
     }
     String table = statement.table();
     ParsedSchema.Table local = materializer.localDefinition(table);

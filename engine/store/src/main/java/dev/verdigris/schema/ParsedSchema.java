@@ -169,7 +169,8 @@ record ParsedSchema(Map<String, Table> tables) {
     var constraints = new ArrayList<String>();
     String unqualified = withoutQualifiers(sql);
     if (Sql.parse(unqualified) instanceof CreateTable create) {
- create.columns()
+      create
+          .columns()
           .forEach(
               column ->
                   columns.put(
@@ -187,7 +188,13 @@ record ParsedSchema(Map<String, Table> tables) {
       constraints.add(sql);
     }
     return new Table(
-        name, unqualified, keys, keyCollations(connection, name, keys), columns, constraints, indexes);
+        name,
+        unqualified,
+        keys,
+        keyCollations(connection, name, keys),
+        columns,
+        constraints,
+        indexes);
   }
 
   /// Rewrites `CHECK (t.x > 0)` as `CHECK (x > 0)`, because a table is rebuilt under another name.
@@ -205,7 +212,9 @@ record ParsedSchema(Map<String, Table> tables) {
               return true;
             });
     var text = new StringBuilder(sql);
-    columns.reversed().forEach(column -> text.delete(column.span().start(), column.name().span().start()));
+    columns
+        .reversed()
+        .forEach(column -> text.delete(column.span().start(), column.name().span().start()));
     return text.toString();
   }
 

@@ -97,13 +97,19 @@ class Int32KeysTest {
   @Test
   void int4KeysContinueInAnotherRange() {
     var schema = new ArrayList<>(SCHEMA);
-    schema.add("CREATE TABLE narrow(id INTEGER PRIMARY KEY CONSTRAINT __vg_int4 CONSTRAINT __vg_32_bits, name TEXT)");
+    schema.add(
+        "CREATE TABLE narrow(id INTEGER PRIMARY KEY CONSTRAINT __vg_int4 CONSTRAINT __vg_32_bits,"
+            + " name TEXT)");
     one.applySchema(schema);
     write(one, "INSERT INTO guest(name) VALUES ('first')");
     write(
         one,
-        "INSERT INTO narrow VALUES (" + (number(one, "SELECT id FROM guest") + KEYS_PER_NODE - 3) + ", 'given')",
+        "INSERT INTO narrow VALUES ("
+            + (number(one, "SELECT id FROM guest") + KEYS_PER_NODE - 3)
+            + ", 'given')",
         "INSERT INTO narrow(name) VALUES ('last of the range'), ('next'), ('another')");
-    assertThat(number(one, "SELECT count(*) FROM narrow WHERE id BETWEEN 1 AND " + Integer.MAX_VALUE)).isEqualTo(4);
+    assertThat(
+            number(one, "SELECT count(*) FROM narrow WHERE id BETWEEN 1 AND " + Integer.MAX_VALUE))
+        .isEqualTo(4);
   }
 }

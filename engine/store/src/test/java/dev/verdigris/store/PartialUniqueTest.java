@@ -1,11 +1,11 @@
 package dev.verdigris.store;
 
-import java.util.List;
-import dev.verdigris.sqlite.Statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +26,10 @@ class PartialUniqueTest {
   private final List<Replica> replicas = List.of(open(1), open(2), open(3));
 
   private static Replica open(int number) {
-    Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, number)), new HybridClock(() -> 1_000_000_000L * number));
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(0, number)),
+            new HybridClock(() -> 1_000_000_000L * number));
     replica.applySchema(SCHEMA);
     return replica;
   }
@@ -42,7 +45,11 @@ class PartialUniqueTest {
 
   private static String rows(Replica replica) {
     try (Statement row =
-        replica.connection().prepare("SELECT group_concat(concat_ws(':', id, email, place, gone), ' ' ORDER BY id) FROM t")) {
+        replica
+            .connection()
+            .prepare(
+                "SELECT group_concat(concat_ws(':', id, email, place, gone), ' ' ORDER BY id) FROM"
+                    + " t")) {
       row.step();
       return String.valueOf(row.columnText(0));
     }
@@ -51,7 +58,10 @@ class PartialUniqueTest {
   @Test
   void loserRegainsValueWhenOwnerLeavesIndex() {
     replicas.get(0).transact(session -> session.execute("INSERT INTO t VALUES (1, 'a', 1, NULL)"));
-    replicas.get(1).transact(session -> session.execute("INSERT INTO t VALUES (2, 'a', 1, NULL), (3, 'a', 1, 2)"));
+    replicas
+        .get(1)
+        .transact(
+            session -> session.execute("INSERT INTO t VALUES (2, 'a', 1, NULL), (3, 'a', 1, 2)"));
     sync();
     assertThat(replicas).map(PartialUniqueTest::rows).containsOnly("1:a:1 2:1 3:a:1:2");
     replicas.get(2).transact(session -> session.execute("UPDATE t SET gone = 2 WHERE id = 1"));
@@ -74,9 +84,13 @@ class PartialUniqueTest {
       String gone = List.of("NULL", "1", "2").get(random.nextInt(3));
       String sql =
           switch (random.nextInt(6)) {
-            case 0, 1 -> "INSERT OR IGNORE INTO t VALUES (%d, 'e%d', %d, %s)".formatted(id, value, value, gone);
+            case 0, 1 ->
+                "INSERT OR IGNORE INTO t VALUES (%d, 'e%d', %d, %s)"
+                    .formatted(id, value, value, gone);
             case 2, 3 -> "UPDATE OR IGNORE t SET gone = %s WHERE id = %d".formatted(gone, id);
-            case 4 -> "UPDATE OR IGNORE t SET email = 'e%d', place = %d WHERE id = %d".formatted(value, value, id);
+            case 4 ->
+                "UPDATE OR IGNORE t SET email = 'e%d', place = %d WHERE id = %d"
+                    .formatted(value, value, id);
             default -> "DELETE FROM t WHERE id = " + id;
           };
       replica.transact(session -> session.execute(sql));
@@ -85,7 +99,12 @@ class PartialUniqueTest {
       }
     }
     sync();
-    assertThat(replicas).as("seed %d", seed).map(PartialUniqueTest::rows).containsOnly(rows(replicas.getFirst()));
-    assertThat(rows(replicas.getFirst())).as("seed %d: placeholders fit int4", seed).doesNotContainPattern("\\d{11}");
+    assertThat(replicas)
+        .as("seed %d", seed)
+        .map(PartialUniqueTest::rows)
+        .containsOnly(rows(replicas.getFirst()));
+    assertThat(rows(replicas.getFirst()))
+        .as("seed %d: placeholders fit int4", seed)
+        .doesNotContainPattern("\\d{11}");
   }
 }

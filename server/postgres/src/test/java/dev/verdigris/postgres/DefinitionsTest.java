@@ -280,6 +280,7 @@ class DefinitionsTest {
         "ALTER TABLE t ALTER x TYPE TEXT");
     assertThat(db.run("SELECT x FROM t")).containsExactly("1", "1");
     assertThat(db.state("UPDATE t SET x = 0 WHERE gone")).isEqualTo("23514");
-    assertThat(fields("INSERT INTO t (id, gone) VALUES (3, 0)")).isEqualTo("t null t_x_idx Key (x)=(1) already exists.");
+    assertThat(fields("INSERT INTO t (id, gone) VALUES (3, 0)"))
+        .isEqualTo("t null t_x_idx Key (x)=(1) already exists.");
   }
 }

@@ -77,7 +77,8 @@ class PostgresSqlTest {
   void rejectsUnsupportedStatementsWithExplanation() {
     assertThat(unsupportedMessage("LISTEN changes")).contains("POST /v1/subscriptions");
     assertThat(unsupportedMessage("COPY users FROM '/etc/users'")).contains("STDIN");
-    assertThat(unsupportedMessage("CREATE TYPE mood AS (level int)")).startsWith("CREATE TYPE supports only enums");
+    assertThat(unsupportedMessage("CREATE TYPE mood AS (level int)"))
+        .startsWith("CREATE TYPE supports only enums");
     assertThat(unsupportedMessage("CREATE TEMP TABLE t (a int)"))
         .contains("create a regular table");
     assertThat(unsupportedMessage("UPDATE users SET name = DEFAULT")).contains("DEFAULT");

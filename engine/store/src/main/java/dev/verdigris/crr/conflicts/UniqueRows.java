@@ -177,8 +177,18 @@ final class UniqueRows {
     if (unique.condition() == null) {
       return true;
     }
-    String isRow = String.join(" AND ", table.keys().stream().map(name -> Names.quoted(name) + " = ?").toList());
-    Statement row = KeyBinder.bind(sql.get("SELECT 1 FROM " + Names.quoted(table.name()) + " WHERE " + isRow + andCondition(unique)), key);
+    String isRow =
+        String.join(
+            " AND ", table.keys().stream().map(name -> Names.quoted(name) + " = ?").toList());
+    Statement row =
+        KeyBinder.bind(
+            sql.get(
+                "SELECT 1 FROM "
+                    + Names.quoted(table.name())
+                    + " WHERE "
+                    + isRow
+                    + andCondition(unique)),
+            key);
     try {
       return row.step();
     } finally {
@@ -209,7 +219,8 @@ final class UniqueRows {
                     + ") AS n FROM "
                     + Names.quoted(table.name())
                     + " WHERE "
-                    + String.join(" AND ", notNull) + andCondition(unique)
+                    + String.join(" AND ", notNull)
+                    + andCondition(unique)
                     + ") WHERE n > 1")) {
       while (row.step()) {
         found.add(key(row));

@@ -291,7 +291,10 @@ public final class Uniqueness implements MergedConstraint {
       conflicts.remove(conflict);
       return false;
     }
-    PackedKey found = claim.hasNull() || !rows.appliesTo(unique, claim.row()) ? null : rows.findOwner(unique, claim.values());
+    PackedKey found =
+        claim.hasNull() || !rows.appliesTo(unique, claim.row())
+            ? null
+            : rows.findOwner(unique, claim.values());
     if (found == null) {
       restoreValue(rows, unique, claim, conflict);
     } else if (found.equals(claim.row())) {

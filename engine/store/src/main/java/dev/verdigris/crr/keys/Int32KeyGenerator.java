@@ -1,16 +1,16 @@
 package dev.verdigris.crr.keys;
 
-import java.util.List;
-import dev.verdigris.sql.ColumnDefinition;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.parser.Sql;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -74,7 +74,10 @@ final class Int32KeyGenerator {
           boolean exists = row.bindText(1, table.name()).step();
           String create = exists ? Objects.requireNonNull(row.columnText(0)) : "";
           row.reset();
-          List<ColumnDefinition> columns = exists && Sql.parse(create) instanceof CreateTable parsed ? parsed.columns() : List.of();
+          List<ColumnDefinition> columns =
+              exists && Sql.parse(create) instanceof CreateTable parsed
+                  ? parsed.columns()
+                  : List.of();
           if (columns.stream().anyMatch(GeneratedDefault::isInt4Key)) {
             int4Tables.add(table.id());
           }
@@ -100,7 +103,10 @@ final class Int32KeyGenerator {
   private long nextInt4(ReplicatedTable table, SlotOwners owners) {
     long key = nextInSlot(table, int4Slots.getOrDefault(table.id(), NONE));
     for (int number = -1; key == NONE && number <= SPARE_SLOTS_MAX; number++) {
-      long slot = number < 0 ? epochSlot : number == 0 ? actorSlot : owners.spareSlot(number, BITS, SLOT_SIZE);
+      long slot =
+          number < 0
+              ? epochSlot
+              : number == 0 ? actorSlot : owners.spareSlot(number, BITS, SLOT_SIZE);
       long previous = last.computeIfAbsent(table.id(), this::stored);
       boolean isOwn = number == 0 || slot <= previous && previous < slot + SLOT_SIZE;
       if (slot >= 0 && (isOwn || isVacant(table, slot))) {
@@ -113,7 +119,8 @@ final class Int32KeyGenerator {
 
   /// Returns whether no key is in a slot, or in one that overlaps it.
   private boolean isVacant(ReplicatedTable table, long slot) {
-    return lastUsed(table, slot) == slot && (slot < SLOT_SIZE || lastUsed(table, slot - SLOT_SIZE) == slot - SLOT_SIZE);
+    return lastUsed(table, slot) == slot
+        && (slot < SLOT_SIZE || lastUsed(table, slot - SLOT_SIZE) == slot - SLOT_SIZE);
   }
 
   private long nextInSlot(ReplicatedTable table, long slot) {

@@ -1,12 +1,12 @@
 package dev.verdigris.crr.tables;
 
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A `UNIQUE` constraint or index other than the primary key.
 ///
@@ -30,7 +30,8 @@ public record UniqueKey(
     boolean mayBeNull,
     Affinity affinity,
     String type,
-    Resolution resolution, @Nullable String condition) {
+    Resolution resolution,
+    @Nullable String condition) {
   /// Determines which of several rows with the same values wins, and what happens to the others.
   public enum Resolution {
     /// The first row wins, and the others are listed as conflicts until a client resolves them.
@@ -98,7 +99,8 @@ public record UniqueKey(
 
   /// Returns whether the type has so few placeholders that two rows may need the same one.
   public boolean placeholdersMayCollide() {
-    return !mayBeNull && (ColumnFormat.of(type) == ColumnFormat.DATE || ColumnFormat.narrowIntegerBits(type) > 0);
+    return !mayBeNull
+        && (ColumnFormat.of(type) == ColumnFormat.DATE || ColumnFormat.narrowIntegerBits(type) > 0);
   }
 
   private static SqlValue arrayOf(SqlValue element) {

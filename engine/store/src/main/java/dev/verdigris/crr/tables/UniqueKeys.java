@@ -1,12 +1,12 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.sql.Command;
-import dev.verdigris.sql.Expression.Binary;
-import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.crr.tables.UniqueKey.Resolution;
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Binary;
+import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
@@ -34,7 +34,8 @@ public final class UniqueKeys {
   /// A unique index as SQLite reports it.
   ///
   /// @param conditions the conjuncts of a partial index's `WHERE` clause
-  private record Index(List<String> columns, List<String> collations, List<Expression> conditions) implements Comparable<Index> {
+  private record Index(List<String> columns, List<String> collations, List<Expression> conditions)
+      implements Comparable<Index> {
     /// Returns whether rows that are equal under this index are also equal under `other`.
     boolean implies(Index other) {
       if (!conditions.containsAll(other.conditions)) {
@@ -54,7 +55,9 @@ public final class UniqueKeys {
     boolean isConditionalOn(String column) {
       var reads = new boolean[1];
       for (Expression condition : conditions) {
-        condition.walk(node -> !(reads[0] |= node instanceof Expression.Column name && name.name().is(column)));
+        condition.walk(
+            node ->
+                !(reads[0] |= node instanceof Expression.Column name && name.name().is(column)));
       }
       return reads[0];
     }
@@ -148,7 +151,11 @@ public final class UniqueKeys {
                 + "'; use the columns that it is computed from instead");
       }
       boolean isShared =
-          all.stream().anyMatch(other -> other != index && other.columns.contains(name) || other.isConditionalOn(name));
+          all.stream()
+              .anyMatch(
+                  other ->
+                      other != index && other.columns.contains(name)
+                          || other.isConditionalOn(name));
       if (column.canHoldPlaceholder
           && !isShared
           && (placeholderColumn == null
@@ -163,7 +170,9 @@ public final class UniqueKeys {
               + String.join(", ", index.columns)
               + ") in table '"
               + table
-              + "' has no column of its own: each is also in the primary key, in another UNIQUE constraint or in the WHERE clause of a unique index; remove one of the constraints, or make these columns the primary key");
+              + "' has no column of its own: each is also in the primary key, in another UNIQUE"
+              + " constraint or in the WHERE clause of a unique index; remove one of the"
+              + " constraints, or make these columns the primary key");
     }
     Column column = Objects.requireNonNull(columns.get(placeholderColumn));
     return new UniqueKey(
@@ -172,7 +181,9 @@ public final class UniqueKeys {
         placeholderColumn,
         column.mayBeNull,
         column.affinity,
-        column.type, resolution, index.conditions.stream().reduce(Expression::and).map(Expression::sql).orElse(null));
+        column.type,
+        resolution,
+        index.conditions.stream().reduce(Expression::and).map(Expression::sql).orElse(null));
   }
 
   /// Returns the resolutions declared with `ON CONFLICT`, keyed by the constraint's columns.
@@ -224,9 +235,10 @@ public final class UniqueKeys {
   private static List<Index> indexes(EngineSql sql, String table, List<Index> primary) {
     Statement rows =
         sql.get(
-            "SELECT i.name, i.origin, i.partial, c.name, upper(c.coll), (SELECT sql FROM sqlite_schema WHERE name = i.name AND i.partial) "
-                + "FROM pragma_index_list(?1, 'main') i, pragma_index_xinfo(i.name, 'main') c "
-                + "WHERE i.\"unique\" AND c.key ORDER BY i.seq DESC, c.seqno");
+            "SELECT i.name, i.origin, i.partial, c.name, upper(c.coll), (SELECT sql FROM"
+                + " sqlite_schema WHERE name = i.name AND i.partial) FROM pragma_index_list(?1,"
+                + " 'main') i, pragma_index_xinfo(i.name, 'main') c WHERE i.\"unique\" AND c.key"
+                + " ORDER BY i.seq DESC, c.seqno");
     rows.bindText(1, table);
     var others = new LinkedHashMap<String, Index>();
     try {
@@ -236,7 +248,10 @@ public final class UniqueKeys {
         String column = rows.columnText(3);
         if (column == null) {
           throw new UnsupportedUniqueKeyException(
-              "unique index " + name + " is on an expression; index plain columns instead, with COLLATE NOCASE for case-insensitive uniqueness");
+              "unique index "
+                  + name
+                  + " is on an expression; index plain columns instead, with COLLATE NOCASE for"
+                  + " case-insensitive uniqueness");
         }
         if (isPrimary && primary.isEmpty()) {
           primary.add(new Index(new ArrayList<>(), new ArrayList<>(), List.of()));
@@ -245,7 +260,12 @@ public final class UniqueKeys {
             isPrimary
                 ? primary.getFirst()
                 : others.computeIfAbsent(
-                    name, _ -> new Index(new ArrayList<>(), new ArrayList<>(), conditions(rows.columnLong(2) != 0 ? rows.columnText(5) : null)));
+                    name,
+                    _ ->
+                        new Index(
+                            new ArrayList<>(),
+                            new ArrayList<>(),
+                            conditions(rows.columnLong(2) != 0 ? rows.columnText(5) : null)));
         index.columns.add(column);
         index.collations.add(Objects.requireNonNull(rows.columnText(4)));
         // A row with NULL in the key is never a duplicate, so this condition changes nothing.
@@ -295,7 +315,8 @@ public final class UniqueKeys {
   /// @param definition the statement that created a partial index; null for any other index
   private static List<Expression> conditions(@Nullable String definition) {
     var conditions = new ArrayList<Expression>();
-    Expression rest = definition == null ? null : ((Command.CreateIndex) Sql.parse(definition)).where();
+    Expression rest =
+        definition == null ? null : ((Command.CreateIndex) Sql.parse(definition)).where();
     while (rest instanceof Binary and && and.operator() == BinaryOperator.AND) {
       conditions.addFirst(and.right());
       rest = and.left();
