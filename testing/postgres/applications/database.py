@@ -6,7 +6,7 @@ import re
 from libpq import Server, execute, psql
 
 USER_SCHEMA = "nspname !~ '^pg_' AND nspname <> 'information_schema'"
-VARCHAR_LIST = re.compile(r"\(?ARRAY\[.*::character varying.*")
+VARCHAR_LIST = re.compile(r"\(*ARRAY\[.*::character varying.*")
 COPY_DATA = re.compile(r"(?ms)^(COPY [^\n]* FROM stdin;\n)(.*?)^\\\.$")
 
 

@@ -50,9 +50,22 @@ public final class PostgresScript {
   ///     cannot then be parsed
   public Command command() {
     tokens.beginStatement();
+    // PostgreSQL stores unquoted names in lowercase, and tools look for them in the catalogs.
+    tokens.foldNames(tokens.hasPostgresPrecedence() && definesNames());
     Command command = parser.command();
+    tokens.foldNames(false);
     tokens.skipSemicolons();
     return command;
+  }
+
+  /// Returns whether the next statement alters a table, or creates an index or a table that lists
+  /// its columns.
+  private boolean definesNames() {
+    if (!is("CREATE", "TABLE")) {
+      return is("ALTER", "TABLE") || is("CREATE", "INDEX") || is("CREATE", "UNIQUE");
+    }
+    int name = is(2, "IF", "NOT", "EXISTS") ? 5 : 2;
+    return is(name + 1, "(") || is(name + 1, ".") && is(name + 3, "(");
   }
 
   /// Parses a statement that is embedded in another, so more tokens may follow.

@@ -33,6 +33,7 @@ final class Tokens {
   private boolean postgresOnly;
   private @Nullable String unsupported;
   private boolean hasPostgresPrecedence;
+  private boolean foldsNames;
 
   Tokens(String sql) {
     this(sql, false);
@@ -148,7 +149,20 @@ final class Tokens {
     }
     int start = start();
     String text = consume();
-    return Name.read(text, since(start));
+    return folded(Name.read(text, since(start)));
+  }
+
+  /// Sets whether unquoted names are converted to lowercase.
+  void foldNames(boolean on) {
+    foldsNames = on;
+  }
+
+  private Name folded(Name name) {
+    if (!foldsNames || name.quotes() != Name.Quotes.NONE || name.folded().equals(name.text())) {
+      return name;
+    }
+    markPostgresOnly();
+    return new Name(name.folded(), name.quotes(), name.span());
   }
 
   /// Consumes a name that may be any keyword. PostgreSQL needs no quotes after `AS` or a dot.
@@ -157,7 +171,7 @@ final class Tokens {
       throw unexpected();
     }
     int start = start();
-    Name name = Name.read(consume(), since(start));
+    Name name = folded(Name.read(consume(), since(start)));
     if (name.quotes() != Name.Quotes.NONE || !Keywords.isReserved(name.text())) {
       return name;
     }

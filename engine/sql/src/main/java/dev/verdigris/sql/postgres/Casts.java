@@ -47,6 +47,9 @@ final class Casts {
   private static final Pattern INTEGER = Pattern.compile("'\\s*(-?\\d{1,18})\\s*'");
   private static final Pattern LENGTHS = Pattern.compile("\\((\\d+)(?:, *(\\d+))?\\)");
 
+  /// The quotes around a type name change its meaning only in `"char"`.
+  private static final Pattern NEEDLESS_QUOTES = Pattern.compile("^\"(?!char\")([a-z][a-z0-9]*)\"");
+
   private final Translator translator;
   private final Types types;
 
@@ -69,8 +72,9 @@ final class Casts {
   }
 
   /// @param operand the translated operand
-  /// @param written the type as the client wrote it
-  Expression cast(Expression operand, String written) {
+  /// @param spelling the type as the client wrote it
+  Expression cast(Expression operand, String spelling) {
+    String written = NEEDLESS_QUOTES.matcher(spelling).replaceFirst("$1");
     String name = Types.name(written);
     TypeHint type = Types.named(written);
     if (OID_TYPES.contains(name)) {

@@ -52,7 +52,9 @@ final class SequenceCalls extends StatementRewriter {
 
   private boolean inspect(Node node) {
     generatesValues |= isNextval(node);
-    readsState |= node instanceof Expression.Column column && column.name().is("last_value");
+    readsState |=
+        node instanceof Expression.Column column
+            && (column.name().is("last_value") || column.name().is("is_called"));
     return true;
   }
 
@@ -120,7 +122,8 @@ final class SequenceCalls extends StatementRewriter {
     if (!readsState || !(source instanceof Source.Table table) || !isSequence(table)) {
       return super.source(source);
     }
-    String name = (table.schema() == null ? "" : table.schema().sql() + '.') + table.name().sql();
+    // The parser has made any schema other than `public` a part of the name.
+    String name = Name.inQuotes(table.name().text()).sql().replaceFirst("\\.", "\".\"");
     String state =
         """
         SELECT coalesce(pg_sequence_last_value(seqrelid), seqstart) AS last_value,
