@@ -12,4 +12,9 @@ public record AccessConfig(List<User> users, @Nullable Boolean required) {
   public AccessConfig {
     users = List.copyOf(users);
   }
+
+  /// Creates the section without `access.required`.
+  public AccessConfig(List<User> users) {
+    this(users, null);
+  }
 }

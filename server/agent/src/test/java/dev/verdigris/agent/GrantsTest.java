@@ -52,7 +52,11 @@ class GrantsTest {
         CREATE TABLE child (id INTEGER PRIMARY KEY NOT NULL,
           parent INTEGER REFERENCES my_parent ON DELETE CASCADE);
         """);
-    node = new AccessNode(directory, "db.schema_paths = ['%s/schema.sql']\ndb.ddl = 'cluster'\naccess.required = true".formatted(directory));
+    node =
+        new AccessNode(
+            directory,
+            "db.schema_paths = ['%s/schema.sql']\ndb.ddl = 'cluster'\naccess.required = true"
+                .formatted(directory));
     node.addUser(ADMIN, "admin", null, null);
     node.addUser(APP, "write", List.of("SHOWN", "child"), List.of("mine", "my_*"));
     for (String sql :
@@ -64,8 +68,10 @@ class GrantsTest {
             "CREATE TABLE hidden_local (id INTEGER, a TEXT)",
             "CREATE VIRTUAL TABLE my_search USING fts5(a)",
             "CREATE VIRTUAL TABLE hidden_search USING fts5(a)",
-            "CREATE TRIGGER audit AFTER INSERT ON my_audited BEGIN INSERT INTO hidden (a) VALUES (new.a); END",
-            "CREATE TRIGGER peek AFTER UPDATE ON my_audited BEGIN INSERT INTO mine (a) SELECT a FROM hidden WHERE 0; END")) {
+            "CREATE TRIGGER audit AFTER INSERT ON my_audited BEGIN INSERT INTO hidden (a) VALUES"
+                + " (new.a); END",
+            "CREATE TRIGGER peek AFTER UPDATE ON my_audited BEGIN INSERT INTO mine (a) SELECT a"
+                + " FROM hidden WHERE 0; END")) {
       assertThat(transact(ADMIN, sql)).as(sql).isEqualTo(200);
     }
     app = node.logIn(APP, APP);
@@ -105,7 +111,8 @@ class GrantsTest {
           false | false | SELECT a FROM hidden_search
           false | false | SELECT * FROM hidden_search_content
           """)
-  void everyEntryPointDecidesAlikeOnQuery(boolean isAllowed, boolean canBeLive, String sql) throws Exception {
+  void everyEntryPointDecidesAlikeOnQuery(boolean isAllowed, boolean canBeLive, String sql)
+      throws Exception {
     var results = new LinkedHashMap<String, Integer>();
     for (String path : List.of("/v1/queries", "/v1/queries?timeout=60")) {
       node.status("POST", path, ADMIN, json(sql));
@@ -158,16 +165,20 @@ class GrantsTest {
     assertAll(
         Map.of(
             "updates", node.status("POST", "/v1/updates/" + table, APP, ""),
-            "stats", node.status("POST", "/v1/table_stats", APP, "{\"tables\":[\"" + table + "\"]}"),
-            "copy", postgres(() -> copy.copyOut("COPY " + table + " TO STDOUT", new StringWriter()))),
+            "stats",
+                node.status("POST", "/v1/table_stats", APP, "{\"tables\":[\"" + table + "\"]}"),
+            "copy",
+                postgres(() -> copy.copyOut("COPY " + table + " TO STDOUT", new StringWriter()))),
         isAllowed);
   }
 
   @Test
   void copyNeedsGrantToWrite() throws Exception {
     CopyManager copy = app.unwrap(PGConnection.class).getCopyAPI();
-    assertThat(postgres(() -> copy.copyIn("COPY my_local FROM STDIN", new StringReader("1\ta\n")))).isEqualTo(200);
-    assertThat(postgres(() -> copy.copyIn("COPY shown FROM STDIN", new StringReader("1\ta\n")))).isEqualTo(403);
+    assertThat(postgres(() -> copy.copyIn("COPY my_local FROM STDIN", new StringReader("1\ta\n"))))
+        .isEqualTo(200);
+    assertThat(postgres(() -> copy.copyIn("COPY shown FROM STDIN", new StringReader("1\ta\n"))))
+        .isEqualTo(403);
   }
 
   @Test
@@ -185,7 +196,8 @@ class GrantsTest {
   @Test
   void grantToReadAllTablesCoversChanges() throws Exception {
     node.addUser("auditor", "read", List.of("*"), null);
-    assertThat(node.status("POST", "/v1/queries", "auditor", json("SELECT * FROM crsql_changes"))).isEqualTo(200);
+    assertThat(node.status("POST", "/v1/queries", "auditor", json("SELECT * FROM crsql_changes")))
+        .isEqualTo(200);
   }
 
   @Test
@@ -194,8 +206,8 @@ class GrantsTest {
     transact(ADMIN, "CREATE VIEW renamed AS SELECT * FROM my_old");
     assertThat(transact(APP, "SELECT * FROM renamed")).isEqualTo(200);
     try (Connection admin = node.logIn(ADMIN, ADMIN)) {
-execute(admin, "ALTER TABLE my_old RENAME TO other");
-}
+      execute(admin, "ALTER TABLE my_old RENAME TO other");
+    }
     assertThat(transact(APP, "SELECT * FROM renamed")).isEqualTo(403);
   }
 

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The tables that one statement can read and write, whoever runs it.
+/// The tables that one statement can read and write, regardless of the user.
 ///
 /// [#record] collects what SQLite's authorizer reports while the statement is compiled, and
 /// [#resolve] reduces it to the tables of the schema. The instance is immutable afterwards.
