@@ -22,6 +22,10 @@ def test_members_are_alive(cluster: Cluster) -> None:
     ]
 
 
+def test_info_prints_the_number_of_services(cluster: Cluster) -> None:
+    assert "services = " in consul(cluster.first, "info")
+
+
 def test_registered_file_appears_in_the_catalog(cluster: Cluster, tmp_path: Path) -> None:
     file = tmp_path / "web.json"
     file.write_text(json.dumps({"service": {"name": "web", "port": 80, "tags": ["v1"]}}))

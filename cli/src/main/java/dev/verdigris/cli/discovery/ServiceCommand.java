@@ -67,7 +67,9 @@ public final class ServiceCommand extends CommandGroup {
       document = file == null ? fromOptions : read(file);
       Definitions.file(document, false);
     } catch (InvalidDefinitionException invalid) {
-      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
+      String message = String.valueOf(invalid.getMessage());
+      throw new CommandFailedException(
+          file == null ? ServiceOptions.withOptionName(message) : message);
     }
     if (Json.write(document).getBytes(StandardCharsets.UTF_8).length > REQUEST_BYTES_MAX) {
       throw new CommandFailedException(

@@ -2,13 +2,20 @@ package dev.verdigris.cli.discovery;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options of `service register` that define an instance and its check.
 final class ServiceOptions {
   private static final String DEFAULT_INTERVAL = "10s";
+
+  /// The start of an error message about a field that has an option of the same name.
+  private static final Pattern FIELD =
+      Pattern.compile(
+          "^(?:Check\\.)?(Name|ID|Address|Port|HTTP|TCP|GRPC|TTL|Interval|Timeout)(?= )");
 
   @Option(names = "--name", paramLabel = "NAME", description = "Name of the service.")
   private @Nullable String name;
@@ -85,6 +92,13 @@ final class ServiceOptions {
     put(service, "meta", meta);
     put(service, "check", check.isEmpty() ? null : check);
     return service;
+  }
+
+  /// Replaces the field in an error message about the result of [#toJson] with its option.
+  static String withOptionName(String message) {
+    return FIELD
+        .matcher(message)
+        .replaceFirst(field -> "--" + field.group(1).toLowerCase(Locale.ROOT));
   }
 
   private static void put(Map<String, Object> json, String key, @Nullable Object value) {

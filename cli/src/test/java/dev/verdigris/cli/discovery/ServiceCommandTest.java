@@ -119,11 +119,14 @@ class ServiceCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "register --name x --port 70000, 1, not 70000",
-    "register --name x --tcp 127.0.0.1:1 --interval 5, 1, with a unit",
+    "register --name x --port 70000, 1, --port must be an integer from 0 to 65535",
+    "register --name x --tcp 127.0.0.1:1 --interval 5, 1, --interval must be a duration with a"
+        + " unit",
+    "register --name x --http localhost, 1, --http must be a URL",
     "register --port 1, 2, --name",
     "register no-such.json, 1, no-such.json",
     "deregister nothing, 1, no service with the ID nothing",
+    "maintenance on nothing, 1, send the request to that node",
     "deregister --all, 2, --node with --all",
     "deregister --node a --all, 1, is running",
     "maintenance web, 2, on or off"

@@ -211,6 +211,22 @@ class ConsulApiTest {
   }
 
   @Test
+  void selfHasTheFieldsThatConsulInfoAndMembersPrint() {
+    assertThat(get("agent/self").body())
+        .containsPattern("\"Stats\":\\{\"agent\":\\{\"checks\":\"0\",\"services\":\"\\d+\"}")
+        .containsPattern("\"Tags\":\\{\"build\":\"[^\"]+\"");
+  }
+
+  @Test
+  void browserRequestExplainsThatThereIsNoWebUi() {
+    for (String path : List.of("/", "/ui", "/ui/dc1/services")) {
+      HttpResponse<String> response = send(port, "GET", path, "").join();
+      assertThat(response.statusCode()).isEqualTo(404);
+      assertThat(response.body()).contains("no web UI", "verdigris service list");
+    }
+  }
+
+  @Test
   void addressOutsideLoopbackNeedsATokenOrAnExplicitSetting() {
     String address = "consul_api_addr = ['127.0.0.1:8500', '0.0.0.0:8501']\n";
     assertThatThrownBy(() -> config(address))

@@ -10,12 +10,15 @@ import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.node.runtime.NodeContext;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the Consul API.
 final class ConsulApiComponent implements Component<ConsulApiConfig> {
+  private static final System.Logger LOG = Component.logger(ConsulApiComponent.class);
+
   private record Running(KvStore kv, Listener listener) {}
 
   private final DiscoveryContext context;
@@ -51,6 +54,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
               Listener.Limits.forWatchers(config.watchersMax()),
               stats);
       running = new Running(kv, listener);
+      LOG.log(Level.INFO, "serving the Consul API addresses={0}", listener.addresses());
     } catch (IOException failure) {
       kv.close();
       throw failure;

@@ -20,7 +20,13 @@ public record Definitions(List<ServiceDefinition> services, List<CheckDefinition
 
   /// Parses the body of `agent/service/register`. Script checks are rejected.
   public static ServiceDefinition parseService(byte[] body) throws InvalidDefinitionException {
-    return service(parseJson(body));
+    var json = new Fields(parseJson(body), "");
+    if (!json.has("Name") && (json.has("service") || json.has("services"))) {
+      throw new InvalidDefinitionException(
+          "the request has the format of a definition file; send only the object of one service,"
+              + " or run verdigris service register FILE");
+    }
+    return ServiceParser.read(json, false);
   }
 
   /// Parses the body of `agent/check/register`. Script checks are rejected.

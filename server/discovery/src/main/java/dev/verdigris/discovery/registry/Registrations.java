@@ -462,7 +462,9 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
   private void requireService(String id) throws RegistryException {
     if (!services.containsKey(id)) {
       throw new RegistryException(
-          Reason.NOT_FOUND, "node " + node + " has no service with the ID " + id);
+          Reason.NOT_FOUND,
+          "node %s has no service with the ID %s; if it is on another node, send the request to that node"
+              .formatted(node, id));
     }
   }
 

@@ -30,6 +30,8 @@ class DefinitionsTest {
           {'name':'a'} {}                                        | more text follows
           {'name':'a','name':'b'}                                | Duplicate
           {'name':'a','Name':'b'}                                | is also set as
+          {'service':{'name':'a'}}                               | format of a definition file
+          {'services':[{'name':'a'}]}                            | format of a definition file
           {'port':1}                                             | Name is required
           {'name':'a','prot':1}                                  | unknown field "prot"
           {'name':'a','port':70000}                              | Port must be an integer from 0 to 65535, not 70000

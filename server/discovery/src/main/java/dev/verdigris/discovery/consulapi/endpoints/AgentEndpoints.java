@@ -92,8 +92,17 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         new ObjectType<Node>()
             .field("Config", config, node -> node)
             .field("Member", MEMBER, node -> member(node, true))
-            .field("Meta", ConsulJson.STRING_MAP, Node::meta);
+            .field("Meta", ConsulJson.STRING_MAP, Node::meta)
+            .field("Stats", JsonType.mapOf(ConsulJson.STRING_MAP), _ -> stats());
     return Response.json(self, catalog.localNode());
+  }
+
+  /// Returns the sections that `consul info` prints.
+  private Map<String, Map<String, String>> stats() {
+    var counts = new TreeMap<String, String>();
+    counts.put("checks", Long.toString(localChecks().count()));
+    counts.put("services", Long.toString(localInstances().count()));
+    return new TreeMap<>(Map.of("agent", counts, "build", Map.of("version", agent.version())));
   }
 
   private Reply members(Request request) {
@@ -120,10 +129,12 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
                     .toList()));
   }
 
-  /// The catalog has no gossip ports, so only this node's is known.
+  /// The catalog has no gossip ports or versions, so only this node's are known.
   private Member member(Node node, boolean isAlive) {
     var tags = new TreeMap<>(Map.of("role", "node", "dc", node.datacenter(), "id", node.id()));
     boolean isLocal = node.name().equals(localName());
+    // Without this tag, `consul members` prints the version "< 0.3".
+    tags.put("build", isLocal ? agent.version() : "unknown");
     return new Member(node, isLocal ? agent.gossipPort() : 0, isAlive, tags);
   }
 
@@ -143,11 +154,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         request,
         () -> {
           var byId = new TreeMap<String, CheckEntry>();
-          Stream.ofNullable(catalog.node(localName()))
-              .flatMap(node -> CheckEntry.allOn(node, catalog))
-              .filter(AgentEndpoints::isRegistered)
-              .filter(selector.start())
-              .forEach(each -> byId.put(each.check().id(), each));
+          localChecks().filter(selector.start()).forEach(each -> byId.put(each.check().id(), each));
           return Response.json(JsonType.mapOf(ConsulJson.CHECK), byId);
         });
   }
@@ -257,6 +264,12 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
 
   private Stream<Instance> localInstances() {
     return catalog.instancesOn(localName()).stream();
+  }
+
+  private Stream<CheckEntry> localChecks() {
+    return Stream.ofNullable(catalog.node(localName()))
+        .flatMap(node -> CheckEntry.allOn(node, catalog))
+        .filter(AgentEndpoints::isRegistered);
   }
 
   private String localName() {

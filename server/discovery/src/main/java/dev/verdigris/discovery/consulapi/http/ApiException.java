@@ -28,7 +28,7 @@ public final class ApiException extends RuntimeException {
     return badRequest(
         feature
             + " is not supported: it needs consensus, and Verdigris nodes keep working on both"
-            + " sides of a network partition");
+            + " sides of a network partition; keep Consul or use etcd for this client");
   }
 
   Response response() {

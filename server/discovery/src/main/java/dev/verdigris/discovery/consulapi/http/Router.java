@@ -43,6 +43,10 @@ final class Router {
         return new Match(routes, path.substring(slash + 1));
       }
     }
+    if (path.equals("/") || path.equals("/ui") || path.startsWith("/ui/")) {
+      throw new ApiException(
+          404, "Verdigris has no web UI; run verdigris service list, or get /v1/catalog/services");
+    }
     throw new ApiException(
         404, "unknown endpoint " + path + "; see the Consul API reference of Verdigris");
   }
