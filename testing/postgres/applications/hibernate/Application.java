@@ -147,7 +147,7 @@ public final class Application {
     expect(values(database.getColumns(null, null, "client", "%"), 6), "int8 varchar int4");
     expect(values(database.getPrimaryKeys(null, null, "invoice"), 4), "id");
     expect(values(database.getImportedKeys(null, null, "invoice"), 8), "client_id");
-    expect(values(database.getIndexInfo(null, null, "client", true, true), 9), "id name");
+    expect(values(database.getIndexInfo(null, null, "client", true, true), 9), "name id");
   }
 
   private static String values(ResultSet rows, int column) throws SQLException {

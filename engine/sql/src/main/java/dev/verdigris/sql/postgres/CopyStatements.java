@@ -41,10 +41,8 @@ final class CopyStatements {
       return new CopyOut(query, options());
     }
     boolean binary = script.accept("BINARY");
-    String table = script.name();
-    if (script.accept(".")) {
-      table = script.name();
-    }
+    script.accept("main", ".");
+    String table = script.qualifiedName();
     List<String> columns = script.is("(") ? columns() : List.of();
     boolean in = script.accept("FROM");
     if (!in) {
