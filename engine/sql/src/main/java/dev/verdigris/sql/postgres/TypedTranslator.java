@@ -10,6 +10,7 @@ import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.ResultColumn;
+import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
@@ -202,13 +203,21 @@ final class TypedTranslator extends Translator {
     if (!(column instanceof ResultColumn.Single single)) {
       return column;
     }
-    Expression value = expression(single.expression());
-    if (value instanceof Column reference
-        && owners.get(reference.name()) == scope().relations().getFirst()) {
-      // SQLite does not accept the table's alias here.
-      value = types.record(new Column(null, null, reference.name()), types.of(value));
-    }
-    return new ResultColumn.Single(queries.forClient(value), null);
+    Expression value = queries.forClient(expression(single.expression()));
+    Relation target = scope().relations().getFirst();
+    Expression withoutAlias =
+        new Rewriter() { // SQLite accepts only the table's name here
+          @Override
+          public Expression expression(Expression node) {
+            return node instanceof Column reference
+                    && reference.table() != null
+                    && target.equals(ownerOf(reference))
+                    && target.table() != null
+                ? new Column(null, Name.of(target.table()), reference.name())
+                : super.expression(node);
+          }
+        }.expression(value);
+    return new ResultColumn.Single(types.record(withoutAlias, types.of(value)), null);
   }
 
   @Override
@@ -386,7 +395,8 @@ final class TypedTranslator extends Translator {
       throw new UnsupportedSqlException(
           "the set-returning function " + function + " is not allowed here; move it to FROM");
     }
-    return element(sets.add(array), array);
+    boolean returnsArrays = Types.element(types.of(array)) instanceof TypeHint.ArrayOf;
+    return returnsArrays ? sets.add(array) : element(sets.add(array), array);
   }
 
   /// Gives a column of `pg_rows` the element type of its array.
