@@ -8,6 +8,7 @@ import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.Channels;
@@ -166,7 +167,7 @@ public final class NodeProcess {
 
   /// Returns the address of the DNS server, which runs if the cluster has service discovery.
   public InetSocketAddress dns() {
-    return new InetSocketAddress(Ports.HOST, ports().dns());
+    return new InetSocketAddress(InetAddress.ofLiteral(Ports.HOST), ports().dns());
   }
 
   /// Returns the address of the Consul API, which runs if the cluster has service discovery.

@@ -1,6 +1,5 @@
 package dev.verdigris.schema;
 
-import dev.verdigris.schema.SchemaElement.Id;
 import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.MalformedSqlException;
@@ -27,15 +26,18 @@ final class ClusterNames {
   ///
   /// @param renames the latest names of the table and its columns
   /// @param retired the table or columns that were dropped for good
-  record Rows(Map<Id, Row> elements, Map<Id, String> renames, Set<Id> retired) {
+  record Rows(
+      Map<SchemaElement.Id, Row> elements,
+      Map<SchemaElement.Id, String> renames,
+      Set<SchemaElement.Id> retired) {
     Rows() {
       this(new LinkedHashMap<>(), new HashMap<>(), new HashSet<>());
     }
 
     /// Returns the definition that is in effect. Retirement overrides concurrent definitions.
-    @Nullable String definition(Id id) {
+    @Nullable String definition(SchemaElement.Id id) {
       Row row = elements.get(id);
-      return row == null || retired.contains(id) || retired.contains(Id.TABLE)
+      return row == null || retired.contains(id) || retired.contains(SchemaElement.Id.TABLE)
           ? null
           : row.element().definition();
     }
@@ -48,7 +50,7 @@ final class ClusterNames {
               .allMatch(id -> new Namespace.Entry(id.name(), null, true, false).isPlain());
     }
 
-    private Set<Id> ids() {
+    private Set<SchemaElement.Id> ids() {
       var ids = new HashSet<>(elements.keySet());
       ids.addAll(renames.keySet());
       ids.addAll(retired);
@@ -74,14 +76,20 @@ final class ClusterNames {
     var entries = new ArrayList<Namespace.Entry>();
     rows.forEach(
         (identity, table) -> {
-          if (table.ids().contains(Id.TABLE)) {
-            entries.add(entry(table, Id.TABLE, identity, table.definition(Id.TABLE) != null));
+          if (table.ids().contains(SchemaElement.Id.TABLE)) {
+            entries.add(
+                entry(
+                    table,
+                    SchemaElement.Id.TABLE,
+                    identity,
+                    table.definition(SchemaElement.Id.TABLE) != null));
           }
         });
     this.tables = new Namespace(entries, reusesIdentities);
   }
 
-  private static Namespace.Entry entry(Rows table, Id id, String identity, boolean isLive) {
+  private static Namespace.Entry entry(
+      Rows table, SchemaElement.Id id, String identity, boolean isLive) {
     return new Namespace.Entry(
         identity, table.renames().get(id), isLive, table.retired().contains(id));
   }
@@ -95,10 +103,11 @@ final class ClusterNames {
         tableIdentity,
         _ -> {
           Rows table = rows(tableIdentity);
-          Set<String> keys = keys(table.definition(Id.TABLE));
+          Set<String> keys = keys(table.definition(SchemaElement.Id.TABLE));
           var entries = new ArrayList<Namespace.Entry>();
-          keys.forEach(key -> entries.add(entry(table, new Id(Kind.COLUMN, key), key, true)));
-          for (Id id : table.ids()) {
+          keys.forEach(
+              key -> entries.add(entry(table, new SchemaElement.Id(Kind.COLUMN, key), key, true)));
+          for (SchemaElement.Id id : table.ids()) {
             if (id.kind() == Kind.COLUMN && !keys.contains(id.name())) {
               // An empty definition belongs to a key column. It is dropped if another key has won.
               String definition = table.definition(id);
@@ -128,13 +137,13 @@ final class ClusterNames {
 
   /// Translates all elements to names.
   ClusterElements elements() {
-    var byTable = new TreeMap<String, Map<Id, ClusterTable.Stored>>();
+    var byTable = new TreeMap<String, Map<SchemaElement.Id, ClusterTable.Stored>>();
     var identities = new HashMap<String, String>();
     rows.forEach(
         (identity, table) -> {
           String name = tables.nameOf(identity);
           boolean isPlain = name.equals(identity) && table.arePlain();
-          var elements = new LinkedHashMap<Id, ClusterTable.Stored>();
+          var elements = new LinkedHashMap<SchemaElement.Id, ClusterTable.Stored>();
           table
               .elements()
               .forEach(

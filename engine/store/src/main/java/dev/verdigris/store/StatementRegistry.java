@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,7 @@ public final class StatementRegistry implements AutoCloseable {
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicLong heapBytes = new AtomicLong();
   private final AtomicLong slow = new AtomicLong();
-  private final AtomicLongArray stopped = new AtomicLongArray(StopCause.values().length);
+  private final Map<StopCause, Long> stopped = new ConcurrentHashMap<>();
   private final Thread watchdog;
   private volatile StatementLimits limits = StatementLimits.DEFAULT;
   private volatile boolean isWatchdogParked;
@@ -126,7 +125,7 @@ public final class StatementRegistry implements AutoCloseable {
   }
 
   public long stoppedCount(StopCause cause) {
-    return stopped.get(cause.ordinal());
+    return stopped.getOrDefault(cause, 0L);
   }
 
   @Override
@@ -153,7 +152,7 @@ public final class StatementRegistry implements AutoCloseable {
 
   void stop(TrackedStatement statement, StopCause cause, String reason) {
     if (statement.stop(reason, cause == StopCause.MEMORY_LIMIT) && statement.isListed()) {
-      stopped.incrementAndGet(cause.ordinal());
+      stopped.merge(cause, 1L, Long::sum);
       log(
           "statement stopped reason=\"" + reason + "\"",
           statement,

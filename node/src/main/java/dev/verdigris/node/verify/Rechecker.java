@@ -97,7 +97,7 @@ final class Rechecker {
         listed.columns().isEmpty()
             ? List.copyOf(row.stamps())
             : listed.columns().stream()
-                .map(row.cells()::get)
+                .map(column -> row.cells().get(column))
                 .filter(Objects::nonNull)
                 .map(CellState::stamp)
                 .toList();

@@ -44,7 +44,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
       Key.of(
               "discovery.remove_failed_nodes_after",
               Types.seconds(1, Duration.ofDays(3650).toSeconds()))
-          .orElse(Duration.ofHours(72))
+          .orElse(Duration.ofDays(3))
           .reloadable();
   private static final Key<Long> MAX_SERVICES = limit("discovery.max_services");
   private static final Key<Long> MAX_CHECKS = limit("discovery.max_checks");

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -40,7 +39,7 @@ final class TypedQueries {
   private final Coercions coercions;
   private final TypedComparisons comparisons;
   private final TypedCalls calls;
-  private final Map<Select, List<Output>> outputs = new IdentityHashMap<>();
+  private final IdentityHashMap<Select, List<Output>> outputs = new IdentityHashMap<>();
 
   /// The core that is being translated.
   private Core current = new Core();

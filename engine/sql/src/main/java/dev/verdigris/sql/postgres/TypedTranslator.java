@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -51,7 +50,7 @@ final class TypedTranslator extends Translator {
   private final TypedExpressions expressions;
 
   /// The relation of each column reference, by the identity of its name.
-  private final Map<Name, Relation> owners = new IdentityHashMap<>();
+  private final IdentityHashMap<Name, Relation> owners = new IdentityHashMap<>();
 
   private final Set<Expression> aggregates = Collections.newSetFromMap(new IdentityHashMap<>());
 

@@ -250,6 +250,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     return known == null ? host : known.name();
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   private void call(Request request) throws RegistryException {
     var done = new CompletableFuture<Boolean>();
     pending.add(done);

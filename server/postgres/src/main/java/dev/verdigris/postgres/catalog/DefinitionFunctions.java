@@ -64,6 +64,7 @@ final class DefinitionFunctions {
   }
 
   /// Formats a built-in or user-defined type as `format_type` does.
+  @SuppressWarnings("EnumOrdinal") // only passed between SQL functions of this process
   static String typeName(Functions functions, SearchPath path, long oid, int modifier) {
     String userType =
         oid < Oids.FIRST ? null : functions.text(DEFINITION, oid, 0, path.style(false).ordinal());
@@ -71,6 +72,7 @@ final class DefinitionFunctions {
   }
 
   /// @param prettyArgument the position of the optional argument that selects the pretty style
+  @SuppressWarnings("EnumOrdinal") // only passed between SQL functions of this process
   private static int style(SearchPath path, Arguments arguments, int prettyArgument) {
     return path.style(arguments.count() > prettyArgument && arguments.longAt(prettyArgument) != 0)
         .ordinal();

@@ -217,6 +217,7 @@ record ExpressionPrinter(Table table, Style style) {
     Printed other = asText(node(isLeftConstant ? left : right, typed.type));
     Printed first = isLeftConstant ? widened(other, typed) : widened(typed, other);
     Printed second = isLeftConstant ? widened(typed, other) : widened(other, typed);
+    @SuppressWarnings("EnumOrdinal") // the levels are declared in order of precedence
     Level tighter = Level.values()[level.ordinal() + 1];
     boolean compares = level == Level.COMPARISON;
     return new Printed(

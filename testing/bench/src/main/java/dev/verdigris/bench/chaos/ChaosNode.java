@@ -28,22 +28,6 @@ final class ChaosNode {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final String CONFIGURATION =
-      """
-      paths.relative_to = "file"
-      db.path = "data/state.db"
-      admin.uds_path = "admin.sock"
-      api.bind_addr = "127.0.0.1:%d"
-      api.pg = { bind_addr = "127.0.0.1:%d", trust = true }
-
-      [gossip]
-      plaintext = true
-      bind_addr = "127.0.0.1:%d"
-      client_addr = "127.0.0.1:%d"
-      external_addr = "127.0.0.1:%d"
-      bootstrap = [%s]
-      """;
-
   private final String name;
   private final Path directory;
   private final Ports ports;
@@ -69,13 +53,27 @@ final class ChaosNode {
     Files.createDirectories(directory);
     Files.writeString(
         directory.resolve("verdigris.toml"),
-        CONFIGURATION.formatted(
-            ports.api(),
-            postgresPort,
-            ports.gossip(),
-            ports.source(),
-            ports.advertised(),
-            bootstrap));
+        """
+        paths.relative_to = "file"
+        db.path = "data/state.db"
+        admin.uds_path = "admin.sock"
+        api.bind_addr = "127.0.0.1:%d"
+        api.pg = { bind_addr = "127.0.0.1:%d", trust = true }
+
+        [gossip]
+        plaintext = true
+        bind_addr = "127.0.0.1:%d"
+        client_addr = "127.0.0.1:%d"
+        external_addr = "127.0.0.1:%d"
+        bootstrap = [%s]
+        """
+            .formatted(
+                ports.api(),
+                postgresPort,
+                ports.gossip(),
+                ports.source(),
+                ports.advertised(),
+                bootstrap));
   }
 
   /// Selects the build for the next start.
