@@ -26,7 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StatementLimitsTest {
   private static final String ENDLESS =
       "WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c) SELECT count(*) FROM c";
-  private static final String ENDLESS_WRITE = "[\"INSERT INTO tests(id) " + ENDLESS + "\"]";
+
+  /// The leading space prevents an inline attempt, after which the write would be queued again.
+  private static final String ENDLESS_WRITE = "[\" INSERT INTO tests(id) " + ENDLESS + "\"]";
+
   private static final String WRITE = "[\"INSERT INTO tests(id) VALUES (7)\"]";
 
   /// Needs 800 MB for one row, without a loop in which SQLite would check for interruption.
