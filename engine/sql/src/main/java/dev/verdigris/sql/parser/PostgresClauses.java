@@ -4,6 +4,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.ResultColumn;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: PostgreSQL's `gram.y`.
 final class PostgresClauses {
+  /// Each locking clause adds a level to the `WHERE` clause, so their number must be bounded.
+  private static final int LOCKING_CLAUSES_MAX = 64;
+
   private final Tokens tokens;
   private final SelectParser selects;
 
@@ -140,6 +144,12 @@ final class PostgresClauses {
     var clauses = new ArrayList<Expression>();
     while (isLockingClause()) {
       int start = tokens.start();
+      if (clauses.size() == LOCKING_CLAUSES_MAX) {
+        throw new MalformedSqlException(
+            MalformedSqlException.Code.TOO_LARGE,
+            "a query may have at most " + LOCKING_CLAUSES_MAX + " locking clauses",
+            start);
+      }
       tokens.consume();
       String strength =
           tokens.accept("no", "key", "update")

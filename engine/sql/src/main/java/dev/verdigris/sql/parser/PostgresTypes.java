@@ -117,7 +117,11 @@ final class PostgresTypes {
     if (schema.is("public") || schema.is("pg_catalog") || schema.is("information_schema")) {
       return type;
     }
-    String name = type.replace("[]", "");
+    int end = type.length();
+    while (end > "[]".length() && type.startsWith("[]", end - "[]".length())) {
+      end -= "[]".length();
+    }
+    String name = type.substring(0, end);
     return Name.inQuotes(schema.text() + '.' + Name.read(name, Span.SYNTHETIC).text()).sql()
         + type.substring(name.length());
   }
