@@ -45,11 +45,14 @@ public record ClusterStatement(Command command, String table) {
   }
 
   /// Returns whether this is an `ALTER TABLE` that SQLite cannot run, on a local table or, with `IF
-  /// EXISTS`, on a missing one.
+  /// EXISTS`, on a missing one. That includes any rename and `DROP COLUMN`: SQLite then also
+  /// writes to the temporary schema, which clients may not do.
   public boolean altersLocalTable(Tables tables) {
     return command instanceof AlterTable alter
         && tables.find(table) == null
-        && (alter.ifExists() || !LocalTables.isNativelySupported(alter));
+        && (alter.ifExists()
+            || !LocalTables.isNativelySupported(alter)
+            || !(alter.changes().getFirst() instanceof AlterTable.AddColumn));
   }
 
   /// Parses SQLite syntax, and also PostgreSQL's `ALTER TABLE` syntax, which is implemented here.
