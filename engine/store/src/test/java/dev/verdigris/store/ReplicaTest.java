@@ -1,6 +1,7 @@
 package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.tables.Names;
@@ -313,6 +314,53 @@ class ReplicaTest {
                       }
                     }))
         .isInstanceOf(SqliteException.class)
+        .hasMessageContaining("not authorized");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "WITH a AS (SELECT * FROM crsql_changes) SELECT 1, crsql_site_id() AS id FROM a",
+        "WITH a AS (SELECT 1) SELECT * FROM a, crsql_changes AS c",
+        "SELECT 'WITH a__vg_b AS (SELECT 1)' -- WITH a__vg_b AS (SELECT 1)"
+      })
+  void clientsMayMentionInternalNamesBesideCommonTableExpressions(String sql) {
+    assertThatCode(() -> write(one, sql)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "WITH a__vg_b AS (SELECT vg_touched(1, 1)) SELECT * FROM a__vg_b",
+        "WITH a AS (SELECT 1), 'CRSQL_b'(x) AS MATERIALIZED (SELECT 1) SELECT * FROM crsql_b",
+        "WITH RECURSIVE [__corro_a] /* */ (x, y) AS NOT MATERIALIZED (SELECT 1, 2) SELECT 1",
+        "SELECT (WITH `verdigris_conflicts` AS (SELECT 1) SELECT * FROM verdigris_conflicts)",
+        "CREATE VIEW v AS WITH \"a__VG_b\" AS (SELECT vg_touched(1, 1)) SELECT * FROM a__vg_b",
+        "CREATE TRIGGER x AFTER INSERT ON t BEGIN"
+            + " SELECT * FROM (WITH a__vg_b AS (SELECT vg_touched(1, 1)) SELECT * FROM a__vg_b); END"
+      })
+  void clientsCannotGiveCommonTableExpressionAnInternalName(String sql) {
+    assertThatThrownBy(() -> write(one, sql))
+        .isInstanceOf(SqliteException.class)
+        .hasMessageContaining("is internal; rename the common table expression");
+  }
+
+  @Test
+  void renamesLocalTableAndItsColumnsOutsideClusterMode() {
+    write(
+        one,
+        "CREATE TABLE mine(x, y)",
+        "CREATE VIEW v AS SELECT x FROM mine",
+        "INSERT INTO mine VALUES (1, 2)");
+
+    write(one, "ALTER TABLE mine RENAME TO ours");
+    write(one, "ALTER TABLE ours RENAME x TO z", "ALTER TABLE ours DROP COLUMN y");
+
+    assertThat(rows(one, "SELECT z, * FROM ours")).isEqualTo("1,1");
+    assertThat(rows(one, "SELECT * FROM v")).isEqualTo("1");
+    assertThatThrownBy(() -> write(one, "ALTER TABLE ours RENAME TO a__vg_b"))
+        .hasStackTraceContaining("the name a__vg_b is reserved");
+    assertThatThrownBy(() -> write(one, "ALTER TABLE t RENAME TO u"))
         .hasMessageContaining("not authorized");
   }
 

@@ -80,6 +80,22 @@ public final class Names {
         || lower.equals(CONFLICTS);
   }
 
+  /// Returns false if no substring of `sql` is an [internal name][#isInternal]. It does not
+  /// allocate.
+  public static boolean mayContainInternal(String sql) {
+    for (int at = sql.indexOf('_'); at >= 0; at = sql.indexOf('_', at + 1)) {
+      if (sql.startsWith("__", at) || matchesAt(sql, at, "crsql_") || matchesAt(sql, at, CONFLICTS)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns whether `sql` contains `name` with its first underscore at the offset `underscore`.
+  private static boolean matchesAt(String sql, int underscore, String name) {
+    return sql.regionMatches(true, underscore - name.indexOf('_'), name, 0, name.length());
+  }
+
   /// Returns whether the name belongs to a trigger or other object that maintains clocks. This
   /// covers every internal object except the views.
   public static boolean maintainsClocks(String name) {

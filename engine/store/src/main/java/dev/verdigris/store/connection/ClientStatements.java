@@ -6,8 +6,8 @@ import dev.verdigris.store.TablePolicy;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Compiles client SQL on one connection, and rejects statements that name a protected object or
-/// exceed the client's grants.
+/// Compiles client SQL on one connection, and rejects statements that name a protected object,
+/// give a common table expression an internal name, or exceed the client's grants.
 ///
 /// Compiled statements are cached and shared between users, so grants are not checked by the
 /// authorizer. They are compared with the statement's [TableUsage] each time it is prepared.
@@ -50,6 +50,9 @@ public final class ClientStatements {
   /// @throws dev.verdigris.sqlite.SqliteException if the statement is denied or does not compile
   public void check(String sql, @Nullable TablePolicy policy) {
     String reason = ProtectedNames.checkText(sql);
+    if (reason == null) {
+      reason = CommonTableNames.check(sql);
+    }
     if (reason == null && policy != null) {
       reason = usageOf(sql).check(policy);
     }
