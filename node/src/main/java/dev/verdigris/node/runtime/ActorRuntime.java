@@ -145,7 +145,7 @@ final class ActorRuntime implements NodeContext {
                 verifier));
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
-    applier = new ChangeApplier(store, inbox, termination::fail);
+    applier = new ChangeApplier(store, inbox, catchUp, termination::fail);
     var driver =
         resources.add(
             "driver",

@@ -2,6 +2,7 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.RemoteResult;
@@ -22,11 +23,12 @@ final class ChangeApplier {
   private final Replication store;
   private final Inbox inbox;
   private final Consumer<Throwable> onStoreFailure;
-  private final RecentLag lag = new RecentLag(System::nanoTime);
+  private final RecentLag lag;
   private volatile MergeListener listener = MergeListener.NONE;
 
   /// @param onStoreFailure called if the database can no longer be written
-  ChangeApplier(Replication store, Inbox inbox, Consumer<Throwable> onStoreFailure) {
+  ChangeApplier(Replication store, Inbox inbox, CatchUpStatus catchUp, Consumer<Throwable> onStoreFailure) {
+    this.lag = new RecentLag(System::nanoTime, catchUp::isCaughtUp);
     this.store = store;
     this.inbox = inbox;
     this.onStoreFailure = onStoreFailure;

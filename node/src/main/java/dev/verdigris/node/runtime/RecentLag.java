@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class RecentLag {
   private static final int DOUBLINGS = 42; // from 1 microsecond to 50 days
 
   private final LongSupplier nanoClock;
+  private final BooleanSupplier isCaughtUp;
   private final long startNanos;
   private final int[][] counts = new int[SLICES][BUCKETS_PER_DOUBLING * DOUBLINGS];
   private final long[] slices = new long[SLICES];
@@ -32,7 +34,10 @@ final class RecentLag {
   private final Map<ActorId, Duration> clockOffsets = new HashMap<>();
 
   /// @param nanoClock a monotonic clock, in nanoseconds
-  RecentLag(LongSupplier nanoClock) {
+  /// @param isCaughtUp whether the node has caught up. Until then, the age of a change shows how
+  ///     long the node was offline, and not how fast replication is
+  RecentLag(LongSupplier nanoClock, BooleanSupplier isCaughtUp) {
+    this.isCaughtUp = isCaughtUp;
     this.nanoClock = nanoClock;
     this.startNanos = nanoClock.getAsLong();
   }
@@ -47,12 +52,16 @@ final class RecentLag {
     }
   }
 
+  /// Returns the lag of a change, and counts it if the node has caught up.
+  ///
   /// @param apparentLag the local time minus the change's timestamp; a negative value, caused by a
   ///     clock that is ahead, counts as zero
   /// @return the lag, corrected for the actor's known clock offset
   synchronized Duration add(ActorId actor, Duration apparentLag) {
     Duration lag = apparentLag.minus(clockOffsets.getOrDefault(actor, Duration.ZERO));
-    histogramOf(currentSlice())[bucketOf(lag)]++;
+    if (isCaughtUp.getAsBoolean()) {
+      histogramOf(currentSlice())[bucketOf(lag)]++;
+    }
     return lag.isNegative() ? Duration.ZERO : lag;
   }
 

@@ -20,6 +20,7 @@ import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.TransportLimits;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.InboxReader;
@@ -93,7 +94,7 @@ class DriverTest {
                 new Bootstrap(List.of(), anyPort)),
             new Driver.Storage(
                 store, publisher, new RetiredDatabases(directory.resolve("db.sqlite"))),
-            new ChangeApplier(store, inbox, _ -> {}),
+            new ChangeApplier(store, inbox, new CatchUpStatus(), _ -> {}),
             inbox);
   }
 

@@ -10,12 +10,25 @@ import org.junit.jupiter.api.Test;
 class RecentLagTest {
   private static final ActorId WRITER = new ActorId(1, 2);
   private final AtomicLong nanos = new AtomicLong(-7);
-  private final RecentLag lag = new RecentLag(nanos::get);
+  private boolean isCaughtUp = true;
+  private final RecentLag lag = new RecentLag(nanos::get, () -> isCaughtUp);
 
   private void add(int count, Duration each) {
     for (int i = 0; i < count; i++) {
       lag.add(WRITER, each);
     }
+  }
+
+  @Test
+  void p99IgnoresChangesMergedBeforeNodeHasCaughtUp() {
+    isCaughtUp = false;
+    assertThat(lag.add(WRITER, Duration.ofMinutes(20))).isEqualTo(Duration.ofMinutes(20));
+    assertThat(lag.p99()).isNull();
+
+    isCaughtUp = true;
+    lag.add(WRITER, Duration.ofMillis(5));
+
+    assertThat(lag.p99()).isBetween(Duration.ofMillis(5), Duration.ofNanos(5_500_000));
   }
 
   @Test

@@ -86,7 +86,14 @@ class LiveClusterTest {
   @Test
   void healthReportsMemberCountAndReplicationLag() throws Exception {
     try (var cluster = new TestCluster(2, directory, SCHEMA)) {
-      write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
+      // Only changes that arrive after the node has caught up count.
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(
+              () -> {
+                write(cluster.agent(1), "INSERT OR REPLACE INTO t VALUES (1, 'x')");
+                return !health(cluster.agent(0)).contains("\"p99_lag\":null");
+              });
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(
