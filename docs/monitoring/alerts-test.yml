@@ -151,3 +151,19 @@ tests:
             value: 1
           - labels: '{alertname="VerdigrisNodeDown", instance="never-started"}'
             value: 1
+  - interval: 1m
+    input_series:
+      # Node a fails every ten minutes. Node b succeeds after three failures.
+      - series: verdigris_pki_renewals_failed_total{instance="a", job="v"}
+        values: 0+0.1x400
+      - series: verdigris_pki_renewals_failed_total{instance="b", job="v"}
+        values: 0+0.1x30 3x370
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5h
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6h30m
+        exp_samples:
+          - labels: '{alertname="VerdigrisRenewalFails", instance="a"}'
+            value: 1

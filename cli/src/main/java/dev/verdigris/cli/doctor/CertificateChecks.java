@@ -12,6 +12,8 @@ import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.pki.PkiConfig;
+import dev.verdigris.pki.PkiFiles;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -25,15 +27,33 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateChecks {
   private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
 
+  private static final String REPLACE_FILE =
+      "generate a new certificate with `verdigris tls` and replace the file; a running node"
+          + " reloads it automatically (docs/operations/certificates.md)";
+
+  /// The remedies for a certificate that expires soon, and for one that has expired.
+  private record Remedies(String expiring, String expired) {}
+
+  private static final Remedies MANUAL = new Remedies(REPLACE_FILE, REPLACE_FILE);
+
+  private static final Remedies MANAGED_NODE =
+      new Remedies(
+          "run `verdigris node renew`, which needs the signer to be running and reachable"
+              + " (docs/operations/certificates.md)",
+          "create a token on the signer, and run `verdigris join --force TOKEN` on this host"
+              + " (docs/operations/certificates.md)");
+
   private final Instant now;
+  private final @Nullable PkiFiles managedFiles;
   private final List<Finding> findings = new ArrayList<>();
 
-  private CertificateChecks(Instant now) {
+  private CertificateChecks(Instant now, @Nullable PkiFiles managedFiles) {
     this.now = now;
+    this.managedFiles = managedFiles;
   }
 
   public static List<Finding> examine(Config config, Instant now) {
-    var certificates = new CertificateChecks(now);
+    var certificates = new CertificateChecks(now, config.get(PkiConfig.class).files());
     TlsFiles gossip = config.gossip().tls();
     if (gossip != null) {
       certificates.checkGossip(gossip, HostChecks.advertised(config).getAddress());
@@ -54,7 +74,10 @@ public final class CertificateChecks {
   private void checkGossip(TlsFiles files, InetAddress advertised) {
     try {
       TlsIdentity identity = TlsIdentity.load(files);
-      identity.certificates().forEach(each -> checkValidity(each, "gossip.tls"));
+      X509Certificate own = Credentials.load(files.server()).certificate();
+      for (X509Certificate each : identity.certificates()) {
+        checkValidity(each, "gossip.tls", each.equals(own) ? remediesFor(files.server()) : MANUAL);
+      }
       checkRevocationLists(identity.revocations());
       for (String objection :
           CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
@@ -73,10 +96,10 @@ public final class CertificateChecks {
   private void checkListener(
       String section, KeyFiles own, @Nullable Path caFile, List<Path> crlFiles) {
     try {
-      checkValidity(Credentials.load(own).certificate(), section);
+      checkValidity(Credentials.load(own).certificate(), section, remediesFor(own));
       var revocations = Revocations.load(crlFiles);
       if (caFile != null) {
-        revocations.authorities(caFile).forEach(each -> checkValidity(each, section));
+        revocations.authorities(caFile).forEach(each -> checkValidity(each, section, MANUAL));
       }
       checkRevocationLists(revocations);
     } catch (TlsException problem) {
@@ -108,14 +131,17 @@ public final class CertificateChecks {
     }
   }
 
-  private void checkValidity(X509Certificate certificate, String section) {
+  private Remedies remediesFor(KeyFiles files) {
+    return managedFiles != null && managedFiles.node().equals(files.certificate())
+        ? MANAGED_NODE
+        : MANUAL;
+  }
+
+  private void checkValidity(X509Certificate certificate, String section, Remedies remedies) {
     String subject =
         "the certificate of " + section + " for " + certificate.getSubjectX500Principal().getName();
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
-    String renew =
-        "generate a new certificate with `verdigris tls` and replace the file; a running node"
-            + " reloads it automatically (docs/operations/certificates.md)";
     if (from.isAfter(now)) {
       findings.add(
           Finding.fault(
@@ -124,9 +150,9 @@ public final class CertificateChecks {
     } else if (until.isBefore(now)) {
       findings.add(
           Finding.fault(
-              subject + " expired at " + until + ", so new connections are rejected", renew));
+              subject + " expired at " + until + ", so new connections are rejected", remedies.expired()));
     } else if (until.isBefore(now.plus(EXPIRY_WARNING))) {
-      findings.add(Finding.notice(subject + " expires at " + until, renew));
+      findings.add(Finding.notice(subject + " expires at " + until, remedies.expiring()));
     }
   }
 }

@@ -50,6 +50,12 @@ class HostChecksTest {
             directory.resolve("cert.pem"),
             directory.resolve("key.pem"),
             CertificateFiles.Existing.FAIL);
+    authority
+        .issueClient(NOW)
+        .save(
+            directory.resolve("client.pem"),
+            directory.resolve("client.key"),
+            CertificateFiles.Existing.FAIL);
   }
 
   private List<Finding> examine(Instant now, String toml) {
@@ -68,6 +74,20 @@ class HostChecksTest {
             """);
   }
 
+  private List<Finding> examineMutualTls() {
+    return examine(
+        NOW,
+        VALID_CONFIG
+            + """
+            [gossip.tls]
+            cert_file = '%1$s/cert.pem'
+            key_file = '%1$s/key.pem'
+            ca_file = '%1$s/ca.pem'
+            client.cert_file = '%1$s/client.pem'
+            client.key_file = '%1$s/client.key'
+            """);
+  }
+
   private static void assertFound(List<Finding> findings, String problem) {
     assertThat(findings)
         .filteredOn(found -> found.problem().contains(problem))
@@ -77,7 +97,12 @@ class HostChecksTest {
 
   @Test
   void reportsNothingForValidHost() {
-    assertThat(examineTls(NOW, "127.0.0.1:8787")).isEmpty();
+    assertThat(examineMutualTls()).isEmpty();
+  }
+
+  @Test
+  void reportsOneWayTls() {
+    assertFound(examineTls(NOW, "127.0.0.1:8787"), "gossip.tls.client is missing");
   }
 
   @Test
@@ -87,6 +112,34 @@ class HostChecksTest {
     assertThat(examineTls(NOW.minus(Duration.ofDays(1)), "127.0.0.1:8787"))
         .filteredOn(found -> found.problem().contains("is not valid until"))
         .hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node.pem, 350, `verdigris node renew`",
+    "node.pem, 370, `verdigris join --force TOKEN`",
+    "cert.pem, 350, `verdigris tls`"
+  })
+  void remedyForExpiryDependsOnWhetherCertificateIsManaged(String file, int days, String command)
+      throws IOException {
+    Files.copy(directory.resolve("cert.pem"), directory.resolve("node.pem"));
+    String toml =
+        VALID_CONFIG
+            + """
+            [pki]
+            directory = '%1$s'
+            signer = '127.0.0.1:8787'
+            [gossip.tls]
+            cert_file = '%1$s/FILE'
+            key_file = '%1$s/key.pem'
+            ca_file = '%1$s/ca.pem'
+            """
+                .replace("FILE", file);
+
+    assertThat(examine(NOW.plus(Duration.ofDays(days)), toml))
+        .filteredOn(found -> found.problem().contains("the certificate of gossip.tls"))
+        .singleElement()
+        .satisfies(found -> assertThat(found.fix()).contains(command));
   }
 
   @Test
@@ -123,7 +176,7 @@ class HostChecksTest {
         directory.resolve("ca.key"),
         directory.resolve("key.pem"),
         StandardCopyOption.REPLACE_EXISTING);
-    assertThat(examineTls(NOW, "127.0.0.1:8787")).hasSize(1);
+    assertThat(examineMutualTls()).hasSize(1);
   }
 
   @ParameterizedTest
