@@ -150,7 +150,8 @@ public final class CertificateChecks {
     } else if (until.isBefore(now)) {
       findings.add(
           Finding.fault(
-              subject + " expired at " + until + ", so new connections are rejected", remedies.expired()));
+              subject + " expired at " + until + ", so new connections are rejected",
+              remedies.expired()));
     } else if (until.isBefore(now.plus(EXPIRY_WARNING))) {
       findings.add(Finding.notice(subject + " expires at " + until, remedies.expiring()));
     }

@@ -336,8 +336,8 @@ class ReplicaTest {
         "WITH RECURSIVE [__corro_a] /* */ (x, y) AS NOT MATERIALIZED (SELECT 1, 2) SELECT 1",
         "SELECT (WITH `verdigris_conflicts` AS (SELECT 1) SELECT * FROM verdigris_conflicts)",
         "CREATE VIEW v AS WITH \"a__VG_b\" AS (SELECT vg_touched(1, 1)) SELECT * FROM a__vg_b",
-        "CREATE TRIGGER x AFTER INSERT ON t BEGIN"
-            + " SELECT * FROM (WITH a__vg_b AS (SELECT vg_touched(1, 1)) SELECT * FROM a__vg_b); END"
+        "CREATE TRIGGER x AFTER INSERT ON t BEGIN SELECT * FROM (WITH a__vg_b AS (SELECT"
+            + " vg_touched(1, 1)) SELECT * FROM a__vg_b); END"
       })
   void clientsCannotGiveCommonTableExpressionAnInternalName(String sql) {
     assertThatThrownBy(() -> write(one, sql))

@@ -27,7 +27,8 @@ final class ChangeApplier {
   private volatile MergeListener listener = MergeListener.NONE;
 
   /// @param onStoreFailure called if the database can no longer be written
-  ChangeApplier(Replication store, Inbox inbox, CatchUpStatus catchUp, Consumer<Throwable> onStoreFailure) {
+  ChangeApplier(
+      Replication store, Inbox inbox, CatchUpStatus catchUp, Consumer<Throwable> onStoreFailure) {
     this.lag = new RecentLag(System::nanoTime, catchUp::isCaughtUp);
     this.store = store;
     this.inbox = inbox;

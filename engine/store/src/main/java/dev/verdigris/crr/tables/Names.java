@@ -84,7 +84,9 @@ public final class Names {
   /// allocate.
   public static boolean mayContainInternal(String sql) {
     for (int at = sql.indexOf('_'); at >= 0; at = sql.indexOf('_', at + 1)) {
-      if (sql.startsWith("__", at) || matchesAt(sql, at, "crsql_") || matchesAt(sql, at, CONFLICTS)) {
+      if (sql.startsWith("__", at)
+          || matchesAt(sql, at, "crsql_")
+          || matchesAt(sql, at, CONFLICTS)) {
         return true;
       }
     }
