@@ -108,6 +108,15 @@ public final class Chaos {
           || injected.size() < settings.faults().size()) {
         runFaultRound();
       }
+      // Half of the transactions use each protocol, so a low share means that most of them failed.
+      if (history.acknowledgedOverPostgres() < history.acknowledged() / 3) {
+        throw new ViolationException(
+            "only "
+                + history.acknowledgedOverPostgres()
+                + " of "
+                + history.acknowledged()
+                + " acknowledged transactions used the PostgreSQL protocol");
+      }
       return new Result(round, injected, history.acknowledged(), history.failed());
     } finally {
       for (ChaosNode node : nodes) {

@@ -191,18 +191,17 @@ final class Client {
               "ALTER TABLE %s RENAME COLUMN %s TO body_%d"
                   .formatted(names.table(), names.column(), n);
         };
-    count(session.overPostgres(List.of(Statement.of(sql))));
+    count(session.overPostgres(List.of(Statement.of(sql))), true);
   }
 
   private OptionalLong transact(Statement... statements) {
-    return count(
-        random.nextBoolean()
-            ? session.overHttp(List.of(statements))
-            : session.overPostgres(List.of(statements)));
+    return random.nextBoolean()
+        ? count(session.overHttp(List.of(statements)), false)
+        : count(session.overPostgres(List.of(statements)), true);
   }
 
-  private OptionalLong count(OptionalLong outcome) {
-    history.countTransaction(outcome.isPresent());
+  private OptionalLong count(OptionalLong outcome, boolean isPostgres) {
+    history.countTransaction(outcome.isPresent(), isPostgres);
     acknowledged += outcome.isPresent() ? 1 : 0;
     return outcome;
   }

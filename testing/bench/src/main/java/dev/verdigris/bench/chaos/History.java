@@ -26,6 +26,7 @@ final class History {
   private final Set<String> deleted = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
   private long acknowledged;
+  private long acknowledgedOverPostgres;
   private long failed;
 
   synchronized void recordInsert(Tokens table, String token) {
@@ -41,9 +42,10 @@ final class History {
     deleted.add(token);
   }
 
-  synchronized void countTransaction(boolean isAcknowledged) {
+  synchronized void countTransaction(boolean isAcknowledged, boolean isPostgres) {
     if (isAcknowledged) {
       acknowledged++;
+      acknowledgedOverPostgres += isPostgres ? 1 : 0;
     } else {
       failed++;
     }
@@ -85,6 +87,10 @@ final class History {
 
   synchronized long acknowledged() {
     return acknowledged;
+  }
+
+  synchronized long acknowledgedOverPostgres() {
+    return acknowledgedOverPostgres;
   }
 
   synchronized long failed() {
