@@ -69,7 +69,7 @@ public final class InitCommand implements Callable<Integer> {
             + setup.layout().pki().directory()
             + ", which has the CA's key.\n"
             + token.describe()
-            + " On each of them, run:");
+            + " To add a host, run this command on it:");
     PrintWriter out = spec.commandLine().getOut();
     out.print("verdigris join " + created.text() + "\n");
     out.flush();
