@@ -135,7 +135,7 @@ class GrantsTest {
       delimiter = '|',
       textBlock =
           """
-          true  | INSERT INTO my_parent (a) SELECT NULL WHERE 0
+          true  | INSERT INTO my_parent (a) SELECT NULL WHERE false
           true  | INSERT INTO mine (a) SELECT a FROM shown
           true  | UPDATE mine SET a = NULL
           true  | DELETE FROM mine
@@ -147,7 +147,7 @@ class GrantsTest {
           false | DELETE FROM hidden_local
           false | WITH a__vg_b AS (SELECT 1) DELETE FROM shown
           false | INSERT INTO my_local SELECT * FROM hidden_local
-          false | UPDATE mine SET a = (SELECT a FROM hidden WHERE 0)
+          false | UPDATE mine SET a = (SELECT a FROM hidden WHERE false)
           false | INSERT INTO my_audited (a) VALUES (1)
           false | UPDATE my_audited SET a = 2
           false | DELETE FROM my_parent

@@ -57,7 +57,7 @@ final class LimitsComponent implements Component<LimitsConfig> {
                     () -> statements.list().size()),
                 Metric.counter(
                     "verdigris_statements_slow_total",
-                    "Statements that ran for at least limits.slow_statement_ms.",
+                    "Statements that ran for at least `limits.slow_statement_ms`.",
                     statements::slowCount),
                 Metric.gauge(
                     "verdigris_memory_budget_bytes",
@@ -72,7 +72,8 @@ final class LimitsComponent implements Component<LimitsConfig> {
           new Metric(
               Metric.Kind.COUNTER,
               "verdigris_statements_stopped_total",
-              "Statements that the node stopped, by `cause`.",
+              "Statements that the node stopped, by `cause`: `canceled`, `time_limit` or"
+                  + " `memory_limit`.",
               Map.of("cause", cause.name().toLowerCase(Locale.ROOT)),
               () -> statements.stoppedCount(cause)));
     }

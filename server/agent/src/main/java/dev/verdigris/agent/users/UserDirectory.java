@@ -71,7 +71,7 @@ public final class UserDirectory implements AutoCloseable {
                 new Metric(
                     Metric.Kind.COUNTER,
                     "verdigris_login_failures_total",
-                    "Requests and logins that were rejected for a missing or wrong credential.",
+                    "Failed logins, by `protocol`: `http`, `postgres` or `consul`.",
                     Map.of("protocol", protocol.label()),
                     () -> identities.guard().failureCount(protocol)))
         .toList();
