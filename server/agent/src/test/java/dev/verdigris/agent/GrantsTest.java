@@ -103,7 +103,7 @@ class GrantsTest {
           false | true  | SELECT mine.id FROM mine JOIN hidden USING (a)
           false | true  | SELECT mine.id FROM mine NATURAL JOIN hidden
           false | true  | SELECT * FROM joined
-          false | false | WITH a__vg_b AS (SELECT * FROM hidden) SELECT * FROM a__vg_b
+          false | false | WITH helper AS (SELECT * FROM hidden) SELECT * FROM helper
           false | false | SELECT * FROM verdigris_conflicts
           false | false | SELECT val FROM crsql_changes
           false | false | SELECT * FROM hidden__vg_clock
@@ -145,7 +145,7 @@ class GrantsTest {
           false | UPDATE shown SET a = 1
           false | DELETE FROM shown
           false | DELETE FROM hidden_local
-          false | WITH a__vg_b AS (SELECT 1) DELETE FROM shown
+          false | WITH helper AS (SELECT 1) DELETE FROM shown
           false | INSERT INTO my_local SELECT * FROM hidden_local
           false | UPDATE mine SET a = (SELECT a FROM hidden WHERE false)
           false | INSERT INTO my_audited (a) VALUES (1)
