@@ -119,6 +119,7 @@ class ConsulApiTest {
       watcher
           .getOutputStream()
           .write(("GET /v1/" + query + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+      watcher.setSoTimeout(60_000);
       awaitWatchers(1);
       agent.close();
       assertThat(watcher.getInputStream().read()).isEqualTo(-1);

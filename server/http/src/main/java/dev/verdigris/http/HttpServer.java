@@ -11,16 +11,14 @@ import dev.verdigris.http.transport.Route;
 import dev.verdigris.http.transport.TransportLimits;
 import dev.verdigris.http.transport.WriteBacklog;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.net.EventLoops;
 import dev.verdigris.store.ClientSql;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,9 +56,7 @@ public final class HttpServer implements AutoCloseable {
     this.authenticator = authenticator;
     this.connections = connections;
     this.routes = routes;
-    this.eventLoops =
-        new MultiThreadIoEventLoopGroup(
-            EVENT_LOOPS, new DefaultThreadFactory("http", true), NioIoHandler.newFactory());
+    this.eventLoops = EventLoops.create(EVENT_LOOPS, "http");
   }
 
   /// Starts a server without a [RequestListener].

@@ -1,18 +1,16 @@
 package dev.verdigris.metrics;
 
+import dev.verdigris.net.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Semaphore;
@@ -29,9 +27,7 @@ public final class MetricsServer implements AutoCloseable {
 
   private static final int BODY_BYTES_MAX = 4 * 1024;
 
-  private final EventLoopGroup eventLoop =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("metrics", true), NioIoHandler.newFactory());
+  private final EventLoopGroup eventLoop = EventLoops.create(1, "metrics");
   private final Semaphore connectionPermits = new Semaphore(CONNECTIONS_MAX);
   private final Metrics metrics;
   private final MetricsSnapshot.Source source;

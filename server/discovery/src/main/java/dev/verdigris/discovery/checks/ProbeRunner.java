@@ -4,11 +4,9 @@ import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.net.EventLoops;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,9 +34,7 @@ public final class ProbeRunner implements AutoCloseable {
   /// Probes are started in steps of this length, so that many share one wake-up.
   private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
 
-  private final EventLoopGroup group =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("discovery-checks", true), NioIoHandler.newFactory());
+  private final EventLoopGroup group = EventLoops.create(1, "discovery-checks");
   private final EventLoop loop = group.next();
   private final Connector connector;
   private final Slots connections = new Slots(CONNECTIONS_MAX);

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.net.EventLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -12,16 +13,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flow.FlowControlHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -61,9 +59,7 @@ final class DnsServer implements AutoCloseable {
     static final TcpLimits DEFAULT = new TcpLimits(256, Duration.ofSeconds(10));
   }
 
-  private final EventLoopGroup eventLoop =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("dns", true), NioIoHandler.newFactory());
+  private final EventLoopGroup eventLoop = EventLoops.create(1, "dns");
   private final List<InetSocketAddress> addresses = new ArrayList<>();
   private final TcpLimits limits;
   private final DnsStats stats;

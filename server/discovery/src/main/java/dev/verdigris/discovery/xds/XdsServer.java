@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.xds;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.net.EventLoops;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -13,12 +14,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,9 +56,7 @@ final class XdsServer implements AutoCloseable {
     }
   }
 
-  private final EventLoopGroup eventLoop =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("xds", true), NioIoHandler.newFactory());
+  private final EventLoopGroup eventLoop = EventLoops.create(1, "xds");
   private final Catalog catalog;
   private final XdsLimits limits;
   private final XdsStats stats;

@@ -1,17 +1,15 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.net.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,9 +53,7 @@ public final class Listener implements AutoCloseable {
       Limits limits,
       ListenerStats stats) {}
 
-  private final EventLoopGroup eventLoops =
-      new MultiThreadIoEventLoopGroup(
-          EVENT_LOOPS, new DefaultThreadFactory("consul-api", true), NioIoHandler.newFactory());
+  private final EventLoopGroup eventLoops = EventLoops.create(EVENT_LOOPS, "consul-api");
   private final Shared shared;
   private final List<Channel> sockets = new ArrayList<>();
 
