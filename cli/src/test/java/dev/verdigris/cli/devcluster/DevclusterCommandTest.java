@@ -104,8 +104,8 @@ class DevclusterCommandTest {
   void deletesTemporaryStateDirectoryOnExit() throws IOException, InterruptedException {
     try (var run = new CommandProcess(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
       run.await("Try:");
-      assertThat(run.output())
-          .contains("--seed 7", "node1 | ", "1 node is running. Ctrl-C stops it");
+      run.await("node1 | ");
+      assertThat(run.output()).contains("--seed 7", "1 node is running. Ctrl-C stops it");
       Path state = Path.of(run.find("  http://\\S+  (\\S+)")).resolveSibling("");
       assertThat(state).isDirectory();
       run.stop();
