@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.agent.Agent;
@@ -68,7 +69,7 @@ class JoinCommandTest {
     assertThat(Files.readString(certificate)).isNotEqualTo(first);
 
     // Node b is offline during the revocation, and learns of it by sync.
-    agents.remove("b").close();
+    requireNonNull(agents.remove("b")).close();
     run("a", "node", "revoke", "c");
     start("b");
     await().until(() -> revocationCount("b") == 1);
@@ -80,7 +81,7 @@ class JoinCommandTest {
     assertThat(rows("a") + rows("b")).doesNotContain("after");
     assertThat(failure("c", "node", "renew")).contains("was revoked");
 
-    agents.remove("c").close();
+    requireNonNull(agents.remove("c")).close();
     String before = Files.readString(config("c"));
     String another = run("a", "join-token", "create", "--uses", "1");
     assertThat(failure("c", "join", another)).contains("has already joined");
@@ -169,7 +170,7 @@ class JoinCommandTest {
   }
 
   private String port(String name) {
-    return ":" + agents.get(name).gossipAddress().getPort() + '"';
+    return ":" + requireNonNull(agents.get(name)).gossipAddress().getPort() + '"';
   }
 
   private int revocationCount(String name) throws TlsException {

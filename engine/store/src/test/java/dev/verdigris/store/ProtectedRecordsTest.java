@@ -133,7 +133,8 @@ final class ProtectedRecordsTest {
             "ATTACH '" + directory.resolve("1.db") + "' AS other",
             "PRAGMA writable_schema = ON")) {
       assertDenied(sql, () -> store.transact(Deadline.NONE, session -> session.execute(sql)));
-      assertDenied(sql, () -> store.transact(Deadline.NONE, session -> session.prepareFirst(sql)));
+      assertDenied(
+          sql, () -> store.transact(Deadline.NONE, session -> session.prepareFirst(sql) != null));
       assertDenied(sql, () -> store.query(Deadline.NONE, session -> session.prepare(sql)));
       try (ClientReader reader = store.openClientReader("test", () -> false)) {
         assertDenied(sql, () -> reader.prepare(sql));

@@ -1,5 +1,6 @@
 package dev.verdigris.agent;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -136,7 +137,7 @@ class VerifyClusterTest {
 
       Map<?, ?> report = verify(1, null, true);
       assertThat(report.get("result")).isEqualTo("different");
-      assertThat(report.get("differences").toString())
+      assertThat(requireNonNull(report.get("differences")).toString())
           .contains("table=t, key=(1), columns=[a], kind=altered_value, outcome=undecided");
       await().atMost(TIMEOUT).until(() -> isDivergent(cluster.agent(0)));
       cluster.stop(1);

@@ -72,10 +72,11 @@ class ChecksTest {
     }
     nodes = new TestNodes(directory);
     node = nodes.add("a");
-    node.caFile = directory.resolve("ca.pem");
+    Path caFile = directory.resolve("ca.pem");
+    node.caFile = caFile;
     AUTHORITY
         .credentials()
-        .save(node.caFile, directory.resolve("ca.key"), CertificateFiles.Existing.FAIL);
+        .save(caFile, directory.resolve("ca.key"), CertificateFiles.Existing.FAIL);
     node.servicePaths.add(Files.createDirectory(directory.resolve("services")));
     node.start();
   }

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery;
 
 import static dev.verdigris.discovery.TestNodes.eventually;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
@@ -102,7 +103,8 @@ class FailureTest {
     eventually(() -> assertThat(c.registry().membership().isIsolated()).isTrue());
     assertThat(c.instances("web"))
         .containsExactly("a/web=passing", "b/web=passing", "c/web=passing");
-    assertThat(c.catalog().node("a").liveness()).isEqualTo(NodeLiveness.UNREACHABLE);
+    assertThat(requireNonNull(c.catalog().node("a")).liveness())
+        .isEqualTo(NodeLiveness.UNREACHABLE);
 
     a.reload();
     c.reload();

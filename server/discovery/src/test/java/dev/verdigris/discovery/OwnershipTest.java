@@ -1,6 +1,7 @@
 package dev.verdigris.discovery;
 
 import static dev.verdigris.discovery.TestNodes.eventually;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -199,7 +200,9 @@ class OwnershipTest {
     b.start();
 
     eventually(
-        () -> assertThat(b.catalog().node("a").liveness()).isEqualTo(NodeLiveness.UNREACHABLE));
+        () ->
+            assertThat(requireNonNull(b.catalog().node("a")).liveness())
+                .isEqualTo(NodeLiveness.UNREACHABLE));
     assertThat(b.instances("web")).containsExactly("a/web=passing");
   }
 

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery;
 
 import static dev.verdigris.discovery.TestNodes.eventually;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -97,7 +98,7 @@ class RegistryTest {
             Definitions.parseFile(
                 "{\"name\":\"web\",\"check\":{\"id\":\"service:web:1\",\"ttl\":\"2h\"}}", false));
 
-    assertThat(a.catalog().instance("a", "web").checks())
+    assertThat(requireNonNull(a.catalog().instance("a", "web")).checks())
         .extracting(check -> check.id() + "=" + check.status().label())
         .containsExactly("_service_maintenance:web=critical", "service:web:1=passing");
     a.registry().setServiceMaintenance("web", false, "");
@@ -215,7 +216,8 @@ class RegistryTest {
             + " 'c', 'critical', '', 1)");
 
     a.expect("web", "a/w=critical", "old/w=warning");
-    assertThat(a.catalog().instance("old", "w").service().tags()).containsExactly("v1");
+    assertThat(requireNonNull(a.catalog().instance("old", "w")).service().tags())
+        .containsExactly("v1");
     assertThatThrownBy(() -> a.registry().deregister("old", "w")).hasMessageContaining("in Consul");
     a.register("{'name':'web','id':'w'}");
     assertThat(a.instances("web")).containsExactly("a/w=passing", "old/w=warning");
@@ -235,7 +237,7 @@ class RegistryTest {
             Service.of("db", "db", "", 5432),
             List.of(Check.of("c", "db", Status.WARNING)));
     assertThat(a.instances("db")).containsExactly("db1/db=warning");
-    assertThat(a.catalog().node("db1").checks()).isEmpty();
+    assertThat(requireNonNull(a.catalog().node("db1")).checks()).isEmpty();
 
     a.execute(
         "INSERT INTO discovery_services (node, id, name, tags, meta, port, extras) VALUES ('db1',"

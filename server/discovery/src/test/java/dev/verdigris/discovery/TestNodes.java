@@ -1,5 +1,6 @@
 package dev.verdigris.discovery;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
 
 /// Real nodes with the catalog but without front ends, connected through a [TestRelay].
 final class TestNodes implements AutoCloseable {
@@ -71,13 +73,13 @@ final class TestNodes implements AutoCloseable {
     final List<Path> schemaPaths = new ArrayList<>();
     String name;
     boolean isEnabled = true;
-    Path caFile;
+    @Nullable Path caFile;
     int servicesMax = 100_000;
     Duration removeAfter = Duration.ofHours(1);
     Duration catchUpTimeout = Duration.ofMinutes(1);
     private final List<String> bootstrap = new ArrayList<>();
-    private NodeSupervisor supervisor;
-    private volatile DiscoveryComponent component;
+    private @Nullable NodeSupervisor supervisor;
+    private volatile @Nullable DiscoveryComponent component;
 
     TestNode(String name, Path data) throws IOException {
       this.name = name;
@@ -159,19 +161,19 @@ final class TestNodes implements AutoCloseable {
     }
 
     void reload() throws Exception {
-      component.reload(config());
+      requireNonNull(component).reload(config());
     }
 
     NodeContext context() {
-      return supervisor.current();
+      return requireNonNull(supervisor).current();
     }
 
     Catalog catalog() {
-      return component.catalog();
+      return requireNonNull(component).catalog();
     }
 
     LocalRegistry registry() {
-      return component.registry();
+      return requireNonNull(component).registry();
     }
 
     /// Registers a definition that is written with single quotes.
@@ -193,12 +195,14 @@ final class TestNodes implements AutoCloseable {
 
     /// Returns the first check of one of this node's instances.
     Check check(String serviceId) {
-      return catalog().instance(name, serviceId).checks().getFirst();
+      return requireNonNull(catalog().instance(name, serviceId)).checks().getFirst();
     }
 
     /// Returns the number of versions that this node has written.
     long versions() {
-      return context().store().versionVector().get(context().actor()).head().value();
+      return requireNonNull(context().store().versionVector().get(context().actor()))
+          .head()
+          .value();
     }
 
     void execute(String sql) {

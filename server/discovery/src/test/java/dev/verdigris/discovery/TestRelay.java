@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /// Forwards the gossip packets of test nodes, so that a test can cut one of them off.
 final class TestRelay implements AutoCloseable {
@@ -25,7 +26,7 @@ final class TestRelay implements AutoCloseable {
   final class Port {
     private final DatagramChannel channel = open();
     private final Map<SocketAddress, DatagramChannel> links = new HashMap<>();
-    private volatile InetSocketAddress listen;
+    private volatile @Nullable InetSocketAddress listen;
     volatile boolean isCutOff;
 
     Port() throws IOException {

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.registry;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.definition.CheckDefinition;
@@ -27,7 +28,7 @@ class CheckStateTest {
     var thresholds = new CheckDefinition.Thresholds(passing, warning, critical);
 
     for (int i = 0; i < results.length(); i++) {
-      state.onProbe(LETTERS.get(results.charAt(i)), "output", thresholds, i);
+      state.onProbe(requireNonNull(LETTERS.get(results.charAt(i))), "output", thresholds, i);
       assertThat(state.status())
           .as("after result %d", i)
           .isEqualTo(LETTERS.get(statuses.charAt(i)));
