@@ -40,8 +40,7 @@ public final class ClientException extends RuntimeException {
     }
     String detail = String.valueOf(root.getMessage());
     if (detail.contains("unable to find valid certification path")) {
-      return "the node's certificate was not issued by a trusted CA; specify the CA's certificate"
-                 + " file";
+      return "the node's certificate was not issued by a trusted CA; specify the CA file";
     }
     if (detail.contains("nrecognized SSL message") || detail.contains("plaintext connection")) {
       return "the node does not use TLS; use an http:// address, or configure api.tls on the node";

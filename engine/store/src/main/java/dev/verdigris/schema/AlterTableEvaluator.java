@@ -236,8 +236,8 @@ final class AlterTableEvaluator {
                   if (column.constraints().stream().noneMatch(GeneratedDefault::is)) {
                     return column;
                   }
-                  if (!isKey) { // its values need 64 bits, unless it becomes the key, as it does in
-                                // a dump
+                  if (!isKey) {
+                    // Its values need 64 bits, unless it becomes the key, as in a dump.
                     return hasKey(table) && column.type().startsWith("pg_int")
                         ? with(column, "integer", column.constraints())
                         : column;

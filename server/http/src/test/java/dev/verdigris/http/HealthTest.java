@@ -101,9 +101,11 @@ class HealthTest {
     if (status != 400) {
       assertThat(health.body())
           .isEqualTo(
-              "{\"response\":{\"health\":\"well\",\"gaps\":3,\"members\":2,\"p99_lag\":0.25,"
-                  + "\"queue_size\":10,\"behind_seconds\":2.0,"
-                  + "\"peers_behind\":[{\"id\":\"x\",\"versions\":4,\"seconds\":9.0}],\"disk_free_bytes\":64424509440,\"disk_nearly_full\":false,\"problems\":[]}}\n");
+              "{\"response\":{\"health\":\"well\",\"gaps\":3,\"members\":2,"
+                  + "\"p99_lag\":0.25,\"queue_size\":10,\"behind_seconds\":2.0,"
+                  + "\"peers_behind\":[{\"id\":\"x\",\"versions\":4,\"seconds\":9.0}],"
+                  + "\"disk_free_bytes\":64424509440,\"disk_nearly_full\":false,"
+                  + "\"problems\":[]}}\n");
     }
   }
 

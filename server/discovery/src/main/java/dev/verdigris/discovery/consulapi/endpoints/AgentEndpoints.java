@@ -133,7 +133,8 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   private Member member(Node node, boolean isAlive) {
     var tags = new TreeMap<>(Map.of("role", "node", "dc", node.datacenter(), "id", node.id()));
     boolean isLocal = node.name().equals(localName());
-    // Without this tag, `consul members` prints the version "< 0.3".
+    // Without these tags, `consul members` prints the version "< 0.3" and no protocol.
+    tags.put("vsn", "2");
     tags.put("build", isLocal ? agent.version() : "unknown");
     return new Member(node, isLocal ? agent.gossipPort() : 0, isAlive, tags);
   }
