@@ -16,7 +16,7 @@ def consul(agent: Agent, *arguments: str | Path) -> str:
 
 def test_members_are_alive(cluster: Cluster) -> None:
     rows = [line.split() for line in consul(cluster.first, "members").splitlines()[1:]]
-    assert [(row[0], row[2], row[6]) for row in rows] == [
+    assert [(row[0], row[2], row[-2]) for row in rows] == [
         ("first", "alive", "dc1"),
         ("second", "alive", "dc1"),
     ]
