@@ -1,5 +1,6 @@
 package dev.verdigris.swim;
 
+import dev.verdigris.protocol.Liveness;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.MemberUpdate;
 import java.util.ArrayList;
@@ -73,6 +74,14 @@ final class Dissemination {
         .orElseThrow()
         .lastEntry()
         .getKey();
+  }
+
+  /// Removes the queued updates that declare a member down.
+  void removeVerdicts() {
+    byActor.values().stream()
+        .filter(entry -> entry.update().liveness() == Liveness.DOWN)
+        .toList()
+        .forEach(entry -> remove(entry.actor()));
   }
 
   void clear() {

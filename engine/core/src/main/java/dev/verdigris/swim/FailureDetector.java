@@ -141,6 +141,17 @@ final class FailureDetector {
     sender.send(member, new SwimBody.YouAreDown(), out);
   }
 
+  /// Pings each member that this node accuses, and gives it a new timeout in which to refute.
+  void restartSuspicions(Moment now, Consumer<? super Effect> out) {
+    for (Member member : members.all()) {
+      if (member.accusedAt() != null) {
+        member.restartAccusation(now);
+        suspicionTimer.schedule(member, now, out);
+        sender.send(member, new SwimBody.Ping(probe.number()), out);
+      }
+    }
+  }
+
   /// Returns whether a timer fired so late that this node must have been paused, and records the
   /// pause. An expected response may then be waiting in the local input queue.
   private boolean detectPause(Moment due, Moment now) {

@@ -123,6 +123,11 @@ final class Member {
     return first;
   }
 
+  /// Moves the time of this node's accusation to `now`.
+  void restartAccusation(Moment now) {
+    accusedAt = now;
+  }
+
   /// Returns when this node accused the member, or null if it has not or the suspicion has ended.
   @Nullable Moment accusedAt() {
     return accusedAt;

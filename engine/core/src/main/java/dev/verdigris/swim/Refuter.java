@@ -16,6 +16,7 @@ final class Refuter {
   private final LocalMember self;
   private final Dissemination dissemination;
   private final LocalHealthMultiplier health;
+  private final FailureDetector detector;
   private final PacketSender sender;
   private final SwimCounters counters;
 
@@ -24,12 +25,14 @@ final class Refuter {
       LocalMember self,
       Dissemination dissemination,
       LocalHealthMultiplier health,
+      FailureDetector detector,
       PacketSender sender,
       SwimCounters counters) {
     this.rejoinPause = config.joining().rejoinPause();
     this.self = self;
     this.dissemination = dissemination;
     this.health = health;
+    this.detector = detector;
     this.sender = sender;
     this.counters = counters;
   }
@@ -93,7 +96,11 @@ final class Refuter {
 
   private void rejoinUnlessRecentlyDone(Moment now, Consumer<? super Effect> out) {
     if (!self.wasRenewedWithin(rejoinPause, now)) {
+      // This node was probably the unreachable one. Once peers accept it again, the verdicts that it
+      // reached meanwhile would remove healthy members from the whole cluster.
+      dissemination.removeVerdicts();
       rejoin(now, out);
+      detector.restartSuspicions(now, out);
     }
   }
 }

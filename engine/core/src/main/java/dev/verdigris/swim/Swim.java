@@ -83,7 +83,6 @@ public final class Swim {
     updater =
         new MembershipUpdater(
             config, self, members, dissemination, damping, probe, suspicionTimer, zones, counters);
-    refuter = new Refuter(config, self, dissemination, health, sender, counters);
     detector =
         new FailureDetector(
             config,
@@ -96,6 +95,7 @@ public final class Swim {
             sender,
             counters,
             random);
+    refuter = new Refuter(config, self, dissemination, health, detector, sender, counters);
     var responder = new PacketResponder(self, members, probe, discovery, sender);
     var skewedPeers = new SkewedPeers(self, packets);
     handler =

@@ -112,6 +112,30 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  void healingDoesNotSpreadVerdictsFromTheOtherSide(long seed) {
+    for (int size : new int[] {3, 5, 12}) {
+      for (int minority : new int[] {1, size / 2}) {
+        var cluster = joined(size, seed);
+        cluster.reachable = (from, to) -> from < minority == to < minority;
+        cluster.run(Duration.ofSeconds(45));
+
+        cluster.reachable = (_, _) -> true;
+        cluster.run(Duration.ofMinutes(2));
+
+        assertThat(cluster.hasConverged()).as(cluster.context()).isTrue();
+        assertThat(cluster.events)
+            .as("%d of %d nodes were cut off %s", minority, size, cluster.context())
+            .noneMatch(
+                seen ->
+                    seen.event() instanceof Event.MemberDown down
+                        && seen.at() >= minority
+                        && SwimCluster.indexOf(down.member().actor()) >= minority);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
   void singleBrokenLinkCausesNoSuspicion(long seed) {
     var cluster = joined(8, seed);
     cluster.reachable = (from, to) -> from + to != 1; // hosts 0 and 1
