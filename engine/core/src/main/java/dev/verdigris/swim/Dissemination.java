@@ -1,7 +1,7 @@
 package dev.verdigris.swim;
 
-import dev.verdigris.protocol.Liveness;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

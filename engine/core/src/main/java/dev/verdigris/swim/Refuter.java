@@ -96,7 +96,8 @@ final class Refuter {
 
   private void rejoinUnlessRecentlyDone(Moment now, Consumer<? super Effect> out) {
     if (!self.wasRenewedWithin(rejoinPause, now)) {
-      // This node was probably the unreachable one. Once peers accept it again, the verdicts that it
+      // This node was probably the unreachable one. Once peers accept it again, the verdicts that
+      // it
       // reached meanwhile would remove healthy members from the whole cluster.
       dissemination.removeVerdicts();
       rejoin(now, out);

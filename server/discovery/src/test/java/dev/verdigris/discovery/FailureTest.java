@@ -101,10 +101,11 @@ class FailureTest {
 
     a.expect("web", "a/web=passing", "b/web=passing", "c/web=critical");
     eventually(() -> assertThat(c.registry().membership().isIsolated()).isTrue());
-    assertThat(c.instances("web"))
-        .containsExactly("a/web=passing", "b/web=passing", "c/web=passing");
-    assertThat(requireNonNull(c.catalog().node("a")).liveness())
-        .isEqualTo(NodeLiveness.UNREACHABLE);
+    eventually(
+        () ->
+            assertThat(requireNonNull(c.catalog().node("a")).liveness())
+                .isEqualTo(NodeLiveness.UNREACHABLE));
+    c.expect("web", "a/web=passing", "b/web=passing", "c/web=passing");
 
     a.reload();
     c.reload();
