@@ -7,6 +7,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
 import dev.verdigris.component.Metric;
+import dev.verdigris.component.WebRoute;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.config.AccessConfig;
@@ -154,6 +155,11 @@ final class ComponentSet implements ComponentContext {
                 Stream.of(ProblemCode.values()).map(this::problemGauge), users.metrics().stream()),
             all().stream().flatMap(component -> component.metrics().stream()))
         .toList();
+  }
+
+  @Override
+  public List<WebRoute> webRoutes() {
+    return all().stream().flatMap(component -> component.webRoutes().stream()).toList();
   }
 
   private Metric problemGauge(ProblemCode code) {

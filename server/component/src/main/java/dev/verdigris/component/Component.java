@@ -48,6 +48,11 @@ public interface Component<C> extends AutoCloseable {
     return List.of();
   }
 
+  /// Returns the routes that this component adds to the listeners of the HTTP API.
+  default List<WebRoute> webRoutes() {
+    return List.of();
+  }
+
   /// Returns entries to add to the reply to the `Stats` admin command, as JSON values.
   default Map<String, Object> stats() {
     return Map.of();

@@ -35,6 +35,9 @@ public interface ComponentContext {
   /// Returns the metrics of all components. Do not call this before [Component#start].
   List<Metric> componentMetrics();
 
+  /// Returns the web routes of all components. Do not call this before [Component#start].
+  List<WebRoute> webRoutes();
+
   /// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();
 }

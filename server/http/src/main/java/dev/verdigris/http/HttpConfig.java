@@ -1,6 +1,7 @@
 package dev.verdigris.http;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.component.WebRoute;
 import dev.verdigris.http.transport.ListenerTls;
 import dev.verdigris.http.transport.OriginPolicy;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///     open and are readable only by the owner. It should be on the database's disk rather than in
 ///     memory, and is created if missing
 /// @param tls like `origins`, may be changed while the server runs
+/// @param componentRoutes the routes of other components, which are not part of the API
 public record HttpConfig(
     List<InetSocketAddress> bindAddresses,
     @Nullable String endpointName,
@@ -24,7 +26,8 @@ public record HttpConfig(
     Path spillDirectory,
     HttpLimits limits,
     ListenerTls tls,
-    OriginPolicy origins) {
+    OriginPolicy origins,
+    List<WebRoute> componentRoutes) {
   /// Creates the configuration of a server without TLS that allows no web page.
   public HttpConfig(
       List<InetSocketAddress> bindAddresses,
@@ -39,7 +42,8 @@ public record HttpConfig(
         spillDirectory,
         limits,
         new ListenerTls(),
-        new OriginPolicy());
+        new OriginPolicy(),
+        List.of());
   }
 
   public HttpConfig {

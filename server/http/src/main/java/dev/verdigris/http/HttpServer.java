@@ -89,7 +89,9 @@ public final class HttpServer implements AutoCloseable {
     HttpLimits.Requests requests = limits.requests();
     var memory =
         new RequestMemory(requests.memoryBytes(), requests.bytesMax(), requests.memoryWaitMax());
-    var dispatcher = new Dispatcher(authenticator, routes, memory);
+    var allRoutes = new ArrayList<>(routes);
+    config.componentRoutes().forEach(each -> allRoutes.add(ComponentRouteHandler.toRoute(each)));
+    var dispatcher = new Dispatcher(authenticator, allRoutes, memory);
     var server = new HttpServer(connections, routes, authenticator);
     try {
       for (InetSocketAddress address : config.bindAddresses()) {

@@ -50,7 +50,8 @@ final class HttpComponent implements Component<ApiSettings> {
             context.spillDirectory(),
             HttpLimits.DEFAULT,
             tls,
-            origins);
+            origins,
+            context.webRoutes());
     NodeContext node = context.node();
     server =
         HttpServer.start(

@@ -24,7 +24,8 @@ public record RequestHead(
     @Nullable String mediaTypeError,
     ErrorFormat errorFormat,
     @Nullable String traceparent,
-    @Nullable String origin) {
+    @Nullable String origin,
+    @Nullable String host) {
   public static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
 
   private static final String SCHEME = "bearer ";
@@ -41,7 +42,8 @@ public record RequestHead(
         mediaTypeError(headers),
         ErrorFormat.of(headers),
         headers.get("traceparent"),
-        headers.get(HttpHeaderNames.ORIGIN));
+        headers.get(HttpHeaderNames.ORIGIN),
+        headers.get(HttpHeaderNames.HOST));
   }
 
   /// @throws HttpStatusException with 415 if the body is not declared as JSON or is compressed

@@ -129,13 +129,28 @@ public final class Dispatcher {
 
   private void handle(Exchange exchange) {
     RequestHead head = exchange.head();
-    exchange.setPrincipal(authenticator.authenticate(exchange));
-    Route route = route(head.method().name(), PathParameter.path(head.uri()));
-    route.authorize(exchange.principal());
+    String path = PathParameter.path(head.uri());
+    boolean isPublic = isPublic(path);
+    if (!isPublic) {
+      exchange.setPrincipal(authenticator.authenticate(exchange));
+    }
+    Route route = route(head.method().name(), path);
+    if (!isPublic) {
+      route.authorize(exchange.principal());
+    }
     try (Route.Permit permit = route.acquire();
         RequestMemory.Reservation reservation = memory.newReservation(exchange.body().length())) {
       route.handler().handle(exchange, reservation, permit);
     }
+  }
+
+  private boolean isPublic(String path) {
+    for (Route route : routes) {
+      if (PathParameter.matches(route.path(), path)) {
+        return route.requiredRole() == null;
+      }
+    }
+    return false;
   }
 
   private Route route(String method, String path) {

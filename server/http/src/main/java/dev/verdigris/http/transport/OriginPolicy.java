@@ -7,12 +7,18 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which web pages may use the API, and supplies the CORS headers for them. Thread-safe.
 ///
 /// Sources: fetch.spec.whatwg.org, "CORS protocol".
 public final class OriginPolicy {
   private static final String PREFLIGHT_CACHE_SECONDS = "600";
+
+  /// A host that is not resolved with DNS. Browsers parse four numbers as an IPv4 address.
+  private static final Pattern FIXED_HOST =
+      Pattern.compile("(?i)(?:localhost|\\d+(?:\\.\\d+){3}|\\[[0-9a-f:.]+])(?::\\d+)?");
 
   private volatile Set<String> allowed = Set.of();
 
@@ -24,7 +30,7 @@ public final class OriginPolicy {
   /// Checks the `Origin` of a request, and adds the CORS headers to its response.
   ///
   /// @param isOpen whether the API accepts requests without a token. It then rejects every origin
-  ///     that is not listed, because after DNS rebinding a browser considers the request same-origin
+  ///     that is neither listed nor [its own][#isOwnPage], because after DNS rebinding a browser considers the request same-origin
   ///     and does not apply CORS
   /// @throws HttpStatusException with 403 for a rejected origin, or with 204 to complete a preflight
   ///     request, which has no credentials
@@ -36,7 +42,7 @@ public final class OriginPolicy {
     }
     boolean isPreflight = head.method().equals(HttpMethod.OPTIONS);
     if (!allowed.contains(origin.toLowerCase(Locale.ROOT))) {
-      if (isOpen || isPreflight) {
+      if (isPreflight || (isOpen && !isOwnPage(origin, head.host()))) {
         throw HttpStatusException.text(
             403, "the origin " + origin + " may not use this API: add it to api.cors_origins");
       }
@@ -56,5 +62,14 @@ public final class OriginPolicy {
               "access-control-expose-headers", "*",
               "vary", "origin"));
     }
+  }
+
+  /// Returns whether this server has delivered the page, as it does for the web console. An origin
+  /// that equals the host proves this only if DNS rebinding cannot produce it: an IP address,
+  /// `localhost`, or a name that the browser has verified against the certificate.
+  private static boolean isOwnPage(String origin, @Nullable String host) {
+    return host != null
+        && (origin.equalsIgnoreCase("https://" + host)
+            || (origin.equalsIgnoreCase("http://" + host) && FIXED_HOST.matcher(host).matches()));
   }
 }

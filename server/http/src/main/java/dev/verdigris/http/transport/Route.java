@@ -9,14 +9,15 @@ import dev.verdigris.http.message.Response;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// An API path and the one HTTP method that it accepts.
 ///
 /// @param path may end with a name in braces, which matches any one segment; see `PathParameter`
-/// @param requiredRole the role that a client needs
+/// @param requiredRole the role that a client needs; null if the route is public
 /// @param permits limits the number of concurrent requests, counted until their responses start
 public record Route(
-    String method, String path, Role requiredRole, Semaphore permits, Handler handler) {
+    String method, String path, @Nullable Role requiredRole, Semaphore permits, Handler handler) {
   /// Handles the requests of a route.
   public interface Handler {
     /// Handles a request on its virtual thread.
@@ -70,7 +71,7 @@ public record Route(
 
   /// @throws HttpStatusException with 403 if `principal` does not have the required role
   void authorize(RequestPrincipal principal) {
-    if (!principal.hasRole(requiredRole)) {
+    if (requiredRole != null && !principal.hasRole(requiredRole)) {
       throw HttpStatusException.text(
           403, principal.denialMessage(method + " " + path, requiredRole));
     }
