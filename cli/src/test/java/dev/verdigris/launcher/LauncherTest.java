@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,21 @@ class LauncherTest {
   void enablesC2OnlyForLongRunningCommands() throws Exception {
     assertThat(run("query").out()).contains("TieredStopAtLevel=1");
     assertThat(run("agent", "-c", "x").out()).doesNotContain("TieredStopAtLevel=1");
+  }
+
+  /// The serial collector, which Java would otherwise select, never returns memory.
+  @Test
+  void nodeUsesG1OnAHostWithOneCpu() throws Exception {
+    environment.put("BROKEN", "yes"); // A real JVM could not read the fake AOT cache.
+    var options =
+        new ArrayList<>(run("agent").out().lines().takeWhile(word -> !word.equals("-cp")).toList());
+    options.addAll(
+        List.of("-XX:ActiveProcessorCount=1", "-XX:MaxRAM=512m", "-Xlog:gc", "-version"));
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+
+    var result = Shell.run(java, Map.of(), options.toArray(String[]::new));
+
+    assertThat(result.out()).contains("Using G1");
   }
 
   @Test
