@@ -68,13 +68,28 @@ class JoinCommandTest {
     run("c", "node", "renew");
     assertThat(Files.readString(certificate)).isNotEqualTo(first);
 
-    // Node b is offline during the revocation, and learns of it by sync.
+    // Node b is offline during the revocation, and learns of it by sync. So is c, which can learn
+    // of it only from the signer.
     requireNonNull(agents.remove("b")).close();
+    requireNonNull(agents.remove("a")).close();
+    insert("c", "after");
+    requireNonNull(agents.remove("c")).close();
+    start("a");
     run("a", "node", "revoke", "c");
     start("b");
     await().until(() -> revocationCount("b") == 1);
+    start("c");
+    await().until(() -> problems("c").contains("certificate_invalid"));
+    await()
+        .until(
+            () ->
+                new Cli()
+                        .execute(
+                            "exec", "DELETE FROM notes WHERE 0", "--config", config("c").toString())
+                    != 0);
+    assertThat(failure("c", "exec", "INSERT INTO notes VALUES ('rejected')"))
+        .contains("was revoked and accepts no writes");
     await().until(() -> !run("b", "cluster", "members").contains(port("c")));
-    insert("c", "after");
     insert("b", "of a member");
     awaitRow("a", "of a member");
     await().until(() -> !run("a", "cluster", "members").contains(port("c")));
@@ -89,6 +104,8 @@ class JoinCommandTest {
     assertThat(config("c")).hasContent(before);
     start("c");
     awaitRow("b", "after");
+    insert("c", "of a member again");
+    awaitRow("b", "of a member again");
   }
 
   @Test
@@ -178,6 +195,12 @@ class JoinCommandTest {
             .lists()
             .size()
         - 1;
+  }
+
+  private String problems(String name) {
+    var cli = new Cli();
+    cli.execute("health", "--config", config(name).toString());
+    return cli.out() + cli.err();
   }
 
   private void insert(String name, String text) {

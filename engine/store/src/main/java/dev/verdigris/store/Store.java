@@ -381,6 +381,12 @@ public final class Store
     writer.runLocal(replica -> replica.schema().setOutdatedMembers(source));
   }
 
+  /// Makes every later client transaction fail with this message, until the store is reopened.
+  /// Queries and merges continue.
+  public void rejectWrites(String reason) {
+    groupCommit.rejectAll(reason);
+  }
+
   /// Returns the replicated records that SQL clients cannot access.
   public ProtectedRecords protectedRecords() {
     return protectedRecords;

@@ -15,6 +15,8 @@ public enum ProblemCode {
   WRITER_STALLED(true),
   /// The event loop has not responded for a long time.
   EVENT_LOOP_STALLED(true),
+  /// This node's certificate was revoked or has expired, so peers reject it.
+  CERTIFICATE_INVALID(true),
   /// A server component cannot do its work.
   COMPONENT_FAILING(true),
   /// Another node runs with this node's actor ID.

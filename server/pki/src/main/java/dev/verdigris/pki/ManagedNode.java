@@ -1,14 +1,16 @@
 package dev.verdigris.pki;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.component.HealthProblem;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
@@ -32,6 +34,10 @@ final class ManagedNode implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(ManagedNode.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+  private static final Duration STATUS_INTERVAL = Duration.ofSeconds(5);
+  private static final String ADVICE = "; run `verdigris join --force` with a new token";
+  private static final String REVOKED = "this node was revoked and accepts no writes" + ADVICE;
+
   private final NodeContext node;
   private final PkiFiles files;
   private final RevocationStore revocations;
@@ -43,6 +49,7 @@ final class ManagedNode implements AutoCloseable {
   private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal thread
   private final List<Thread> threads = new ArrayList<>();
   private final Semaphore recordsChanged = new Semaphore(1);
+  private long nextStatusNanos = System.nanoTime(); // confined to the renewal thread
   private Runnable removeListener = () -> {};
   private volatile X509Certificate certificate;
   private int appliedRevocations; // guarded by this
@@ -74,9 +81,17 @@ final class ManagedNode implements AutoCloseable {
 
   /// Starts two threads, so that an unreachable signer does not delay revocations.
   void start() {
+    rejectWritesIfRevoked();
+    node.problems().addSource(this::problems);
     removeListener = node.store().protectedRecords().onChange(recordsChanged::release);
     node.catchUp().whenReady(recordsChanged::release);
-    threads.add(repeat("certificate-renewal", this::renewIfDue));
+    threads.add(
+        repeat(
+            "certificate-renewal",
+            () -> {
+              checkStatusIfIsolated();
+              renewIfDue();
+            }));
     threads.add(repeat("revocations", this::pollRevocations));
   }
 
@@ -112,19 +127,56 @@ final class ManagedNode implements AutoCloseable {
     return failedRenewals.sum();
   }
 
-  List<HealthProblem> problems() {
-    String advice = "; run `verdigris join --force` with a new token";
+  private List<NodeProblem> problems() {
     X509CRL revocation = revocations.byNode().get(subject().id());
     Instant expiry = certificate.getNotAfter().toInstant();
     if (revocation != null) {
       return List.of(
-          new HealthProblem(
-              revocation.getThisUpdate().toInstant(),
-              "this node was revoked, and its writes reach no peer" + advice));
+          new NodeProblem(
+              ProblemCode.CERTIFICATE_INVALID, revocation.getThisUpdate().toInstant(), REVOKED));
     }
     return expiry.isBefore(Instant.now())
-        ? List.of(new HealthProblem(expiry, "this node's certificate has expired" + advice))
+        ? List.of(
+            new NodeProblem(
+                ProblemCode.CERTIFICATE_INVALID,
+                expiry,
+                "this node's certificate has expired" + ADVICE))
         : List.of();
+  }
+
+  /// A revoked node's writes reach no peer, so acknowledging them would mislead its clients.
+  private void rejectWritesIfRevoked() {
+    if (revocations.isRevoked(subject())) {
+      node.store().rejectWrites(REVOKED);
+    }
+  }
+
+  /// Asks the signer whether this node was revoked. Peers may have disconnected it before they
+  /// replicated the revocation to it.
+  private void checkStatusIfIsolated() {
+    if (signer != null
+        || revocations.isRevoked(subject())
+        || System.nanoTime() - nextStatusNanos < 0) {
+      return;
+    }
+    try {
+      if (node.members().stream().noneMatch(member -> member.liveness() == Liveness.ALIVE)) {
+        nextStatusNanos = System.nanoTime() + STATUS_INTERVAL.toNanos();
+        List<X509CRL> lists =
+            send(files.loadNode(), new SignerProtocol.Request.Status()).revocations();
+        if (!lists.isEmpty()) {
+          revocations.add(lists);
+          recordsChanged.release();
+        }
+      }
+    } catch (PkiException | TlsException failure) {
+      LOG.log(
+          Level.DEBUG,
+          "cannot ask the signer for this node''s status reason={0}",
+          failure.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void renewIfDue() {
@@ -168,17 +220,17 @@ final class ManagedNode implements AutoCloseable {
     if (signer != null) {
       return signer.renewSelf(current.certificate(), port, key);
     }
-    List<HealthProblem> problems = problems();
+    List<NodeProblem> problems = problems();
     if (!problems.isEmpty()) {
-      throw new PkiException(problems.getFirst().reason());
+      throw new PkiException(problems.getFirst().message());
     }
-    return SignerClient.send(
-            signerAddress.get(),
-            Digests.pin(files.loadAuthority()),
-            current,
-            new SignerProtocol.Request.Renew(port, key))
-        .grant()
-        .certificate();
+    return send(current, new SignerProtocol.Request.Renew(port, key)).certificate();
+  }
+
+  private Grant send(Credentials own, SignerProtocol.Request request)
+      throws PkiException, TlsException {
+    return SignerClient.send(signerAddress.get(), Digests.pin(files.loadAuthority()), own, request)
+        .grant();
   }
 
   private void pollRevocations() {
@@ -213,10 +265,11 @@ final class ManagedNode implements AutoCloseable {
       throws TlsException, GeneralSecurityException, ReloadFailedException {
     try {
       exchange.receive();
-      if (publishes) {
+      if (publishes && !revocations.isRevoked(subject())) {
         exchange.publish();
       }
     } finally { // a failing database must not keep a revoked node connected
+      rejectWritesIfRevoked();
       int count = revocations.byNode().size();
       if (count != appliedRevocations) {
         node.reloadCertificates();

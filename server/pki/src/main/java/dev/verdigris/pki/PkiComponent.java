@@ -4,7 +4,6 @@ import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
-import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -114,12 +113,6 @@ final class PkiComponent implements Component<PkiConfig> {
   @Override
   public List<InetSocketAddress> addresses() {
     return Stream.ofNullable(server).map(SignerServer::address).toList();
-  }
-
-  @Override
-  public List<HealthProblem> healthProblems() {
-    ManagedNode node = managed;
-    return node == null ? List.of() : node.problems();
   }
 
   @Override

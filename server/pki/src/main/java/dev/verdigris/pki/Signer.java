@@ -170,6 +170,13 @@ final class Signer {
     return certify(ledger, subject, Endpoint.of(CertificateNames.of(current), port), key);
   }
 
+  /// Returns the same certificate, with the list that revokes its node if there is one.
+  Grant status(X509Certificate current) {
+    List<X509CRL> lists =
+        NodeSubject.of(current).map(node -> revocations.byNode().get(node.id())).stream().toList();
+    return new Grant(current, lists, List.of());
+  }
+
   /// Certifies a new key for the signer's own node, even if its certificate has expired.
   synchronized X509Certificate renewSelf(X509Certificate current, int port, PublicKey key)
       throws TlsException {

@@ -23,16 +23,19 @@ import org.jspecify.annotations.Nullable;
 /// The messages between a node and the signer: one request and one response per TLS connection.
 /// `docs/internals/wire.md` describes them.
 final class SignerProtocol {
-  /// A request for a certificate.
   sealed interface Request {
     record Join(String secret, Applicant applicant, PublicKey key) implements Request {}
 
     /// The connection's client certificate identifies the node.
     record Renew(int port, PublicKey key) implements Request {}
+
+    /// Asks whether the node with the connection's client certificate was revoked.
+    record Status() implements Request {}
   }
 
   private static final int JOIN = 1;
   private static final int RENEW = 2;
+  private static final int STATUS = 3;
   private static final int KEY_BITS = 384;
 
   private SignerProtocol() {}
@@ -67,6 +70,7 @@ final class SignerProtocol {
         out.writeShort(port);
         writeBytes(out, key.getEncoded());
       }
+      case Request.Status _ -> out.writeByte(STATUS);
     }
     out.flush();
   }
@@ -83,6 +87,7 @@ final class SignerProtocol {
         case RENEW ->
             new Request.Renew(
                 new Endpoint("localhost", in.readUnsignedShort()).port(), readKey(in));
+        case STATUS -> new Request.Status();
         default ->
             throw new PkiException("the signer does not know this kind of request; upgrade it");
       };

@@ -110,16 +110,17 @@ final class SignerServer implements AutoCloseable {
       connection.setWantClientAuth(true);
       var out = new DataOutputStream(new BufferedOutputStream(connection.getOutputStream()));
       try {
-        Grant grant =
-            respond(
-                SignerProtocol.readRequest(new DataInputStream(connection.getInputStream())),
-                connection);
-        LOG.log(
-            Level.INFO,
-            "issued a node certificate subject={0} from={1} valid_until={2}",
-            grant.certificate().getSubjectX500Principal().getName(),
-            client.getHostAddress(),
-            grant.certificate().getNotAfter().toInstant());
+        SignerProtocol.Request request =
+            SignerProtocol.readRequest(new DataInputStream(connection.getInputStream()));
+        Grant grant = respond(request, connection);
+        if (!(request instanceof SignerProtocol.Request.Status)) {
+          LOG.log(
+              Level.INFO,
+              "issued a node certificate subject={0} from={1} valid_until={2}",
+              grant.certificate().getSubjectX500Principal().getName(),
+              client.getHostAddress(),
+              grant.certificate().getNotAfter().toInstant());
+        }
         SignerProtocol.writeGrant(out, grant);
       } catch (PkiException | TlsException rejection) {
         recordRejection(client, String.valueOf(rejection.getMessage()));
@@ -142,6 +143,7 @@ final class SignerServer implements AutoCloseable {
               signer.renew(clientCertificate(connection), renew.port(), renew.key()),
               List.of(),
               List.of());
+      case SignerProtocol.Request.Status _ -> signer.status(clientCertificate(connection));
     };
   }
 
@@ -149,7 +151,7 @@ final class SignerServer implements AutoCloseable {
     try {
       return (X509Certificate) connection.getSession().getPeerCertificates()[0];
     } catch (SSLPeerUnverifiedException missing) {
-      throw new PkiException("a renewal requires the node's current certificate", missing);
+      throw new PkiException("this request requires the node's current certificate", missing);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.store.writer;
 
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
+import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.replica.LocalWrites;
 import dev.verdigris.store.replica.ReplicaCore;
@@ -46,6 +47,7 @@ public final class GroupCommit {
   private final LongSupplier nanoClock;
   private final Consumer<List<Commit>> onCommit;
   private final Runnable notifyListener;
+  private volatile @Nullable String rejection;
 
   /// @param nanoClock a monotonic clock
   /// @param onCommit receives the committed versions, in order, before their transactions complete
@@ -72,6 +74,11 @@ public final class GroupCommit {
   /// Returns the number of SQLite commits that those transactions shared.
   public long groups() {
     return groups.sum();
+  }
+
+  /// Makes all later transactions fail with this message. Thread-safe.
+  public void rejectAll(String reason) {
+    rejection = reason;
   }
 
   /// Runs `first`, followed by transactions from `more` until it returns null or a limit is
@@ -155,6 +162,11 @@ public final class GroupCommit {
       LocalWrites.Group group,
       long nanosMax,
       List<LocalTransaction<?, ?>> succeeded) {
+    String reason = rejection;
+    if (reason != null) {
+      member.fail(new StoreException(StoreException.Reason.CLOSED, reason));
+      return true;
+    }
     long started = nanoClock.getAsLong();
     var stopped = new boolean[1];
     try {
