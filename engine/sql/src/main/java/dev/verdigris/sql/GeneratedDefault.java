@@ -14,6 +14,9 @@ public final class GeneratedDefault {
   /// `vg_key('table')`
   public static final String FUNCTION = "vg_key";
 
+  /// The smallest 32-bit key that nodes generate. Smaller ones are left to imported rows.
+  public static final long INT32_KEY_MIN = 1L << 27;
+
   private static final String NEXTVAL = "nextval";
 
   /// A constraint name appended to a key column's definition to mark it as 32-bit. SQLite ignores
@@ -117,6 +120,18 @@ public final class GeneratedDefault {
         .filter(kind -> column.constraints().contains(kind.marker()))
         .findFirst()
         .orElse(null);
+  }
+
+  /// Returns the column with another record of how its values are generated.
+  ///
+  /// @param kind null to remove the record
+  public static ColumnDefinition withKind(ColumnDefinition column, @Nullable Kind kind) {
+    var constraints = new ArrayList<>(column.constraints());
+    Stream.of(Kind.values()).map(Kind::marker).forEach(constraints::remove);
+    if (kind != null) {
+      constraints.add(constraints.size() - (isInt32Key(column) ? 1 : 0), kind.marker());
+    }
+    return new ColumnDefinition(column.name(), column.type(), constraints, column.span());
   }
 
   /// Returns a generated key with another integer type.

@@ -32,6 +32,11 @@ public final class SqliteException extends RuntimeException {
     return new SqliteException(ResultCode.AUTH, reason, NO_OFFSET, cause);
   }
 
+  /// Creates an exception with [ResultCode#ERROR], for a statement that fails outside SQLite.
+  public static SqliteException error(String message) {
+    return new SqliteException(ResultCode.ERROR, message, NO_OFFSET, null);
+  }
+
   /// Returns a hint if the message quotes SQL that looks correct but contains a Unicode space.
   private static String unicodeSpaceHint(String message) {
     boolean showsSql =

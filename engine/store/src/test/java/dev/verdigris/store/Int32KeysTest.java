@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
@@ -18,7 +19,6 @@ class Int32KeysTest {
       List.of(
           "CREATE TABLE guest(id INTEGER PRIMARY KEY CONSTRAINT \"__vg_32_bits\", name TEXT)",
           "CREATE TABLE other(id INTEGER PRIMARY KEY CONSTRAINT \"__vg_32_bits\", name TEXT)");
-  private static final int KEYS_PER_NODE = 1 << 20;
 
   private final List<Replica> opened = new ArrayList<>();
   private final Replica one = open(ReplicaConfig.memory(new ActorId(0, 1)));
@@ -83,33 +83,60 @@ class Int32KeysTest {
     }
   }
 
+  private static void addInt4Table(Replica replica) {
+    var schema = new ArrayList<>(SCHEMA);
+    schema.add(
+        "CREATE TABLE narrow(id INTEGER PRIMARY KEY CONSTRAINT __vg_int4"
+            + " CONSTRAINT __vg_32_bits, name TEXT)");
+    replica.applySchema(schema);
+  }
+
+  /// Uses the last key of every block but the first, and the last but one of that.
+  private static String leaveOneKey(String table) {
+    return """
+        WITH RECURSIVE used(id) AS (
+          SELECT (1 << 27) + (2 << 15) - 1 UNION ALL SELECT id + (1 << 15) FROM used WHERE id < %d)
+        INSERT INTO %s(id) SELECT id FROM used UNION ALL SELECT (1 << 27) + (1 << 15) - 2
+        """
+        .formatted(Integer.MAX_VALUE, table);
+  }
+
   @Test
-  void nodeFallsBackTo64BitKeysWhenItsRangeIsExhausted() {
-    write(one, "INSERT INTO guest(name) VALUES ('first')");
-    long first = number(one, "SELECT id FROM guest");
+  void nodeFallsBackTo64BitKeysWhenItsBlocksAreExhausted() {
     write(
         one,
-        "INSERT INTO other VALUES (" + (first + KEYS_PER_NODE - 3) + ", 'given')",
+        leaveOneKey("other"),
         "INSERT INTO other(name) VALUES ('last that fits'), ('long'), ('longer')");
+
     assertThat(number(one, "SELECT count(*) FROM other WHERE id > 1 << 40")).isEqualTo(2);
   }
 
   @Test
-  void int4KeysContinueInAnotherRange() {
-    var schema = new ArrayList<>(SCHEMA);
-    schema.add(
-        "CREATE TABLE narrow(id INTEGER PRIMARY KEY CONSTRAINT __vg_int4 CONSTRAINT __vg_32_bits,"
-            + " name TEXT)");
-    one.applySchema(schema);
-    write(one, "INSERT INTO guest(name) VALUES ('first')");
-    write(
-        one,
-        "INSERT INTO narrow VALUES ("
-            + (number(one, "SELECT id FROM guest") + KEYS_PER_NODE - 3)
-            + ", 'given')",
-        "INSERT INTO narrow(name) VALUES ('last of the range'), ('next'), ('another')");
-    assertThat(
-            number(one, "SELECT count(*) FROM narrow WHERE id BETWEEN 1 AND " + Integer.MAX_VALUE))
-        .isEqualTo(4);
+  void insertFailsWhenNoInt4KeyIsLeft() {
+    addInt4Table(one);
+    write(one, leaveOneKey("narrow"), "INSERT INTO narrow(name) VALUES ('last that fits')");
+
+    assertThatThrownBy(() -> write(one, "INSERT INTO narrow(name) VALUES ('too many')"))
+        .hasMessageContaining("change the key's type to bigint");
+  }
+
+  @Test
+  void nodesThatContinueAfterTheSameKeyGenerateDistinctKeys() {
+    addInt4Table(one);
+    addInt4Table(two);
+    write(one, "INSERT INTO narrow VALUES (2000000000, 'imported')");
+    write(two, "INSERT INTO guest(name) VALUES ('Tom')");
+    Peers.sendMissing(one, two);
+    Peers.sendMissing(two, one);
+
+    for (Replica replica : List.of(one, two)) {
+      write(
+          replica,
+          "SELECT vg_key('narrow', 2000000000)",
+          "INSERT INTO narrow(name) VALUES ('a'), ('b')");
+    }
+    Peers.sendMissing(one, two);
+
+    assertThat(number(two, "SELECT count(*) FROM narrow WHERE id > 2000000000")).isEqualTo(4);
   }
 }

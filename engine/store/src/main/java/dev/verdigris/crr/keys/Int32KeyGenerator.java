@@ -8,135 +8,217 @@ import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.sqlite.SqliteException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Generates keys that fit in 32 bits, for tables declared with PostgreSQL's `SERIAL` or `integer
 /// ... IDENTITY`, whose clients cannot handle larger ones.
 ///
-/// Each node counts through a slot of [#SLOT_SIZE] numbers per table: that of its epoch, and then
-/// that of its actor. If both are exhausted, or there are more nodes than slots, the node falls
-/// back to ordinary 64-bit keys. A node that has never had a peer uses only its actor's slot, so
-/// that its keys increase across restarts.
-///
-/// A key that is announced as `int4` must keep fitting, so such a table continues in spare slots.
-/// Other nodes cannot derive those, so each node enters only a slot near which it sees no key.
+/// A node counts upwards through the [blocks][KeyBlocks] that it owns, and wraps around at the end.
+/// It starts at a random key in each run, which separates nodes that do not know each other, and
+/// copies of one database. A node that has no peers continues its previous run instead.
 final class Int32KeyGenerator {
-  static final int SLOT_SIZE = 1 << 20;
   static final long NONE = -1;
 
-  private static final int BITS = 31;
-  private static final int SPARE_SLOTS_MAX = 4_096;
+  /// The number of keys at which a run can start. The rest is left for keys to increase.
+  private static final long STARTS = 1L << 30;
+
   private static final String STATE_KEY_PREFIX = "small_key_";
 
-  private final EngineSql sql;
-
-  /// Caches by table ID whether a table uses 32-bit keys.
-  private final Map<Integer, Boolean> appliesByTable = new HashMap<>();
-
-  /// The IDs of the tables whose keys are announced as `int4`, among those in [#appliesByTable].
-  private final Set<Integer> int4Tables = new HashSet<>();
-
-  /// The current slot of each of those tables.
-  private final Map<Integer, Long> int4Slots = new HashMap<>();
-
-  private final Map<Integer, Long> last = new HashMap<>();
-  private final Set<Integer> dirtyTables = new HashSet<>();
-  private long epochSlot = NONE;
-  private long actorSlot = NONE;
-  private boolean isSlotValid;
-
-  Int32KeyGenerator(EngineSql sql) {
-    this.sql = sql;
+  private enum Width {
+    INT64,
+    /// 32 bits while there are such keys, and then 64.
+    PREFERS_INT32,
+    /// Announced as `int4`, so a larger key is an error.
+    INT32
   }
 
-  /// Must be called when a new actor or epoch becomes known.
-  void invalidateSlot() {
-    isSlotValid = false;
-    int4Slots.clear();
+  /// A table's position in this run.
+  private static final class Cursor {
+    long last;
+
+    /// The end of the block in which `last` was generated; 0 if a block must be chosen.
+    long limit;
+
+    boolean hasVacantBlocks = true;
+    boolean isExhausted;
+  }
+
+  private final EngineSql sql;
+  private final SlotOwners owners;
+  private final Map<Integer, Width> widths = new HashMap<>();
+  private final Map<Integer, Cursor> cursors = new HashMap<>();
+  private final Set<Integer> dirtyTables = new HashSet<>();
+
+  /// The arguments of [#advanceOnceReplicated], by table name.
+  private final Map<String, Long> pendingAdvances = new HashMap<>();
+
+  private @Nullable KeyBlocks blocks;
+
+  Int32KeyGenerator(EngineSql sql, SlotOwners owners) {
+    this.sql = sql;
+    this.owners = owners;
+  }
+
+  /// Must be called when a new actor becomes known.
+  void invalidateBlocks() {
+    blocks = null;
+    cursors.values().forEach(cursor -> cursor.limit = 0);
   }
 
   void clearTableCache() {
-    appliesByTable.clear();
-    int4Tables.clear();
+    widths.clear();
   }
 
   /// Returns whether a table uses 32-bit keys.
   boolean appliesTo(ReplicatedTable table) {
-    return appliesByTable.computeIfAbsent(
+    return width(table) != Width.INT64;
+  }
+
+  private Width width(ReplicatedTable table) {
+    return widths.computeIfAbsent(
         table.id(),
         _ -> {
-          var row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-          boolean exists = row.bindText(1, table.name()).step();
-          String create = exists ? Objects.requireNonNull(row.columnText(0)) : "";
-          row.reset();
-          List<ColumnDefinition> columns =
-              exists && Sql.parse(create) instanceof CreateTable parsed
-                  ? parsed.columns()
-                  : List.of();
-          if (columns.stream().anyMatch(GeneratedDefault::isInt4Key)) {
-            int4Tables.add(table.id());
+          List<ColumnDefinition> columns = columns(table.name());
+          if (columns.stream().noneMatch(GeneratedDefault::isInt32Key)) {
+            return Width.INT64;
           }
-          return columns.stream().anyMatch(GeneratedDefault::isInt32Key);
+          return columns.stream().anyMatch(GeneratedDefault::isInt4Key)
+              ? Width.INT32
+              : Width.PREFERS_INT32;
         });
   }
 
-  /// Returns the table's next key, or [#NONE] if there is none. A client may already have inserted
-  /// that key explicitly.
-  long next(ReplicatedTable table, SlotOwners owners) {
-    if (!isSlotValid) {
-      epochSlot = owners.hadPeersAtStart() ? owners.epochSlot(BITS, SLOT_SIZE) : NONE;
-      actorSlot = owners.actorSlot(BITS, SLOT_SIZE);
-      isSlotValid = true;
-    }
-    if (int4Tables.contains(table.id())) {
-      return nextInt4(table, owners);
-    }
-    long key = nextInSlot(table, epochSlot);
-    return key != NONE ? key : nextInSlot(table, actorSlot);
+  private List<ColumnDefinition> columns(String table) {
+    var row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
+    String create = row.bindText(1, table).step() ? row.columnText(0) : null;
+    row.reset();
+    return create != null && Sql.parse(create) instanceof CreateTable parsed
+        ? parsed.columns()
+        : List.of();
   }
 
-  private long nextInt4(ReplicatedTable table, SlotOwners owners) {
-    long key = nextInSlot(table, int4Slots.getOrDefault(table.id(), NONE));
-    for (int number = -1; key == NONE && number <= SPARE_SLOTS_MAX; number++) {
-      long slot =
-          number < 0
-              ? epochSlot
-              : number == 0 ? actorSlot : owners.spareSlot(number, BITS, SLOT_SIZE);
-      long previous = last.computeIfAbsent(table.id(), this::stored);
-      boolean isOwn = number == 0 || slot <= previous && previous < slot + SLOT_SIZE;
-      if (slot >= 0 && (isOwn || isVacant(table, slot))) {
-        int4Slots.put(table.id(), slot);
-        key = nextInSlot(table, slot);
-      }
+  /// Returns the table's next key, or [#NONE] if it must have 64 bits. A client may already have
+  /// inserted that key explicitly.
+  ///
+  /// @throws SqliteException if no key is left and the table cannot have larger ones
+  long next(ReplicatedTable table) {
+    Cursor cursor = cursor(table);
+    long key = cursor.last + 1;
+    if (key >= cursor.limit) {
+      key = enterBlock(table, cursor);
+    }
+    if (key != NONE) {
+      cursor.last = key;
+      dirtyTables.add(table.id());
+    } else if (width(table) == Width.INT32) {
+      throw SqliteException.error(
+          "this node has used all of its 32-bit keys for table "
+              + table.name()
+              + "; change the key's type to bigint");
     }
     return key;
   }
 
-  /// Returns whether no key is in a slot, or in one that overlaps it.
-  private boolean isVacant(ReplicatedTable table, long slot) {
-    return lastUsed(table, slot) == slot
-        && (slot < SLOT_SIZE || lastUsed(table, slot - SLOT_SIZE) == slot - SLOT_SIZE);
+  /// Makes the table's next keys in this run greater than `value`.
+  ///
+  /// @throws SqliteException if that would reserve unused keys, which other nodes cannot know
+  void advance(ReplicatedTable table, long value) {
+    if (value < KeyBlocks.KEY_MIN) {
+      return;
+    }
+    Cursor cursor = cursor(table);
+    if (value >= KeyBlocks.KEY_LIMIT) {
+      throw SqliteException.error(
+          "setval: value " + value + " is out of bounds for the 32-bit key of " + table.name());
+    }
+    // Tools set a sequence to the largest key, or to the one after it.
+    if (value != cursor.last && value > lastUsed(table, 0, KeyBlocks.KEY_LIMIT) + 1) {
+      throw SqliteException.error(
+          "cannot advance the sequence to %d: other nodes generate 32-bit keys from %d; use bigint"
+              .formatted(value, KeyBlocks.KEY_MIN));
+    }
+    if (value > cursor.last) {
+      cursor.last = value;
+      cursor.limit = 0;
+      dirtyTables.add(table.id());
+    }
   }
 
-  private long nextInSlot(ReplicatedTable table, long slot) {
-    if (slot < 0) {
-      return NONE;
+  /// Like [#advance], for a table of a dump that has its rows but not yet its primary key.
+  void advanceOnceReplicated(String table, long value) {
+    if (value >= KeyBlocks.KEY_MIN && value < KeyBlocks.KEY_LIMIT && !columns(table).isEmpty()) {
+      pendingAdvances.put(table, value);
     }
-    long previous = last.computeIfAbsent(table.id(), this::stored);
-    if (previous < slot || previous >= slot + SLOT_SIZE) {
-      previous = lastUsed(table, slot);
+  }
+
+  private Cursor cursor(ReplicatedTable table) {
+    Cursor cursor = cursors.get(table.id());
+    if (cursor == null) {
+      cursor = new Cursor();
+      long previous = owners.hadPeersAtStart() ? NONE : stored(table.id());
+      cursor.last =
+          Math.max(
+              previous >= KeyBlocks.KEY_MIN ? previous : randomStart(table) - 1,
+              Objects.requireNonNullElse(pendingAdvances.remove(table.name()), NONE));
+      cursors.put(table.id(), cursor);
     }
-    if (previous + 1 >= slot + SLOT_SIZE) {
-      return NONE;
+    return cursor;
+  }
+
+  private long randomStart(ReplicatedTable table) {
+    long random = KeySlots.mix(owners.seed()) + table.id();
+    long key;
+    int tries = 0;
+    do {
+      random = KeySlots.mix(random);
+      key = KeyBlocks.KEY_MIN + Long.remainderUnsigned(random, STARTS);
+    } while (!blocks().owns(key) && ++tries < KeyBlocks.COUNT);
+    return key;
+  }
+
+  private KeyBlocks blocks() {
+    if (blocks == null) {
+      blocks = owners.blocks();
     }
-    last.put(table.id(), previous + 1);
-    dirtyTables.add(table.id());
-    return previous + 1;
+    return blocks;
+  }
+
+  /// Prefers a block without keys, because a previous owner may not yet have left any other.
+  private long enterBlock(ReplicatedTable table, Cursor cursor) {
+    long key = cursor.hasVacantBlocks ? search(table, cursor.last + 1, true) : NONE;
+    cursor.hasVacantBlocks = key != NONE;
+    if (key == NONE && !cursor.isExhausted) {
+      key = search(table, cursor.last + 1, false);
+    }
+    cursor.isExhausted = key == NONE;
+    cursor.limit = key == NONE ? 0 : KeyBlocks.start(key) + KeyBlocks.SIZE;
+    return key;
+  }
+
+  /// Returns the first key from `from` on that is in an own block, and above all keys used there.
+  ///
+  /// @param needsVacancy whether to skip a block instead of continuing after its keys
+  private long search(ReplicatedTable table, long from, boolean needsVacancy) {
+    long first = from;
+    for (int visited = 0; visited <= KeyBlocks.COUNT; visited++) {
+      first = first >= KeyBlocks.KEY_LIMIT ? KeyBlocks.KEY_MIN : first;
+      long limit = KeyBlocks.start(first) + KeyBlocks.SIZE;
+      if (blocks().owns(first)) {
+        long used = lastUsed(table, first, limit);
+        if (used < first || !needsVacancy && used + 1 < limit) {
+          return Math.max(first, used + 1);
+        }
+      }
+      first = limit;
+    }
+    return NONE;
   }
 
   private long stored(int table) {
@@ -146,26 +228,25 @@ final class Int32KeyGenerator {
     return value;
   }
 
-  /// Returns the greatest key in a slot that any live or deleted row has, however it was
-  /// assigned.
-  private long lastUsed(ReplicatedTable table, long slot) {
+  /// Returns the greatest key in a range that a live or deleted row has, or 0 if there is none.
+  private long lastUsed(ReplicatedTable table, long first, long limit) {
     String key = quoted(table.keys().getFirst());
-    String inSlot = " WHERE " + key + " >= ?1 AND " + key + " < ?2";
+    String inRange = " WHERE " + key + " >= ?1 AND " + key + " < ?2";
     var row =
         sql.get(
             "SELECT max(used) FROM (SELECT max("
                 + key
                 + ") AS used FROM "
                 + quoted(table.name())
-                + inSlot
+                + inRange
                 + " UNION ALL SELECT max("
                 + key
                 + ") FROM "
                 + quoted(table.clock())
-                + inSlot
+                + inRange
                 + ")");
-    row.bindLong(1, slot).bindLong(2, slot + SLOT_SIZE).step();
-    long used = Math.max(slot, row.columnLong(0));
+    row.bindLong(1, first).bindLong(2, limit).step();
+    long used = row.columnLong(0);
     row.reset();
     return used;
   }
@@ -176,7 +257,7 @@ final class Int32KeyGenerator {
         table ->
             sql.get("INSERT OR REPLACE INTO __vg_state VALUES (?1, ?2)")
                 .bindText(1, STATE_KEY_PREFIX + table)
-                .bindLong(2, Objects.requireNonNull(last.get(table)))
+                .bindLong(2, Objects.requireNonNull(cursors.get(table)).last)
                 .run());
     dirtyTables.clear();
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.keys;
 
+import dev.verdigris.sqlite.SqliteException;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// its slot within a second continues with the next second. Some tables use [Int32KeyGenerator]
 /// instead.
 public final class KeyGenerator {
-  /// The SQL function that generates a key: `vg_key('table')`.
+  /// The SQL function that generates a key: `vg_key('table')`. With a number as its second
+  /// argument, it makes this node's next keys greater than that number instead.
   static final String FUNCTION = GeneratedDefault.FUNCTION;
 
   /// 2026-01-01T00:00:00Z in seconds since the Unix epoch.
@@ -46,6 +48,10 @@ public final class KeyGenerator {
   /// clock was [set back][HybridClock#resetIfFarAhead], and continuing from it would make all later
   /// keys too large.
   private static final long LEAD_SECONDS_MAX = 365 * 86_400;
+
+  /// How far a client may advance the keys beyond the clock. It allows for the keys of nodes that
+  /// have run ahead.
+  private static final long ADVANCE_SECONDS_MAX = 30 * 86_400;
 
   private static final int NO_SLOT = -1;
   private static final long NO_KEY = -1;
@@ -76,9 +82,10 @@ public final class KeyGenerator {
     this.sql = sql;
     this.tables = tables;
     this.owners = new SlotOwners(self);
-    this.int32Keys = new Int32KeyGenerator(sql);
+    this.int32Keys = new Int32KeyGenerator(sql, owners);
     // The function is innocuous because user triggers call it.
     sql.connection().createFunction(FUNCTION, 1, Set.of(FunctionFlag.INNOCUOUS), this::generate);
+    sql.connection().createFunction(FUNCTION, 2, Set.of(FunctionFlag.DIRECTONLY), this::advance);
   }
 
   /// Returns whether this is the name of the key generation function. Client statements may call
@@ -104,26 +111,22 @@ public final class KeyGenerator {
   /// Registers another actor, so that its slot is avoided.
   public void addActor(ActorId actor) {
     if (owners.addActor(actor)) {
-      invalidateSlots();
+      slot = NO_SLOT;
+      int32Keys.invalidateBlocks();
     }
   }
 
   /// Registers an epoch, so that its slot is avoided.
   public void addEpoch(Epoch epoch) {
     if (owners.addEpoch(epoch)) {
-      invalidateSlots();
+      slot = NO_SLOT;
     }
   }
 
   /// Sets the epoch of this process, which determines the slots that it prefers.
   public void beginEpoch(long id) {
     owners.beginEpoch(id, sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_member)") != 0);
-    invalidateSlots();
-  }
-
-  private void invalidateSlots() {
     slot = NO_SLOT;
-    int32Keys.invalidateSlot();
   }
 
   /// Rewrites a newly prepared client insert into `table`, so that SQLite never assigns a rowid
@@ -284,6 +287,32 @@ public final class KeyGenerator {
     result.setLong(next(table == null ? null : tables.find(table)));
   }
 
+  /// Takes (table, value) and returns the value, below which this node then generates no key.
+  private void advance(Arguments arguments, FunctionResult result) {
+    String name = arguments.textAt(0);
+    if (name == null || arguments.textAt(1) == null) {
+      return;
+    }
+    long value = arguments.longAt(1);
+    ReplicatedTable table = tables.find(name);
+    if (table != null && int32Keys.appliesTo(table)) {
+      int32Keys.advance(table, value);
+    } else if ((value >> KeySlots.BITS) - seconds(Objects.requireNonNull(clock))
+        > ADVANCE_SECONDS_MAX) {
+      throw SqliteException.error(
+          "cannot advance the sequence to "
+              + value
+              + ": generated keys follow the clock; omit the statement, as they skip keys in use");
+    } else {
+      last = Math.max(last, value);
+      isStored = false;
+      if (table == null) {
+        int32Keys.advanceOnceReplicated(name, value);
+      }
+    }
+    result.setLong(value);
+  }
+
   private long next(@Nullable ReplicatedTable table) {
     Long replayed = replayKeys.poll();
     boolean isFree = replayed != null && (table == null || !isTaken(table, replayed));
@@ -301,7 +330,7 @@ public final class KeyGenerator {
     if (table != null && int32Keys.appliesTo(table)) {
       long key;
       do {
-        key = int32Keys.next(table, owners);
+        key = int32Keys.next(table);
       } while (key != Int32KeyGenerator.NONE && isTaken(table, key));
       if (key != Int32KeyGenerator.NONE) {
         return key;
@@ -317,9 +346,12 @@ public final class KeyGenerator {
     return last;
   }
 
+  private static long seconds(HybridClock clock) {
+    return Math.max(0, (clock.now().ntp64() >>> 32) - EPOCH_SECONDS);
+  }
+
   private static long nextInSlot(long last, int slot, HybridClock clock) {
-    long seconds = Math.max(0, (clock.now().ntp64() >>> 32) - EPOCH_SECONDS);
-    long first = seconds << KeySlots.BITS | slot;
+    long first = seconds(clock) << KeySlots.BITS | slot;
     if (first > last || last - first > LEAD_SECONDS_MAX << KeySlots.BITS) {
       return first;
     }

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.keys;
 
+import java.util.TreeMap;
+import java.util.Map;
 import dev.verdigris.model.ActorId;
 import java.util.Collection;
 import java.util.NavigableSet;
@@ -63,6 +65,20 @@ final class KeySlots {
     return findFreeSlot(new ActorId(epochId, 0), taken, bits, slotSize);
   }
 
+  /// Returns the first number of each actor's slot, except for actors that find no free one.
+  static Map<ActorId, Long> freeSlots(SortedSet<ActorId> actors, int bits, int slotSize) {
+    var taken = new TreeSet<Long>();
+    var slots = new TreeMap<ActorId, Long>();
+    for (ActorId actor : actors) {
+      long slot = findFreeSlot(actor, taken, bits, slotSize);
+      taken.add(slotStart(slot));
+      if (slot >= 0) {
+        slots.put(actor, slot);
+      }
+    }
+    return slots;
+  }
+
   private static long slotStart(long slot) {
     return slot < 0 ? ~slot : slot;
   }
@@ -82,7 +98,7 @@ final class KeySlots {
   }
 
   /// One step of SplitMix64.
-  private static long mix(long seed) {
+  static long mix(long seed) {
     long z = seed + 0x9e3779b97f4a7c15L;
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
     z = (z ^ z >>> 27) * 0x94d049bb133111ebL;

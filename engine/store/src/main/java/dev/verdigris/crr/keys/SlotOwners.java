@@ -6,7 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The known actors and their newest epochs, from which [KeySlots] derives this node's slots.
+/// The known actors and their newest epochs, from which this node derives its key ranges.
 final class SlotOwners {
   private final ActorId self;
   private final SortedSet<ActorId> actors = new TreeSet<>();
@@ -44,24 +44,19 @@ final class SlotOwners {
 
   /// Returns the slot for 64-bit keys: that of the epoch or, if none is free, that of the actor.
   int slot() {
-    long slot = epochSlot(KeySlots.BITS, KeySlots.SLOT_SIZE);
+    long slot =
+        KeySlots.slotOfEpoch(
+            epochId, actors, newestEpochs.values(), KeySlots.BITS, KeySlots.SLOT_SIZE);
     return slot >= 0 ? (int) slot : KeySlots.slotOf(self, actors);
   }
 
-  /// Returns a negative number if no slot is free.
-  long epochSlot(int bits, int slotSize) {
-    return KeySlots.slotOfEpoch(epochId, actors, newestEpochs.values(), bits, slotSize);
+  /// Returns the blocks for 32-bit keys.
+  KeyBlocks blocks() {
+    return new KeyBlocks(self, actors);
   }
 
-  /// Returns a negative number if no slot is free.
-  long actorSlot(int bits, int slotSize) {
-    return KeySlots.slotOf(self, actors, bits, slotSize);
-  }
-
-  /// Returns one of this run's further slots, which avoid those of the known actors and epochs.
-  ///
-  /// @return a negative number if that slot is not free
-  long spareSlot(int number, int bits, int slotSize) {
-    return KeySlots.slotOfEpoch(epochId + number, actors, newestEpochs.values(), bits, slotSize);
+  /// Returns a number that differs between nodes, and between the runs of one node.
+  long seed() {
+    return epochId ^ self.high() ^ KeySlots.mix(self.low());
   }
 }

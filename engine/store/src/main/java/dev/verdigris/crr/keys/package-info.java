@@ -3,7 +3,7 @@
 ///
 /// Start with `KeyGenerator`, then read `KeySlots`. Every object is confined to the thread that
 /// owns its connection. See `docs/adr/0034-generate-keys-from-per-node-slots.md` and
-/// `docs/adr/0054-late-primary-keys-and-32-bit-keys.md`.
+/// `docs/adr/0079-sequences-and-tables-without-keys.md`.
 @NullMarked
 package dev.verdigris.crr.keys;
 

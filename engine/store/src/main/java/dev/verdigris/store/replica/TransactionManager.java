@@ -190,6 +190,7 @@ public final class TransactionManager {
       recordSchemaChange();
     }
     if (!engine.hasCaptured()) {
+      engine.keys().store(); // A client can generate keys without storing them.
       return null;
     }
     if (feed != null) {

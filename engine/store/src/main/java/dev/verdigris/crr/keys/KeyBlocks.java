@@ -1,0 +1,62 @@
+package dev.verdigris.crr.keys;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.sql.GeneratedDefault;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Divides the 32-bit keys into blocks, and decides which of them an actor may use.
+///
+/// A block belongs to the known actor with the highest hash for it (rendezvous hashing). Two actors
+/// that know each other therefore never share a block, whichever other actors they know.
+final class KeyBlocks {
+  static final int SIZE = 1 << 15;
+  static final long KEY_MIN = GeneratedDefault.INT32_KEY_MIN;
+  static final long KEY_LIMIT = 1L << 31;
+  static final int COUNT = (int) ((KEY_LIMIT - KEY_MIN) / SIZE);
+
+  /// A node of release 0.1.0 counts through one slot of this size instead.
+  private static final int LEGACY_SLOT_SIZE = 1 << 20;
+
+  private static final int LEGACY_BITS = 31;
+
+  private final ActorId self;
+  private final List<ActorId> others;
+  private final NavigableSet<Long> legacySlots = new TreeSet<>();
+
+  /// @param known the known actors, which may or may not include `self`
+  KeyBlocks(ActorId self, SortedSet<ActorId> known) {
+    this.self = self;
+    this.others = known.stream().filter(actor -> !actor.equals(self)).toList();
+    KeySlots.freeSlots(known, LEGACY_BITS, LEGACY_SLOT_SIZE)
+        .forEach(
+            (actor, slot) -> {
+              if (!actor.equals(self)) {
+                legacySlots.add(slot);
+              }
+            });
+  }
+
+  /// Returns the first key of the block that contains `key`.
+  static long start(long key) {
+    return key - key % SIZE;
+  }
+
+  /// Returns whether the block that contains `key` belongs to this actor.
+  boolean owns(long key) {
+    long block = start(key);
+    long own = hash(self, block);
+    for (ActorId other : others) {
+      if (hash(other, block) >= own) {
+        return false;
+      }
+    }
+    return legacySlots.subSet(block - LEGACY_SLOT_SIZE + 1, block + SIZE).isEmpty();
+  }
+
+  private static long hash(ActorId actor, long block) {
+    return KeySlots.mix(actor.high() ^ KeySlots.mix(actor.low() ^ KeySlots.mix(block)));
+  }
+}
