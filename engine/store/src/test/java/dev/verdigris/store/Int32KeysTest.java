@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
@@ -94,10 +94,10 @@ class Int32KeysTest {
   /// Uses the last key of every block but the first, and the last but one of that.
   private static String leaveOneKey(String table) {
     return """
-        WITH RECURSIVE used(id) AS (
-          SELECT (1 << 27) + (2 << 15) - 1 UNION ALL SELECT id + (1 << 15) FROM used WHERE id < %d)
-        INSERT INTO %s(id) SELECT id FROM used UNION ALL SELECT (1 << 27) + (1 << 15) - 2
-        """
+    WITH RECURSIVE used(id) AS (
+      SELECT (1 << 27) + (2 << 15) - 1 UNION ALL SELECT id + (1 << 15) FROM used WHERE id < %d)
+    INSERT INTO %s(id) SELECT id FROM used UNION ALL SELECT (1 << 27) + (1 << 15) - 2
+    """
         .formatted(Integer.MAX_VALUE, table);
   }
 

@@ -9,6 +9,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.SqliteException;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,9 @@ final class Int32KeyGenerator {
 
     /// The end of the block in which `last` was generated; 0 if a block must be chosen.
     long limit;
+
+    /// The numbers of the blocks that are used up, although their keys may not be stored yet.
+    final BitSet finishedBlocks = new BitSet();
 
     boolean hasVacantBlocks = true;
     boolean isExhausted;
@@ -192,25 +196,28 @@ final class Int32KeyGenerator {
 
   /// Prefers a block without keys, because a previous owner may not yet have left any other.
   private long enterBlock(ReplicatedTable table, Cursor cursor) {
-    long key = cursor.hasVacantBlocks ? search(table, cursor.last + 1, true) : NONE;
+    if (cursor.limit > 0) {
+      cursor.finishedBlocks.set((int) (cursor.last / KeyBlocks.SIZE));
+    }
+    long key = cursor.hasVacantBlocks ? search(table, cursor, true) : NONE;
     cursor.hasVacantBlocks = key != NONE;
     if (key == NONE && !cursor.isExhausted) {
-      key = search(table, cursor.last + 1, false);
+      key = search(table, cursor, false);
     }
     cursor.isExhausted = key == NONE;
     cursor.limit = key == NONE ? 0 : KeyBlocks.start(key) + KeyBlocks.SIZE;
     return key;
   }
 
-  /// Returns the first key from `from` on that is in an own block, and above all keys used there.
+  /// Returns the first key after the cursor that is in an own block, and above all keys used there.
   ///
   /// @param needsVacancy whether to skip a block instead of continuing after its keys
-  private long search(ReplicatedTable table, long from, boolean needsVacancy) {
-    long first = from;
+  private long search(ReplicatedTable table, Cursor cursor, boolean needsVacancy) {
+    long first = cursor.last + 1;
     for (int visited = 0; visited <= KeyBlocks.COUNT; visited++) {
       first = first >= KeyBlocks.KEY_LIMIT ? KeyBlocks.KEY_MIN : first;
       long limit = KeyBlocks.start(first) + KeyBlocks.SIZE;
-      if (blocks().owns(first)) {
+      if (!cursor.finishedBlocks.get((int) (first / KeyBlocks.SIZE)) && blocks().owns(first)) {
         long used = lastUsed(table, first, limit);
         if (used < first || !needsVacancy && used + 1 < limit) {
           return Math.max(first, used + 1);

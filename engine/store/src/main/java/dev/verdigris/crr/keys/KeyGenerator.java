@@ -1,6 +1,5 @@
 package dev.verdigris.crr.keys;
 
-import dev.verdigris.sqlite.SqliteException;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
@@ -16,6 +15,7 @@ import dev.verdigris.sql.KeylessInserts.Target;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.FunctionResult;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
 import java.util.ArrayDeque;

@@ -1,11 +1,11 @@
 package dev.verdigris.crr.keys;
 
-import java.util.TreeMap;
-import java.util.Map;
 import dev.verdigris.model.ActorId;
 import java.util.Collection;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Assigns each actor a slot: the [#SLOT_SIZE] numbers that it may use within a second, disjoint
