@@ -14,6 +14,16 @@ public interface EventStream extends AutoCloseable {
   /// The sentinel that [#tryNext] returns. Compare it by identity.
   byte[] WOULD_BLOCK = {};
 
+  /// Why a stream ended with an error line.
+  enum Failure {
+    /// The subscriber must discard its rows and subscribe again.
+    CHANGES_LOST,
+    /// The subscriber may resume later.
+    UNAVAILABLE,
+    /// The query no longer works.
+    QUERY_FAILED
+  }
+
   /// Returns the next complete lines of JSON. May block on disk I/O. The array is shared with other
   /// streams and must not be modified.
   ///
@@ -29,6 +39,9 @@ public interface EventStream extends AutoCloseable {
 
   /// Returns whether the last line has been returned, or the subscription or node has been closed.
   boolean isEnded();
+
+  /// Returns the cause of the error line. Meaningful only after that line has been returned.
+  Failure failure();
 
   @Override
   void close();

@@ -84,6 +84,7 @@ final class LiveEngine implements AutoCloseable {
   private final Map<String, TableUpdates> updates = new HashMap<>();
   private final ArrayDeque<LiveQuery> pruneQueue = new ArrayDeque<>();
   private final List<Waiter> waiters = new ArrayList<>();
+  private final ResultWaiters resultWaiters = new ResultWaiters();
   private final JsonBytes json = new JsonBytes();
   private Snapshot before;
   private Snapshot after;
@@ -236,6 +237,7 @@ final class LiveEngine implements AutoCloseable {
     if (query.number() == 0) {
       query.admit(results.create(query.id(), query.sql(), compiled.columns()), compiled.columns());
     } else if (!Arrays.equals(query.columns(), compiled.columns())) {
+      query.setFailure(EventStream.Failure.CHANGES_LOST);
       end(query, "a schema change altered the columns of the result: subscribe again");
       return new Admission.Ended();
     }
@@ -317,6 +319,7 @@ final class LiveEngine implements AutoCloseable {
   }
 
   private void complete(LiveQuery query) {
+    query.markRunCompleted();
     query.setRunning(false);
     if (!query.isOpen()) {
       query.open();
@@ -395,7 +398,7 @@ final class LiveEngine implements AutoCloseable {
     }
     var stream = new TableStream(tableUpdates.channel());
     tableUpdates.channel().add(stream);
-    return new Subscription(tableUpdates.id(), null, stream);
+    return new Subscription(tableUpdates.id(), null, stream, () -> new byte[0]);
   }
 
   // Change processing.
@@ -692,7 +695,21 @@ final class LiveEngine implements AutoCloseable {
     waiters.add(new Waiter(feed == null ? 0 : feed.lastOffered(), done));
   }
 
+  /// Calls `done` once the result of `query` includes all earlier commits, or the query has ended.
+  void whenCurrent(LiveQuery query, Runnable done) {
+    resultWaiters.add(query, feed == null ? 0 : feed.lastOffered(), done);
+  }
+
+  private void endPause(LiveQuery query) {
+    if (due.remove(query)) {
+      query.makeDue(now());
+      due.add(query);
+    }
+  }
+
   private void completeWaiters() {
+    resultWaiters.complete(
+        feed == null ? Long.MAX_VALUE : lastPublished, registry, this::endPause, this::afterCommit);
     for (Waiter waiter : List.copyOf(waiters)) {
       if (feed == null || lastPublished >= waiter.number) {
         if (waiter.pending == null) {

@@ -93,6 +93,7 @@ public final class LiveQueries implements AutoCloseable {
       failed = true;
       for (LiveQuery query : registry.all()) {
         query.accepted().fail(new BlockingReply.StoppedException());
+        query.setFailure(EventStream.Failure.UNAVAILABLE);
         query
             .channel()
             .end(
@@ -209,7 +210,7 @@ public final class LiveQueries implements AutoCloseable {
       var stream = new QueryStream(query, current.readers, start);
       if (current.registry.addSubscriber(query, stream)) {
         awaitAccepted(current, query, stream, start, isDisconnected);
-        return new Subscription(query.id(), query.hash(), stream);
+        return new Subscription(query.id(), query.hash(), stream, query::columns);
       }
       if (current.live.isEnded()) {
         throw unavailable();
@@ -306,7 +307,7 @@ public final class LiveQueries implements AutoCloseable {
       Session current, LiveQuery query, Start start) {
     var stream = new QueryStream(query, current.readers, start);
     return current.registry.addSubscriber(query, stream)
-        ? new Subscription(query.id(), query.hash(), stream)
+        ? new Subscription(query.id(), query.hash(), stream, query::columns)
         : null;
   }
 
@@ -352,6 +353,25 @@ public final class LiveQueries implements AutoCloseable {
     LiveThread live = session.live;
     live.submit(engine -> engine.whenPublished(() -> published.complete(true)));
     published.get(live::isEnded);
+  }
+
+  /// Blocks until the result of one query includes all earlier commits, even if the query is paused. Returns at once if there is no such query.
+  ///
+  /// @param shouldStop polled while this method waits
+  /// @return false if the wait was stopped, or live queries have failed
+  public boolean awaitCurrent(UUID id, BooleanSupplier shouldStop) {
+    Session current = session;
+    LiveQuery query = current.registry.find(id);
+    if (query == null) {
+      return true;
+    }
+    var isCurrent = new BlockingReply<Boolean>();
+    current.live.submit(engine -> engine.whenCurrent(query, () -> isCurrent.complete(true)));
+    try {
+      return isCurrent.get(() -> current.live.isEnded() || shouldStop.getAsBoolean());
+    } catch (BlockingReply.StoppedException _) {
+      return false;
+    }
   }
 
   /// Ends all streams. The results stay on disk for the next start.

@@ -28,6 +28,7 @@ final class LiveQuery {
   private volatile byte[] columns = new byte[0];
   private volatile @Nullable QueryTemplate template;
   private volatile long lastChange;
+  private volatile EventStream.Failure failure = EventStream.Failure.QUERY_FAILED;
   private volatile long rows;
   private volatile long pauseNanos;
   private volatile double cost;
@@ -36,6 +37,7 @@ final class LiveQuery {
   private long lastRow;
   private volatile boolean open;
   private int run;
+  private int completedRun;
   private boolean running;
   private boolean stale;
   private long dueNanos;
@@ -210,6 +212,29 @@ final class LiveQuery {
   /// Returns the number of the current run. Output of other runs is ignored.
   int run() {
     return run;
+  }
+
+  /// Returns the last run whose result has been stored completely.
+  int completedRun() {
+    return completedRun;
+  }
+
+  void markRunCompleted() {
+    completedRun = run;
+  }
+
+  /// Returns why the query ended, if it ended with an error.
+  EventStream.Failure failure() {
+    return failure;
+  }
+
+  void setFailure(EventStream.Failure cause) {
+    failure = cause;
+  }
+
+  /// Ends the pause after a full re-evaluation early.
+  void makeDue(long nowNanos) {
+    dueNanos = nowNanos;
   }
 
   int nextRun() {

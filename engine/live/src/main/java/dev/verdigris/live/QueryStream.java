@@ -14,6 +14,9 @@ final class QueryStream extends EventChannel.Cursor {
   private final ReentrantLock readLock = new ReentrantLock();
   private volatile boolean ended;
 
+  /// The failure of this stream alone, as opposed to that of its query.
+  private @Nullable Failure failure;
+
   QueryStream(LiveQuery query, WorkerPool<ResultReader> readers, Start start) {
     this.query = query;
     this.readers = readers;
@@ -70,9 +73,13 @@ final class QueryStream extends EventChannel.Cursor {
       return lines == null ? nextChanges(wake) : lines;
     } catch (ResultReader.ChangesExpiredException
         | ResultStreamBuffer.SpillLimitException
-        | UnknownChangeException failure) {
+        | UnknownChangeException cause) {
+      failure =
+          cause instanceof ResultStreamBuffer.SpillLimitException
+              ? Failure.UNAVAILABLE
+              : Failure.CHANGES_LOST;
       close();
-      return EventJson.error(String.valueOf(failure.getMessage()));
+      return EventJson.error(String.valueOf(cause.getMessage()));
     } catch (BlockingReply.StoppedException _) {
       close();
       return null;
@@ -162,6 +169,11 @@ final class QueryStream extends EventChannel.Cursor {
   @Override
   public boolean isEnded() {
     return ended;
+  }
+
+  @Override
+  public Failure failure() {
+    return failure == null ? query.failure() : failure;
   }
 
   @Override

@@ -32,13 +32,13 @@ record ResultRow(Bytes identity, byte[] cells) {
   static ResultRow read(RowQuery rows, Statement row, JsonBytes json) {
     json.clear();
     int identityColumns = rows.identityColumns();
-    RowValues.append(json, row, identityColumns);
+    RowValues.append(json.markInfinities(), row, identityColumns);
     byte[] cells = json.toByteArray();
     if (identityColumns == 0) {
       return new ResultRow(new Bytes(cells), cells);
     }
     json.clear();
-    RowValues.append(json, row, 0, identityColumns);
+    RowValues.append(json.markInfinities(), row, 0, identityColumns);
     return new ResultRow(new Bytes(json.toByteArray()), cells);
   }
 

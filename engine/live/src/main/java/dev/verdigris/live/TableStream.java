@@ -43,6 +43,11 @@ final class TableStream extends EventChannel.Cursor {
   }
 
   @Override
+  public Failure failure() {
+    return Failure.CHANGES_LOST;
+  }
+
+  @Override
   public void close() {
     ended = true;
     channel.remove(this);

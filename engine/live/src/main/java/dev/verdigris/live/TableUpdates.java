@@ -76,7 +76,7 @@ final class TableUpdates {
         row.step();
         json.raw(
             row.columnLong(0) == 0 ? "{\"notify\":[\"delete\",[" : "{\"notify\":[\"update\",[");
-        RowValues.append(json, row, 1);
+        RowValues.append(json.markInfinities(), row, 1);
         json.raw("]]}\n");
       } finally {
         row.reset();

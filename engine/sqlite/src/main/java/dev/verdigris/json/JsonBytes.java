@@ -14,6 +14,11 @@ import java.util.Arrays;
 /// UTF-8 input is copied in bulk and is scanned byte by byte only if it contains something that
 /// must be escaped or validated. Not thread-safe.
 public final class JsonBytes {
+  /// See [#markInfinities].
+  public static final char POSITIVE_INFINITY_MARK = ' ';
+
+  public static final char NEGATIVE_INFINITY_MARK = '\t';
+
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long EVERY_BYTE = 0x0101_0101_0101_0101L;
@@ -35,6 +40,7 @@ public final class JsonBytes {
 
   private byte[] bytes = new byte[256];
   private int length;
+  private boolean marksInfinities;
 
   /// Creates an empty buffer.
   public JsonBytes() {}
@@ -66,6 +72,14 @@ public final class JsonBytes {
     reserve(json.length);
     System.arraycopy(json, 0, bytes, length, json.length);
     length += json.length;
+    return this;
+  }
+
+  /// Appends the bytes from `from` up to, but excluding, `to` verbatim.
+  public JsonBytes raw(byte[] json, int from, int to) {
+    reserve(to - from);
+    System.arraycopy(json, from, bytes, length, to - from);
+    length += to - from;
     return this;
   }
 
@@ -114,7 +128,19 @@ public final class JsonBytes {
   /// Appends a number in a form that is recognizable as a real. Non-finite values become `null`,
   /// because some parsers reject a whole document that contains a number too large for a double.
   public JsonBytes number(double value) {
-    return raw(Double.isFinite(value) ? RealText.of(value) : "null");
+    if (Double.isFinite(value)) {
+      return raw(RealText.of(value));
+    }
+    raw("null");
+    return marksInfinities
+        ? raw(value > 0 ? POSITIVE_INFINITY_MARK : NEGATIVE_INFINITY_MARK)
+        : this;
+  }
+
+  /// Makes [#number(double)] follow the `null` of an infinite number with a whitespace character that gives its sign. Any JSON parser still reads `null`, but the server can convert it to a lossless form.
+  public JsonBytes markInfinities() {
+    marksInfinities = true;
+    return this;
   }
 
   /// Appends a duration in seconds, in the same format as [#number(double)]. Between one

@@ -1,10 +1,10 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
-import dev.verdigris.http.result.RowJson;
 import dev.verdigris.http.transport.Exchange;
 import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
@@ -30,7 +30,7 @@ final class HealthCheck implements Route.Handler {
     var query = new QueryString(exchange.head().uri());
     HealthStatus status = readStatus();
     if (status == null) {
-      throw new HttpStatusException(Response.json(503, RowJson.error("the node is stopping")));
+      throw HttpStatusException.json(ErrorCode.UNAVAILABLE, "the node is stopping");
     }
     boolean isHealthy =
         isWithinThresholds(query, status) && status.health() instanceof Health.Healthy;

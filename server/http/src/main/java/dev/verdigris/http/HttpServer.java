@@ -157,6 +157,7 @@ public final class HttpServer implements AutoCloseable {
             permits,
             new QueryHandler(store, space, limits.results(), healthSource, listener)),
         readRoute("POST", SubscriptionHandler.PATH, permits, subscriptions::subscribe),
+        readRoute("GET", SubscriptionHandler.PATH, permits, subscriptions::subscribeByUrl),
         readRoute("GET", SubscriptionHandler.PATH_BY_ID, permits, subscriptions::subscribeById),
         readRoute("POST", SubscriptionHandler.UPDATES_PATH, permits, subscriptions::updates),
         readRoute("POST", TableStatsHandler.PATH, RARE_ROUTE_PERMITS, new TableStatsHandler(store)),

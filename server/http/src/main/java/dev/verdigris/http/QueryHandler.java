@@ -2,12 +2,14 @@ package dev.verdigris.http;
 
 import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.ClientDisconnectedException;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.http.result.LineSink;
+import dev.verdigris.http.result.RowFormat;
 import dev.verdigris.http.result.RowJson;
 import dev.verdigris.http.result.ShortResult;
 import dev.verdigris.http.result.SpillSpace;
@@ -45,6 +47,9 @@ final class QueryHandler implements Route.InlineHandler {
 
   private static final Logger LOG = System.getLogger(QueryHandler.class.getName());
 
+  /// A parsed request.
+  private record Query(SqlStatement statement, RowFormat format) {}
+
   private final ClientSql store;
   private final SpillSpace space;
   private final Semaphore streams;
@@ -78,18 +83,17 @@ final class QueryHandler implements Route.InlineHandler {
   @Override
   public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     Deadline deadline = new QueryString(exchange.head().uri()).deadline(TIMEOUT_DEFAULT);
-    streamResult(exchange, memory, permit, statement(exchange, memory), deadline);
+    streamResult(exchange, memory, permit, parse(exchange, memory), deadline);
   }
 
   @Override
   public void handleInline(
       Exchange exchange, RequestMemory.Reservation memory, Route.Continuation next) {
-    SqlStatement statement = statement(exchange, memory);
-    byte[] result = tryQueryInline(exchange, statement);
+    Query query = parse(exchange, memory);
+    byte[] result = tryQueryInline(exchange, query);
     if (result == null) {
       next.continueOnThread(
-          permit ->
-              streamResult(exchange, memory, permit, statement, Deadline.after(TIMEOUT_DEFAULT)));
+          permit -> streamResult(exchange, memory, permit, query, Deadline.after(TIMEOUT_DEFAULT)));
     } else {
       next.respond(() -> new Response(200, Response.NDJSON, null, result));
     }
@@ -99,7 +103,7 @@ final class QueryHandler implements Route.InlineHandler {
   public void afterResponse() {}
 
   /// @return null if the query is too slow, returns too much data or fails
-  private byte @Nullable [] tryQueryInline(Exchange exchange, SqlStatement statement) {
+  private byte @Nullable [] tryQueryInline(Exchange exchange, Query query) {
     Map<String, String> headers = lagHeaders.cached();
     if (headers == null) {
       return null;
@@ -111,7 +115,7 @@ final class QueryHandler implements Route.InlineHandler {
               session -> {
                 session.restrictTables(exchange.principal().tablePolicy());
                 var lines = new ShortResult();
-                readInline(session, statement, lines);
+                readInline(session, query, lines);
                 byte[] end = RowJson.end(System.nanoTime() - started);
                 lines.append(end, end.length);
                 return lines.toByteArray();
@@ -126,23 +130,23 @@ final class QueryHandler implements Route.InlineHandler {
     }
   }
 
-  private SqlStatement statement(Exchange exchange, RequestMemory.Reservation memory) {
-    if (new QueryString(exchange.head().uri()).flag("require_ready") && !health.isReady()) {
-      throw new HttpStatusException(
-          Response.json(
-              503,
-              RowJson.error(
-                  "not_caught_up: the node has not caught up with its peers since it started")));
+  private Query parse(Exchange exchange, RequestMemory.Reservation memory) {
+    var options = new QueryString(exchange.head().uri());
+    RowFormat format = RowFormat.of(options);
+    if (options.flag("require_ready") && !health.isReady()) {
+      throw HttpStatusException.json(
+          ErrorCode.NOT_CAUGHT_UP,
+          "not_caught_up: the node has not caught up with its peers since it started");
     }
     exchange.head().requireJson();
-    return StatementReader.readOne(exchange.body(), memory);
+    return new Query(StatementReader.readOne(exchange.body(), memory, format.isLossless()), format);
   }
 
   private void streamResult(
       Exchange exchange,
       RequestMemory.Reservation memory,
       Route.Permit permit,
-      SqlStatement statement,
+      Query query,
       Deadline deadline) {
     if (!streams.tryAcquire()) {
       throw HttpStatusException.text(503, "too many query results are being sent; retry later");
@@ -155,8 +159,8 @@ final class QueryHandler implements Route.InlineHandler {
       StatementOrigin origin = exchange.origin(StatementOrigin.Source.HTTP);
       Thread.ofVirtual()
           .name("http-query")
-          .start(() -> run(deadline, origin, statement, policy, spool, errorFormat));
-      deliver(exchange, memory, spool, errorFormat, permit);
+          .start(() -> run(deadline, origin, query, policy, spool, errorFormat));
+      deliver(exchange, memory, spool, deadline, permit);
     } finally {
       streams.release();
     }
@@ -166,15 +170,13 @@ final class QueryHandler implements Route.InlineHandler {
       Exchange exchange,
       RequestMemory.Reservation memory,
       Spool spool,
-      ErrorFormat errorFormat,
+      Deadline deadline,
       Route.Permit permit) {
     byte[] part;
     try {
       part = spool.take(exchange::hasInputEnded);
     } catch (SqlFailureException failure) {
-      throw new HttpStatusException(
-          Response.json(
-              failure.kind().queryStatus, RowJson.error(failure.queryMessage(errorFormat))));
+      throw failure.toQueryRejection(exchange.head().errorFormat(), deadline);
     }
     if (part != null && spool.isDrained()) { // A short result is sent as a single response.
       permit.close();
@@ -198,12 +200,12 @@ final class QueryHandler implements Route.InlineHandler {
   private void run(
       Deadline deadline,
       StatementOrigin origin,
-      SqlStatement request,
+      Query request,
       @Nullable TablePolicy policy,
       Spool spool,
       ErrorFormat errorFormat) {
     long started = System.nanoTime();
-    try (TrackedStatement tracked = store.statements().begin(origin, request.sql())) {
+    try (TrackedStatement tracked = store.statements().begin(origin, request.statement().sql())) {
       boolean hasSucceeded =
           fill(spool, deadline.tracking(tracked), request, policy, errorFormat, started);
       listener.queried(System.nanoTime() - started, hasSucceeded);
@@ -216,7 +218,7 @@ final class QueryHandler implements Route.InlineHandler {
   private boolean fill(
       Spool spool,
       Deadline deadline,
-      SqlStatement request,
+      Query request,
       @Nullable TablePolicy policy,
       ErrorFormat errorFormat,
       long started) {
@@ -231,34 +233,36 @@ final class QueryHandler implements Route.InlineHandler {
       spool.end(RowJson.end(System.nanoTime() - started));
       return true;
     } catch (SqlFailureException failure) {
-      spool.fail(failure, errorFormat);
+      spool.fail(failure, errorFormat, deadline);
     } catch (SqliteException failure) { // Opening or closing the read transaction failed.
-      spool.fail(SqlFailureException.of(failure, "", null), errorFormat);
+      spool.fail(SqlFailureException.of(failure, "", null), errorFormat, deadline);
     } catch (StoreException failure) {
-      spool.fail(SqlFailureException.of(failure), errorFormat);
+      spool.fail(SqlFailureException.of(failure), errorFormat, deadline);
     } catch (UncheckedIOException failure) { // The spill file could not be written.
       spool.fail(
           SqlFailureException.executionFailed(
               failure.getMessage()
                   + ", which is needed because the client reads slowly: "
                   + failure.getCause()),
-          errorFormat);
+          errorFormat,
+          deadline);
     } catch (ClientDisconnectedException disconnected) {
       throw disconnected;
     } catch (RuntimeException unexpected) {
       LOG.log(Level.ERROR, "HTTP query failed", unexpected);
-      spool.fail(SqlFailureException.internal(), errorFormat);
+      spool.fail(SqlFailureException.internal(), errorFormat, deadline);
     } catch (Error fatal) {
-      spool.fail(SqlFailureException.internal(), errorFormat);
+      spool.fail(SqlFailureException.internal(), errorFormat, deadline);
       throw fatal;
     }
     return false;
   }
 
-  private static void read(QuerySession session, SqlStatement request, LineSink lines) {
+  private static void read(QuerySession session, Query query, LineSink lines) {
+    SqlStatement request = query.statement();
     try (Statement statement = session.prepare(request.sql())) {
       bind(statement, request);
-      var events = new RowJson(statement);
+      var events = new RowJson(statement, query.format());
       events.writeColumns(lines);
       while (statement.step()) {
         events.writeRow(lines);
@@ -269,11 +273,12 @@ final class QueryHandler implements Route.InlineHandler {
   }
 
   /// The variant of [#read] for inline queries, which steps before it reads the column names.
-  private static void readInline(QuerySession session, SqlStatement request, LineSink lines) {
+  private static void readInline(QuerySession session, Query query, LineSink lines) {
+    SqlStatement request = query.statement();
     try (Statement statement = session.prepare(request.sql())) {
       bind(statement, request);
       boolean hasRow = statement.step();
-      var events = new RowJson(statement);
+      var events = new RowJson(statement, query.format());
       events.writeColumns(lines);
       for (; hasRow; hasRow = statement.step()) {
         events.writeRow(lines);
@@ -285,6 +290,6 @@ final class QueryHandler implements Route.InlineHandler {
     if (!statement.isReadOnly() && !statement.isExplain()) {
       throw SqlFailureException.notAllowed("statement is not readonly");
     }
-    ParameterBinder.bind(statement, request.parameters());
+    ParameterBinder.bind(statement, request);
   }
 }

@@ -1,12 +1,15 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ApiError;
+import dev.verdigris.http.message.ApiPaths;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.PathParameter;
 import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestMemory;
-import dev.verdigris.http.message.Response;
-import dev.verdigris.http.result.RowJson;
+import dev.verdigris.http.result.FormattedEvents;
+import dev.verdigris.http.result.RowFormat;
 import dev.verdigris.http.statement.ExpandedQuery;
 import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.http.statement.SqlStatement;
@@ -19,6 +22,7 @@ import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
@@ -26,17 +30,19 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Handles the unbounded streams: subscriptions, which send the rows of a query and then every
 /// change to them, and table updates, which send the keys of changed rows.
 final class SubscriptionHandler {
-  static final String PATH = "/v1/subscriptions";
+  static final String PATH = ApiPaths.SUBSCRIPTIONS;
   static final String PATH_BY_ID = "/v1/subscriptions/{id}";
   static final String UPDATES_PATH = "/v1/updates/{table}";
 
@@ -45,6 +51,9 @@ final class SubscriptionHandler {
 
   /// Confirms the heartbeat interval that the client requested. A Verdigris extension.
   static final String HEARTBEAT_HEADER = "verdigris-heartbeat";
+
+  /// Keeps proxies from closing an idle stream of Server-Sent Events.
+  private static final Duration EVENT_STREAM_HEARTBEAT = Duration.ofSeconds(15);
 
   /// Matches a UUID with or without hyphens, in braces, or as a URN.
   private static final Pattern UUID_TEXT =
@@ -66,9 +75,28 @@ final class SubscriptionHandler {
 
   /// Handles `POST /v1/subscriptions`.
   void subscribe(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
+    RowFormat format = RowFormat.of(new QueryString(exchange.head().uri()));
     Start start = start(exchange);
     exchange.head().requireJson();
-    SqlStatement request = StatementReader.readOne(exchange.body(), memory);
+    subscribe(
+        exchange, StatementReader.readOne(exchange.body(), memory, format.isLossless()), start);
+  }
+
+  /// Handles `GET /v1/subscriptions`, which a browser's `EventSource` can send.
+  void subscribeByUrl(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
+    var options = new QueryString(exchange.head().uri());
+    String sql = options.value("query");
+    if (sql == null) {
+      throw QueryString.invalid("missing field `query`");
+    }
+    String params = Objects.requireNonNullElse(options.value("params"), "[]");
+    subscribe(
+        exchange,
+        StatementReader.readOne(sql, params, memory, RowFormat.of(options).isLossless()),
+        start(exchange));
+  }
+
+  private void subscribe(Exchange exchange, SqlStatement request, Start start) {
     ErrorFormat errorFormat = exchange.head().errorFormat();
     stream(
         exchange,
@@ -77,7 +105,7 @@ final class SubscriptionHandler {
             authorizer.check(exchange.principal(), request.sql());
             return live.subscribe(
                 request.sql(),
-                statement -> ExpandedQuery.of(statement, request.parameters()),
+                statement -> ExpandedQuery.of(statement, request),
                 start,
                 exchange.origin(StatementOrigin.Source.LIVE_QUERY),
                 exchange::isDisconnected);
@@ -102,8 +130,8 @@ final class SubscriptionHandler {
           }
           Subscription subscription = query == null ? null : live.subscribeExisting(id, start);
           if (subscription == null) {
-            throw new HttpStatusException(
-                Response.json(404, RowJson.error("could not find subscription with id " + id)));
+            throw HttpStatusException.json(
+                ErrorCode.NOT_FOUND, "could not find subscription with id " + id);
           }
           return subscription;
         });
@@ -134,7 +162,16 @@ final class SubscriptionHandler {
     }
   }
 
+  /// Returns the event after which a client of Server-Sent Events resumes, or null if there is none.
+  private static @Nullable String lastEventId(Exchange exchange) {
+    String id = exchange.head().lastEventId();
+    return id == null || id.isEmpty() || !exchange.head().acceptsEventStream() ? null : id;
+  }
+
   private static Start start(Exchange exchange) {
+    if (lastEventId(exchange) != null) {
+      return new Start.Rows(); // See ResumedEvents.
+    }
     var query = new QueryString(exchange.head().uri());
     return Start.of(query.unsignedLong("from"), query.flag("skip_rows"));
   }
@@ -170,23 +207,31 @@ final class SubscriptionHandler {
   private void stream(
       Exchange exchange, Supplier<Subscription> opener, Function<UUID, List<String>> tables) {
     Duration heartbeat = heartbeat(exchange);
+    RowFormat format = RowFormat.of(new QueryString(exchange.head().uri()));
+    String lastEventId = lastEventId(exchange);
     if (!streamPermits.tryAcquire()) {
       throw HttpStatusException.text(503, "too many streams are open");
     }
     boolean isStreaming = false;
     try {
       Subscription subscription = opener.get();
+      Subscription resumed =
+          lastEventId == null
+              ? subscription
+              : ResumedEvents.resume(live, subscription, lastEventId);
       exchange.streamEvents(
-          headers(subscription, heartbeat),
-          subscription.events(),
+          headers(subscription, heartbeat, exchange.head().acceptsEventStream()),
+          FormattedEvents.of(resumed, format, exchange.head()),
           limits.stallTimeout(),
           heartbeat,
           streamPermits::release,
           user -> StreamAuthorizer.mayContinue(user, () -> tables.apply(subscription.id())));
       isStreaming = true;
     } catch (SubscriptionRejectedException rejection) {
-      throw new HttpStatusException(
-          Response.json(status(rejection.reason()), RowJson.error(rejection.message())));
+      throw HttpStatusException.json(
+          status(rejection.reason()),
+          rejection.message(),
+          new ApiError(code(rejection.reason()), rejection.message()));
     } catch (StoreException failure) {
       throw toHttpError(ErrorFormat.PLAIN, SqlFailureException.of(failure));
     } finally {
@@ -205,22 +250,35 @@ final class SubscriptionHandler {
     };
   }
 
+  private static ErrorCode code(SubscriptionRejectedException.Reason reason) {
+    return switch (reason) {
+      case NOT_A_QUERY, NOT_REPLICATED, NOT_DETERMINISTIC -> ErrorCode.INVALID_SQL;
+      case NOT_FOUND -> ErrorCode.CHANGES_EXPIRED;
+      case TOO_LONG -> ErrorCode.TOO_LARGE;
+      case TOO_MANY, UNAVAILABLE -> ErrorCode.UNAVAILABLE;
+    };
+  }
+
   private static HttpStatusException toHttpError(
       ErrorFormat errorFormat, SqlFailureException failure) {
-    return new HttpStatusException(
-        Response.json(
-            failure.kind().queryStatus, RowJson.error(failure.queryMessage(errorFormat))));
+    return failure.toQueryRejection(errorFormat, Deadline.NONE);
   }
 
   private Duration heartbeat(Exchange exchange) {
     Long seconds = new QueryString(exchange.head().uri()).unsignedLong("heartbeat");
-    return seconds == null
-        ? Duration.ZERO
-        : Duration.ofSeconds(Math.min(seconds, limits.heartbeatMax().toSeconds()));
+    if (seconds == null) {
+      return exchange.head().acceptsEventStream() ? EVENT_STREAM_HEARTBEAT : Duration.ZERO;
+    }
+    return Duration.ofSeconds(Math.min(seconds, limits.heartbeatMax().toSeconds()));
   }
 
-  private static Map<String, String> headers(Subscription subscription, Duration heartbeat) {
+  private static Map<String, String> headers(
+      Subscription subscription, Duration heartbeat, boolean isEventStream) {
     var headers = new HashMap<String, String>();
+    if (isEventStream) {
+      headers.put("cache-control", "no-store");
+      headers.put("x-accel-buffering", "no"); // nginx would otherwise delay the events.
+    }
     headers.put(ID_HEADER, subscription.id().toString());
     if (subscription.hash() != null) {
       headers.put(HASH_HEADER, subscription.hash());

@@ -1,10 +1,11 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ApiError;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
-import dev.verdigris.http.result.RowJson;
 import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.http.statement.StatementReader;
 import dev.verdigris.http.transport.Exchange;
@@ -54,13 +55,13 @@ final class TableStatsHandler implements Route.Handler {
       response = response(200, counts);
     } catch (SqliteException | StoreException failure) {
       if (failure instanceof SqliteException denied && denied.isDenied()) {
-        SqlFailureException error = SqlFailureException.of(denied, "", null);
-        throw new HttpStatusException(
-            Response.json(
-                error.kind().queryStatus, RowJson.error(error.queryMessage(ErrorFormat.PLAIN))));
+        throw SqlFailureException.of(denied, "", null)
+            .toQueryRejection(ErrorFormat.PLAIN, deadline);
       }
       LOG.log(Level.WARNING, "cannot count the rows of tables reason={0}", failure.getMessage());
-      response = response(500, new RowCounts(0, List.of()));
+      throw new HttpStatusException(
+          response(500, new RowCounts(0, List.of())),
+          new ApiError(ErrorCode.INTERNAL, "cannot count the rows: " + failure.getMessage()));
     }
     exchange.send(response);
   }

@@ -1,6 +1,8 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ApiError;
 import dev.verdigris.http.message.ApiPaths;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.QueryString;
@@ -9,6 +11,7 @@ import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.http.result.ReturnedRows;
+import dev.verdigris.http.result.RowFormat;
 import dev.verdigris.http.statement.ParameterBinder;
 import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.http.statement.SqlStatement;
@@ -53,10 +56,21 @@ final class TransactionHandler implements Route.InlineHandler {
   /// The request data that is needed to build the response.
   ///
   /// @param nanos when the request was received
-  private record RequestContext(ErrorFormat errorFormat, @Nullable String traceparent, long nanos) {
+  private record RequestContext(
+      ErrorFormat errorFormat,
+      RowFormat format,
+      Deadline deadline,
+      @Nullable String traceparent,
+      long nanos) {
     static RequestContext of(Exchange exchange) {
       RequestHead head = exchange.head();
-      return new RequestContext(head.errorFormat(), head.traceparent(), System.nanoTime());
+      var options = new QueryString(head.uri());
+      return new RequestContext(
+          head.errorFormat(),
+          RowFormat.of(options),
+          options.deadline(Duration.ZERO).orWhen(exchange::isDisconnected),
+          head.traceparent(),
+          System.nanoTime());
     }
   }
 
@@ -73,8 +87,8 @@ final class TransactionHandler implements Route.InlineHandler {
   @Override
   public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     RequestContext context = RequestContext.of(exchange);
-    Deadline deadline = deadline(exchange);
-    List<SqlStatement> statements = statements(exchange, memory);
+    Deadline deadline = context.deadline();
+    List<SqlStatement> statements = statements(exchange, memory, context.format());
     RequestPrincipal principal = exchange.principal();
     Response response;
     try (TrackedStatement tracked = track(exchange, statements)) {
@@ -84,7 +98,8 @@ final class TransactionHandler implements Route.InlineHandler {
               () ->
                   store.transact(
                       deadline.tracking(tracked),
-                      session -> run(session, statements, tracked, principal, memory)));
+                      session ->
+                          run(session, statements, tracked, principal, memory, context.format())));
     }
     exchange.send(response);
   }
@@ -93,14 +108,14 @@ final class TransactionHandler implements Route.InlineHandler {
   public void handleInline(
       Exchange exchange, RequestMemory.Reservation memory, Route.Continuation next) {
     RequestContext context = RequestContext.of(exchange);
-    Deadline deadline = deadline(exchange);
-    List<SqlStatement> statements = statements(exchange, memory);
+    Deadline deadline = context.deadline();
+    List<SqlStatement> statements = statements(exchange, memory, context.format());
     RequestPrincipal principal = exchange.principal();
     TrackedStatement tracked = track(exchange, statements);
     try {
       store.transactAsync(
           deadline.tracking(tracked),
-          session -> run(session, statements, tracked, principal, memory),
+          session -> run(session, statements, tracked, principal, memory, context.format()),
           isSmall(statements),
           outcome -> {
             tracked.close();
@@ -108,7 +123,7 @@ final class TransactionHandler implements Route.InlineHandler {
           });
     } catch (StoreException busy) {
       tracked.close();
-      throw new HttpStatusException(failed(context, SqlFailureException.of(busy)));
+      throw failed(context, SqlFailureException.of(busy));
     }
   }
 
@@ -131,18 +146,16 @@ final class TransactionHandler implements Route.InlineHandler {
     return isSmall;
   }
 
-  private static Deadline deadline(Exchange exchange) {
-    return new QueryString(exchange.head().uri())
-        .deadline(Duration.ZERO)
-        .orWhen(exchange::isDisconnected);
-  }
-
-  private List<SqlStatement> statements(Exchange exchange, RequestMemory.Reservation memory) {
+  private List<SqlStatement> statements(
+      Exchange exchange, RequestMemory.Reservation memory, RowFormat format) {
     exchange.head().requireJson();
-    List<SqlStatement> statements = StatementReader.readList(exchange.body(), memory);
+    List<SqlStatement> statements =
+        StatementReader.readList(exchange.body(), memory, format.isLossless());
     if (statements.isEmpty()) {
+      String message = "at least 1 statement is required";
       throw new HttpStatusException(
-          TransactionResponses.failed(400, "at least 1 statement is required", actor));
+          TransactionResponses.failed(400, message, actor),
+          new ApiError(ErrorCode.INVALID_REQUEST, message).withCommitted(false));
     }
     return statements;
   }
@@ -158,16 +171,16 @@ final class TransactionHandler implements Route.InlineHandler {
           System.nanoTime() - execution.startedNanos(),
           result.commit(),
           execution.notices(),
-          actor);
+          actor,
+          context.format());
     } catch (SqlFailureException failure) {
-      return failed(context, failure);
+      throw failed(context, failure);
     } catch (SqliteException failure) { // The commit failed.
-      return failed(context, SqlFailureException.of(failure, "", null));
+      throw failed(context, SqlFailureException.of(failure, "", null));
     } catch (TransactionRolledBackException lost) {
-      return failed(
-          context, SqlFailureException.executionFailed(String.valueOf(lost.getMessage())));
+      throw failed(context, SqlFailureException.executionFailed(String.valueOf(lost.getMessage())));
     } catch (StoreException failure) {
-      return failed(context, SqlFailureException.of(failure));
+      throw failed(context, SqlFailureException.of(failure));
     }
   }
 
@@ -179,10 +192,15 @@ final class TransactionHandler implements Route.InlineHandler {
     }
   }
 
-  private Response failed(RequestContext context, SqlFailureException failure) {
+  private HttpStatusException failed(RequestContext context, SqlFailureException failure) {
     listener.transacted(System.nanoTime() - context.nanos(), false);
-    return TransactionResponses.failed(
-        failure.kind().transactionStatus, failure.transactionMessage(context.errorFormat()), actor);
+    ApiError error = failure.toApiError(context.deadline());
+    return new HttpStatusException(
+        TransactionResponses.failed(
+            failure.kind().transactionStatus,
+            failure.transactionMessage(context.errorFormat()),
+            actor),
+        error.code() == ErrorCode.INTERNAL ? error : error.withCommitted(false));
   }
 
   private static Execution run(
@@ -190,7 +208,8 @@ final class TransactionHandler implements Route.InlineHandler {
       List<SqlStatement> statements,
       TrackedStatement tracked,
       RequestPrincipal principal,
-      RequestMemory.Reservation memory) {
+      RequestMemory.Reservation memory,
+      RowFormat format) {
     long started = System.nanoTime();
     session.restrictTables(principal.tablePolicy());
     String schemaChangeDenial = principal.schemaChangeDenial();
@@ -199,7 +218,7 @@ final class TransactionHandler implements Route.InlineHandler {
     }
     var executed = new ArrayList<StatementResult>(statements.size());
     var notices = new ArrayList<String>(0);
-    var rows = new ReturnedRows(memory);
+    var rows = new ReturnedRows(memory, format);
     for (SqlStatement statement : statements) {
       long before = System.nanoTime();
       tracked.setSql(statement.sql());
@@ -234,7 +253,7 @@ final class TransactionHandler implements Route.InlineHandler {
   private static @Nullable JsonBytes execute(
       LocalSession session, SqlStatement request, ReturnedRows rows) {
     try (Statement statement = session.prepare(request.sql())) {
-      ParameterBinder.bind(statement, request.parameters());
+      ParameterBinder.bind(statement, request);
       if (statement.columnCount() > 0 && !statement.isReadOnly()) {
         return rows.collect(statement);
       }

@@ -2,6 +2,7 @@ package dev.verdigris.http;
 
 import dev.verdigris.http.TransactionHandler.StatementResult;
 import dev.verdigris.http.message.Response;
+import dev.verdigris.http.result.RowFormat;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.store.Commit;
 import java.util.List;
@@ -17,7 +18,8 @@ final class TransactionResponses {
       long nanos,
       @Nullable Commit commit,
       List<String> notices,
-      String actor) {
+      String actor,
+      RowFormat format) {
     var json = new JsonBytes().raw("{\"results\":[");
     for (int i = 0; i < executed.size(); i++) {
       StatementResult result = executed.get(i);
@@ -26,7 +28,7 @@ final class TransactionResponses {
           .raw(",\"time\":")
           .seconds(result.nanos());
       if (result.generatedKey() != null) {
-        json.raw(",\"last_insert_rowid\":").number(result.generatedKey());
+        format.appendInteger(json.raw(",\"last_insert_rowid\":"), result.generatedKey());
       }
       if (result.returned() != null) {
         json.raw(',').raw(result.returned());

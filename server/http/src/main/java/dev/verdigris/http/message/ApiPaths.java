@@ -4,6 +4,7 @@ package dev.verdigris.http.message;
 public final class ApiPaths {
   public static final String TRANSACTIONS = "/v1/transactions";
   public static final String QUERIES = "/v1/queries";
+  public static final String SUBSCRIPTIONS = "/v1/subscriptions";
 
   private ApiPaths() {}
 }

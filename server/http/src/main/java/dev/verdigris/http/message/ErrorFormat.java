@@ -2,19 +2,26 @@ package dev.verdigris.http.message;
 
 import io.netty.handler.codec.http.HttpHeaders;
 
-/// The format of SQL error messages in responses.
+/// The format of errors in responses.
 public enum ErrorFormat {
   /// Corrosion's format, for clients that were written for Corrosion.
   CORROSION,
   /// SQLite's message without decoration.
-  PLAIN;
+  PLAIN,
+  /// An [ApiError], with the status that fits its code.
+  STRUCTURED;
 
-  /// A request selects [#PLAIN] by setting this header to [#PLAIN_VALUE]. A Verdigris extension.
+  /// Selects a format by its name. A Verdigris extension.
   static final String HEADER = "verdigris-errors";
 
-  static final String PLAIN_VALUE = "plain";
+  private static final String STRUCTURED_VALUE = "structured";
 
-  static ErrorFormat of(HttpHeaders request) {
-    return PLAIN_VALUE.equalsIgnoreCase(request.get(HEADER)) ? PLAIN : CORROSION;
+  static ErrorFormat of(HttpHeaders request, QueryString query) {
+    String header = request.get(HEADER);
+    if (STRUCTURED_VALUE.equalsIgnoreCase(header)
+        || STRUCTURED_VALUE.equals(query.valueIfWellFormed("errors"))) {
+      return STRUCTURED;
+    }
+    return "plain".equalsIgnoreCase(header) ? PLAIN : CORROSION;
   }
 }

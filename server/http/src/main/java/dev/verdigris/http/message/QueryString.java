@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the query string of a request target. Unknown parameters are ignored.
@@ -15,6 +16,7 @@ public final class QueryString {
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
 
   private final String target;
+  private @Nullable Map<String, List<String>> parameters;
 
   public QueryString(String target) {
     this.target = target;
@@ -82,7 +84,29 @@ public final class QueryString {
     return "true".equals(text);
   }
 
-  private @Nullable String value(String name) {
+  /// Returns whether a parameter has the value `enabled`, rather than `disabled` or none.
+  ///
+  /// @throws HttpStatusException with 400 if it has another value, or is repeated
+  public boolean choice(String name, String disabled, String enabled) {
+    String text = value(name);
+    if (text != null && !text.equals(disabled) && !text.equals(enabled)) {
+      throw invalid(name + ": expected `" + disabled + "` or `" + enabled + "`");
+    }
+    return enabled.equals(text);
+  }
+
+  /// Like [#value], but returns null instead of rejecting the request.
+  @Nullable String valueIfWellFormed(String name) {
+    try {
+      return value(name);
+    } catch (HttpStatusException _) {
+      return null;
+    }
+  }
+
+  /// @return null if the parameter is absent
+  /// @throws HttpStatusException with 400 if the parameter is repeated
+  public @Nullable String value(String name) {
     if (target.indexOf('?') < 0) {
       return null;
     }
@@ -95,14 +119,18 @@ public final class QueryString {
 
   private List<String> values(String name) {
     try {
-      var decoder = new QueryStringDecoder(target);
-      return decoder.parameters().getOrDefault(name, List.of());
+      if (parameters == null) {
+        // A semicolon is not a separator, because it occurs in SQL.
+        parameters =
+            QueryStringDecoder.builder().semicolonIsNormalChar(true).build(target).parameters();
+      }
+      return parameters.getOrDefault(name, List.of());
     } catch (IllegalArgumentException malformed) {
       throw invalid(String.valueOf(malformed.getMessage()));
     }
   }
 
-  private static HttpStatusException invalid(String message) {
+  public static HttpStatusException invalid(String message) {
     return HttpStatusException.text(400, "Failed to deserialize query string: " + message);
   }
 }

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of the request line and headers that the server uses, except for the body length.
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param endpoint the requested endpoint name; null matches any endpoint
 /// @param token the bearer token, or the empty string, which matches no user
 /// @param mediaTypeError why the body cannot be read as JSON; null if it is declared as JSON
+/// @param acceptsEventStream whether the client requests Server-Sent Events
+/// @param after the position tokens of all [#AFTER_HEADER] headers, separated by commas
 public record RequestHead(
     HttpMethod method,
     String uri,
@@ -25,25 +28,39 @@ public record RequestHead(
     ErrorFormat errorFormat,
     @Nullable String traceparent,
     @Nullable String origin,
-    @Nullable String host) {
+    @Nullable String host,
+    boolean acceptsEventStream,
+    @Nullable String lastEventId,
+    @Nullable String after,
+    @Nullable String idempotencyKey) {
   public static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
+
+  public static final String AFTER_HEADER = "verdigris-after";
 
   private static final String SCHEME = "bearer ";
 
   public static RequestHead of(HttpRequest request) {
     HttpHeaders headers = request.headers();
+    var query = new QueryString(request.uri());
     return new RequestHead(
         request.method(),
         request.uri(),
         request.protocolVersion(),
         HttpUtil.isKeepAlive(request),
         headers.get(ENDPOINT_HEADER),
-        token(headers),
+        token(request, query),
         mediaTypeError(headers),
-        ErrorFormat.of(headers),
+        ErrorFormat.of(headers, query),
         headers.get("traceparent"),
         headers.get(HttpHeaderNames.ORIGIN),
-        headers.get(HttpHeaderNames.HOST));
+        headers.get(HttpHeaderNames.HOST),
+        headers
+            .get(HttpHeaderNames.ACCEPT, "")
+            .toLowerCase(Locale.ROOT)
+            .contains(Response.EVENT_STREAM),
+        headers.get("last-event-id"),
+        headers.contains(AFTER_HEADER) ? String.join(",", headers.getAll(AFTER_HEADER)) : null,
+        headers.get("idempotency-key"));
   }
 
   /// @throws HttpStatusException with 415 if the body is not declared as JSON or is compressed
@@ -53,14 +70,20 @@ public record RequestHead(
     }
   }
 
-  /// Omits the token.
+  /// Omits the token, and the query string, which may contain one.
   @Override
   public String toString() {
-    return method + " " + uri;
+    return method + " " + PathParameter.path(uri);
   }
 
-  private static String token(HttpHeaders headers) {
-    String header = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+  private static String token(HttpRequest request, QueryString query) {
+    String header = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+    // A browser's EventSource cannot set headers.
+    if (header.isEmpty()
+        && request.method().equals(HttpMethod.GET)
+        && PathParameter.path(request.uri()).startsWith(ApiPaths.SUBSCRIPTIONS)) {
+      return Objects.requireNonNullElse(query.valueIfWellFormed("access_token"), "");
+    }
     return header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
         ? header.substring(SCHEME.length())
         : "";

@@ -18,9 +18,11 @@ public final class ReturnedRows {
       Math.clamp(Runtime.getRuntime().maxMemory() / 32, 4 << 20, BYTES_LIMIT);
 
   private final RequestMemory.Reservation memory;
+  private final RowFormat format;
   private long bytes;
 
-  public ReturnedRows(RequestMemory.Reservation memory) {
+  public ReturnedRows(RequestMemory.Reservation memory, RowFormat format) {
+    this.format = format;
     this.memory = memory;
   }
 
@@ -32,10 +34,21 @@ public final class ReturnedRows {
     // Stepping may recompile the statement and change its columns.
     boolean hasRow = statement.step();
     JsonBytes json = RowJson.appendColumns(new JsonBytes(), statement).raw(",\"rows\":[");
+    RowTranscoder transcoder = RowJson.transcoder(statement, format);
+    JsonBytes values = transcoder == null ? json : format.newBuffer();
     while (hasRow) {
-      append(json.raw('['), statement);
+      int remaining = (int) (BYTES_MAX - bytes - json.length());
+      append(values.raw('['), statement, remaining);
+      values.raw(']');
+      if (transcoder != null) {
+        transcoder.begin(json);
+        transcoder.convert(values.array(), 1, values.length(), json);
+        values.clear();
+      }
       hasRow = statement.step();
-      json.raw(hasRow ? "]," : "]");
+      if (hasRow) {
+        json.raw(',');
+      }
     }
     json.raw(']');
     bytes += json.length();
@@ -46,9 +59,8 @@ public final class ReturnedRows {
     return json;
   }
 
-  private void append(JsonBytes json, Statement row) {
+  private static void append(JsonBytes json, Statement row, int remaining) {
     try {
-      int remaining = (int) (BYTES_MAX - bytes - json.length());
       if (remaining < 0 || !RowValues.appendUpTo(json, row, remaining)) {
         throw SqlFailureException.tooLarge(
             "a transaction can return at most "

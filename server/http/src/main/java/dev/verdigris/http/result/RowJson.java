@@ -5,6 +5,8 @@ import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Serializes a query result as events, one line of JSON each, directly from SQLite's buffers.
 ///
@@ -13,12 +15,25 @@ public final class RowJson {
   private static final byte[] ROW = "{\"row\":[".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "]]}\n".getBytes(StandardCharsets.US_ASCII);
 
-  private final JsonBytes json = new JsonBytes();
+  private final JsonBytes json;
   private final Statement statement;
+  private final @Nullable RowTranscoder transcoder;
+  private final JsonBytes converted = new JsonBytes();
   private long rows;
 
-  public RowJson(Statement statement) {
+  public RowJson(Statement statement, RowFormat format) {
     this.statement = statement;
+    this.json = format.newBuffer();
+    this.transcoder = transcoder(statement, format);
+  }
+
+  /// @return null if the rows need no conversion
+  static @Nullable RowTranscoder transcoder(Statement statement, RowFormat format) {
+    return format.isDefault()
+        ? null
+        : new RowTranscoder(
+            format,
+            IntStream.range(0, statement.columnCount()).mapToObj(statement::columnName).toList());
   }
 
   /// Writes the event with the column names.
@@ -46,6 +61,10 @@ public final class RowJson {
   public void writeRow(LineSink lines) {
     begin(++rows);
     try {
+      if (transcoder != null) {
+        writeConvertedRow(transcoder, lines);
+        return;
+      }
       if (RowValues.appendIfShort(json, statement)) {
         append(json.raw(END), lines);
         return;
@@ -57,6 +76,26 @@ public final class RowJson {
     } catch (RowValues.UnsendableRowException unsendable) {
       throw SqlFailureException.executionFailed(unsendable.message());
     }
+  }
+
+  private void writeConvertedRow(RowTranscoder row, LineSink lines) {
+    converted.clear();
+    row.begin(converted.raw(ROW).number(rows).raw(','));
+    json.clear();
+    if (!RowValues.appendIfShort(json, statement)) {
+      json.clear();
+      RowValues.appendInParts(
+          json,
+          statement,
+          part -> {
+            row.convert(part.array(), 0, part.length(), converted);
+            lines.appendPart(converted.array(), converted.length());
+            converted.clear();
+          });
+    }
+    json.raw(']');
+    row.convert(json.array(), 0, json.length(), converted);
+    append(converted.raw("]}\n"), lines);
   }
 
   private void begin(long row) {
@@ -71,10 +110,5 @@ public final class RowJson {
   /// Returns the last line of a successful result.
   public static byte[] end(long nanos) {
     return new JsonBytes().raw("{\"eoq\":{\"time\":").seconds(nanos).raw("}}\n").toByteArray();
-  }
-
-  /// Returns the last line of a failed result, which is also the response body of a rejected query.
-  public static byte[] error(String message) {
-    return new JsonBytes().raw("{\"error\":").string(message).raw("}\n").toByteArray();
   }
 }

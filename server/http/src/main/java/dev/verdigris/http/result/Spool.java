@@ -3,6 +3,7 @@ package dev.verdigris.http.result;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.statement.SqlFailureException;
+import dev.verdigris.store.Deadline;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -121,7 +122,7 @@ public final class Spool implements LineSink, AutoCloseable {
 
   /// Ends the result with an error. The error becomes the last line, or the response itself if
   /// nothing has been appended yet.
-  public void fail(SqlFailureException cause, ErrorFormat errorFormat) {
+  public void fail(SqlFailureException cause, ErrorFormat errorFormat, Deadline deadline) {
     lock.lock();
     try {
       if (withinLine) {
@@ -131,7 +132,7 @@ public final class Spool implements LineSink, AutoCloseable {
       if (!started) {
         failure = cause;
       }
-      end(RowJson.error(cause.queryMessage(errorFormat)));
+      end(cause.toQueryLine(errorFormat, deadline));
     } finally {
       lock.unlock();
     }

@@ -22,9 +22,11 @@ final class ByteArrays {
   private static final int JSONB_INLINE_SIZE_MAX = 11;
 
   private final Statement statement;
+  private final SqlStatement request;
   private @Nullable BitSet usedAsJson;
 
-  ByteArrays(Statement statement) {
+  ByteArrays(Statement statement, SqlStatement request) {
+    this.request = request;
     this.statement = statement;
   }
 
@@ -32,7 +34,7 @@ final class ByteArrays {
   ///
   /// @throws SqlFailureException if it could be either a list of numbers or an encoded document
   SqlValue resolve(int parameter, SqlValue value) {
-    if (!(value instanceof SqlValue.Blob(byte[] bytes))) {
+    if (!(value instanceof SqlValue.Blob(byte[] bytes)) || request.taggedBlobs().contains(value)) {
       return value;
     }
     if (usedAsJson == null) {

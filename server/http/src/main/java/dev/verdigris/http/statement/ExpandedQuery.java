@@ -14,10 +14,10 @@ public final class ExpandedQuery {
   /// unknown names are ignored.
   ///
   /// @throws dev.verdigris.sqlite.SqliteException if there are more values than parameters
-  public static String of(Statement statement, Parameters parameters) {
+  public static String of(Statement statement, SqlStatement request) {
     var query = new ParameterExpander(statement);
-    var arrays = new ByteArrays(statement);
-    switch (parameters) {
+    var arrays = new ByteArrays(statement, request);
+    switch (request.parameters()) {
       case Parameters.Positional(var values) -> {
         for (int i = 0; i < values.size(); i++) {
           query.put(i + 1, arrays.resolve(i + 1, values.get(i)));

@@ -14,28 +14,28 @@ public final class ParameterBinder {
   /// Each named value must match a parameter, and a named parameter without a value is NULL.
   ///
   /// @throws SqlFailureException if the values do not match the parameters
-  public static void bind(Statement statement, Parameters parameters) {
-    switch (parameters) {
-      case Parameters.Positional(var values) -> bindPositional(statement, values);
-      case Parameters.Named(var values) -> bindNamed(statement, values);
+  public static void bind(Statement statement, SqlStatement request) {
+    var arrays = new ByteArrays(statement, request);
+    switch (request.parameters()) {
+      case Parameters.Positional(var values) -> bindPositional(statement, values, arrays);
+      case Parameters.Named(var values) -> bindNamed(statement, values, arrays);
     }
   }
 
-  private static void bindPositional(Statement statement, List<SqlValue> values) {
+  private static void bindPositional(
+      Statement statement, List<SqlValue> values, ByteArrays arrays) {
     int needed = statement.parameterCount();
     if (values.size() != needed) {
       int got = Math.min(values.size(), needed + 1); // Corrosion stops counting at this point.
       throw SqlFailureException.parameters(
           "Wrong number of parameters passed to query. Got " + got + ", needed " + needed);
     }
-    var arrays = new ByteArrays(statement);
     for (int i = 0; i < needed; i++) {
       bind(statement, i + 1, arrays.resolve(i + 1, values.get(i)));
     }
   }
 
-  private static void bindNamed(Statement statement, List<NamedValue> values) {
-    var arrays = new ByteArrays(statement);
+  private static void bindNamed(Statement statement, List<NamedValue> values, ByteArrays arrays) {
     for (NamedValue named : values) {
       int parameter = index(statement, named.name());
       if (parameter == 0) {

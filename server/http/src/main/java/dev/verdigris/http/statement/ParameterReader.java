@@ -7,6 +7,11 @@ import dev.verdigris.json.RealText;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.regex.Pattern;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
@@ -18,10 +23,19 @@ final class ParameterReader {
   private static final SqlValue TRUE = SqlValue.of(1);
   private static final SqlValue FALSE = SqlValue.of(0);
 
+  private static final Set<String> TAGS = Set.of("$int", "$real", "$blob");
+  private static final Pattern REAL =
+      Pattern.compile("-?(Infinity|[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?)");
+
+  private final boolean isLossless;
+  private final Set<SqlValue> taggedBlobs;
   private final JsonParser json;
   private final RequestMemory.Reservation memory;
 
-  ParameterReader(JsonParser json, RequestMemory.Reservation memory) {
+  /// @param isLossless whether an object with the key `$int`, `$real` or `$blob` is a tagged value
+  ParameterReader(JsonParser json, RequestMemory.Reservation memory, boolean isLossless) {
+    this.isLossless = isLossless;
+    this.taggedBlobs = isLossless ? Collections.newSetFromMap(new IdentityHashMap<>()) : Set.of();
     this.json = json;
     this.memory = memory;
   }
@@ -37,7 +51,7 @@ final class ParameterReader {
       case VALUE_NUMBER_FLOAT -> real();
       case VALUE_STRING -> text();
       case START_ARRAY -> array();
-      case START_OBJECT -> jsonText(new JsonBytes());
+      case START_OBJECT -> object();
       default ->
           throw new IllegalStateException(
               "expected a JSON value, but found " + json.currentToken());
@@ -65,6 +79,63 @@ final class ParameterReader {
       }
     }
     return text;
+  }
+
+  /// See [SqlStatement#taggedBlobs].
+  Set<SqlValue> taggedBlobs() {
+    return taggedBlobs;
+  }
+
+  private SqlValue object() {
+    if (json.nextToken() != JsonToken.PROPERTY_NAME
+        || !isLossless
+        || !TAGS.contains(json.currentName())) {
+      return jsonText(new JsonBytes().raw('{'));
+    }
+    String tag = json.currentName();
+    String text = json.nextToken() == JsonToken.VALUE_STRING ? json.getString() : null;
+    if (text == null || json.nextToken() != JsonToken.END_OBJECT) {
+      throw invalidTag(tag);
+    }
+    try {
+      return switch (tag) {
+        case "$int" -> SqlValue.of(Long.parseLong(text));
+        case "$real" -> taggedReal(text);
+        default -> taggedBlob(Base64.getDecoder().decode(text));
+      };
+    } catch (IllegalArgumentException _) {
+      throw invalidTag(tag);
+    }
+  }
+
+  private static SqlValue taggedReal(String text) {
+    if (!REAL.matcher(text).matches()) {
+      throw invalidTag("$real");
+    }
+    return SqlValue.of(Double.parseDouble(text));
+  }
+
+  private SqlValue taggedBlob(byte[] bytes) {
+    memory.chargeRetained(bytes.length);
+    SqlValue blob = SqlValue.ofBlob(bytes);
+    taggedBlobs.add(blob);
+    return blob;
+  }
+
+  private static HttpStatusException invalidTag(String tag) {
+    String content =
+        switch (tag) {
+          case "$int" -> "a 64-bit integer";
+          case "$real" -> "a number, Infinity or -Infinity";
+          default -> "Base64";
+        };
+    return HttpStatusException.text(
+        400,
+        "invalid "
+            + tag
+            + " parameter: it must be the only key of its object, and its value must be a string"
+            + " that contains "
+            + content);
   }
 
   private SqlValue text() {
@@ -120,10 +191,9 @@ final class ParameterReader {
     return text;
   }
 
-  /// Reads the rest of an array or object as JSON text. The current token is either inside it or,
-  /// if `text` is empty, its start.
+  /// Reads the rest of an array or object as JSON text. The current token is inside it.
   private SqlValue jsonText(JsonBytes text) {
-    int depth = text.length() == 0 ? 0 : 1;
+    int depth = 1;
     boolean needsComma = false;
     do {
       JsonToken token = json.currentToken();

@@ -1,8 +1,12 @@
 package dev.verdigris.http.statement;
 
+import dev.verdigris.http.message.ApiError;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.ErrorFormat;
+import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.StoreException;
@@ -72,6 +76,7 @@ public final class SqlFailureException extends RuntimeException {
   private final Kind kind;
   private final String location;
   private final String statement;
+  private final @Nullable Integer statementIndex;
 
   private SqlFailureException(Kind kind, String message, @Nullable Throwable cause) {
     this(kind, message, "", cause);
@@ -81,17 +86,23 @@ public final class SqlFailureException extends RuntimeException {
   ///     empty if unknown
   private SqlFailureException(
       Kind kind, String message, String location, @Nullable Throwable cause) {
-    this(kind, message, location, "", cause);
+    this(kind, message, location, "", null, cause);
   }
 
   /// @param statement a message suffix that identifies the failed statement; empty if the request
   ///     had only one
   private SqlFailureException(
-      Kind kind, String message, String location, String statement, @Nullable Throwable cause) {
+      Kind kind,
+      String message,
+      String location,
+      String statement,
+      @Nullable Integer statementIndex,
+      @Nullable Throwable cause) {
     super(message, cause, false, false);
     this.kind = kind;
     this.location = location;
     this.statement = statement;
+    this.statementIndex = statementIndex;
   }
 
   /// Returns this failure with the statement identified, if the request had several statements and
@@ -103,8 +114,11 @@ public final class SqlFailureException extends RuntimeException {
           case FORBIDDEN, INTERRUPTED, QUEUE_TIMEOUT, BUSY, CLOSED, DISK_FULL, DISK, INTERNAL ->
               false;
         };
-    if (statements.size() == 1 || !isCausedByStatement) {
+    if (!isCausedByStatement) {
       return this;
+    }
+    if (statements.size() == 1) {
+      return new SqlFailureException(kind, plainMessage(), location, "", index, getCause());
     }
     String sql = statements.get(index).sql().strip().replaceAll("\\s+", " ");
     return new SqlFailureException(
@@ -117,6 +131,7 @@ public final class SqlFailureException extends RuntimeException {
             + statements.size()
             + ": "
             + (sql.length() <= EXCERPT_CHARS_MAX ? sql : sql.substring(0, EXCERPT_CHARS_MAX) + "…"),
+        index,
         getCause());
   }
 
@@ -124,7 +139,7 @@ public final class SqlFailureException extends RuntimeException {
   public String queryMessage(ErrorFormat format) {
     return switch (format) {
       case CORROSION -> message();
-      case PLAIN -> plainMessage();
+      case PLAIN, STRUCTURED -> plainMessage();
     };
   }
 
@@ -132,7 +147,53 @@ public final class SqlFailureException extends RuntimeException {
   public String transactionMessage(ErrorFormat format) {
     return switch (format) {
       case CORROSION -> "rusqlite: " + message() + " (actor_id: None, version: None)";
-      case PLAIN -> messageWithStatement();
+      case PLAIN, STRUCTURED -> messageWithStatement();
+    };
+  }
+
+  /// Returns the rejection of a query or subscription that has sent nothing yet.
+  public HttpStatusException toQueryRejection(ErrorFormat format, Deadline deadline) {
+    return HttpStatusException.json(kind.queryStatus, queryMessage(format), toApiError(deadline));
+  }
+
+  /// Returns the last line of a result that has already begun.
+  public byte[] toQueryLine(ErrorFormat format, Deadline deadline) {
+    return new ApiError(code(deadline), queryMessage(format)).toLine(format);
+  }
+
+  /// @param deadline that of the request, which distinguishes a timeout from a cancellation
+  public ApiError toApiError(Deadline deadline) {
+    ErrorCode code = code(deadline);
+    return new ApiError(code.status, code, plainMessage(), statementIndex, null);
+  }
+
+  private ErrorCode code(Deadline deadline) {
+    return switch (kind) {
+      case SQL ->
+          getCause() instanceof SqliteException failure && failure.isConstraint()
+              ? constraintCode(failure)
+              : ErrorCode.INVALID_SQL;
+      case NOT_ALLOWED -> ErrorCode.INVALID_SQL;
+      case FORBIDDEN -> ErrorCode.FORBIDDEN;
+      case PARAMETERS -> ErrorCode.INVALID_REQUEST;
+      case INTERRUPTED, QUEUE_TIMEOUT ->
+          deadline.remainingNanos(1) <= 0 ? ErrorCode.TIMEOUT : ErrorCode.CANCELLED;
+      case BUSY, CLOSED, DISK -> ErrorCode.UNAVAILABLE;
+      case TOO_LARGE -> ErrorCode.TOO_LARGE;
+      case DISK_FULL -> ErrorCode.DISK_FULL;
+      case INTERNAL -> ErrorCode.INTERNAL;
+    };
+  }
+
+  /// Goes by the message, because triggers enforce some constraints and have one result code for all.
+  private static ErrorCode constraintCode(SqliteException failure) {
+    String message = failure.message();
+    return switch (message.substring(0, Math.max(0, message.indexOf(" constraint failed")))) {
+      case "UNIQUE" -> ErrorCode.UNIQUE_VIOLATION;
+      case "FOREIGN KEY" -> ErrorCode.FOREIGN_KEY_VIOLATION;
+      case "NOT NULL" -> ErrorCode.NOT_NULL_VIOLATION;
+      case "CHECK" -> ErrorCode.CHECK_VIOLATION;
+      default -> ErrorCode.CONSTRAINT_VIOLATION;
     };
   }
 

@@ -2,9 +2,16 @@ package dev.verdigris.http.statement;
 
 import dev.verdigris.model.SqlValue;
 import java.util.List;
+import java.util.Set;
 
 /// One statement of a request, with its parameter values.
-public record SqlStatement(String sql, Parameters parameters) {
+///
+/// @param taggedBlobs the values, by identity, that were sent as `$blob`, and so cannot be lists
+public record SqlStatement(String sql, Parameters parameters, Set<SqlValue> taggedBlobs) {
+  SqlStatement(String sql, Parameters parameters) {
+    this(sql, parameters, Set.of());
+  }
+
   /// The parameter values of a statement.
   sealed interface Parameters {
     /// Values for `?` parameters, in index order.

@@ -1,11 +1,13 @@
 package dev.verdigris.http.statement;
 
 import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.statement.SqlStatement.NamedValue;
 import dev.verdigris.http.statement.SqlStatement.Parameters;
 import dev.verdigris.model.SqlValue;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -68,30 +70,56 @@ public final class StatementReader implements AutoCloseable {
   /// stored and hashed only once.
   private String lastSql = "";
 
-  private StatementReader(RequestBody body, RequestMemory.Reservation memory) {
+  private StatementReader(RequestBody body, RequestMemory.Reservation memory, boolean isLossless) {
     this.json = body.parser(FACTORY, memory);
     this.memory = memory;
-    this.parameters = new ParameterReader(json, memory);
+    this.parameters = new ParameterReader(json, memory, isLossless);
   }
 
   /// Parses the body of `/v1/transactions`.
   ///
   /// @throws HttpStatusException with 400 if it is not JSON, or with 422 if it has the wrong
   ///     structure
-  public static List<SqlStatement> readList(RequestBody body, RequestMemory.Reservation memory) {
-    return read(body, memory, StatementReader::list);
+  public static List<SqlStatement> readList(
+      RequestBody body, RequestMemory.Reservation memory, boolean isLossless) {
+    return read(body, memory, isLossless, StatementReader::list);
   }
 
   /// Parses the body of `/v1/queries` and `/v1/subscriptions`.
   ///
   /// @throws HttpStatusException see [#readList]
-  public static SqlStatement readOne(RequestBody body, RequestMemory.Reservation memory) {
+  public static SqlStatement readOne(
+      RequestBody body, RequestMemory.Reservation memory, boolean isLossless) {
     return read(
         body,
         memory,
+        isLossless,
         reader -> {
           reader.readFirstToken();
           return reader.statement();
+        });
+  }
+
+  /// Parses the query string of `GET /v1/subscriptions`.
+  ///
+  /// @param params a JSON array or object
+  /// @throws HttpStatusException see [#readList]
+  public static SqlStatement readOne(
+      String sql, String params, RequestMemory.Reservation memory, boolean isLossless) {
+    var body = new RequestBody.Buffered(params.getBytes(StandardCharsets.UTF_8));
+    return read(
+        body,
+        memory,
+        isLossless,
+        reader -> {
+          JsonToken first = reader.json.nextToken();
+          if (first != JsonToken.START_ARRAY && first != JsonToken.START_OBJECT) {
+            throw QueryString.invalid("params: expected a JSON array or object");
+          }
+          return new SqlStatement(
+              sql,
+              first == JsonToken.START_ARRAY ? reader.positional() : reader.named(),
+              reader.parameters.taggedBlobs());
         });
   }
 
@@ -99,13 +127,16 @@ public final class StatementReader implements AutoCloseable {
   ///
   /// @throws HttpStatusException see [#readList]
   public static List<String> readTables(RequestBody body, RequestMemory.Reservation memory) {
-    return read(body, memory, StatementReader::tables);
+    return read(body, memory, false, StatementReader::tables);
   }
 
   private static <T> T read(
-      RequestBody body, RequestMemory.Reservation memory, Function<StatementReader, T> parse) {
+      RequestBody body,
+      RequestMemory.Reservation memory,
+      boolean isLossless,
+      Function<StatementReader, T> parse) {
     memory.admit();
-    try (var reader = new StatementReader(body, memory)) {
+    try (var reader = new StatementReader(body, memory, isLossless)) {
       T read = parse.apply(reader);
       memory.releaseParserMemory();
       return read;
@@ -237,7 +268,7 @@ public final class StatementReader implements AutoCloseable {
     if (sql == null || !isValid) {
       throw new InvalidStructureException(NO_VARIANT);
     }
-    return new SqlStatement(sql, values);
+    return new SqlStatement(sql, values, parameters.taggedBlobs());
   }
 
   private SqlStatement fromObject() {
@@ -263,7 +294,7 @@ public final class StatementReader implements AutoCloseable {
     if (sql == null || !isValid) {
       throw new InvalidStructureException(NO_VARIANT);
     }
-    return new SqlStatement(sql, selectParameters(positional, named));
+    return new SqlStatement(sql, selectParameters(positional, named), parameters.taggedBlobs());
   }
 
   private String sql() {

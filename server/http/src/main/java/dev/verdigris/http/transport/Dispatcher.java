@@ -1,13 +1,14 @@
 package dev.verdigris.http.transport;
 
 import dev.verdigris.http.message.ClientDisconnectedException;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.PathParameter;
+import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.Response;
-import dev.verdigris.json.JsonBytes;
 import dev.verdigris.model.InvariantViolationError;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -21,8 +22,8 @@ import java.util.function.Supplier;
 /// Thread-safe.
 public final class Dispatcher {
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
-  private static final Response INTERNAL_ERROR =
-      Response.json(500, new JsonBytes().raw("{\"error\":\"internal error\"}\n").toByteArray());
+  private static final HttpStatusException INTERNAL_ERROR =
+      HttpStatusException.json(ErrorCode.INTERNAL, "internal error");
 
   private final RequestAuthenticator authenticator;
   private final List<Route> routes;
@@ -52,10 +53,10 @@ public final class Dispatcher {
     Route.InlineHandler handler;
     Route.Permit permit;
     try {
-      // A URI with a query string matches no route here. It may specify a timeout, which needs a
-      // thread.
-      Route route = route(head.method().name(), head.uri());
-      if (!(route.handler() instanceof Route.InlineHandler inline)) {
+      Route route = route(head.method().name(), PathParameter.path(head.uri()));
+      // Only a thread can enforce a timeout.
+      if (!(route.handler() instanceof Route.InlineHandler inline)
+          || new QueryString(head.uri()).value("timeout") != null) {
         return false;
       }
       RequestPrincipal principal = authenticator.tryAuthenticate(exchange);
@@ -115,11 +116,14 @@ public final class Dispatcher {
     try {
       action.run();
     } catch (HttpStatusException rejected) {
-      sendError(exchange, rejected.response());
+      sendError(exchange, rejected);
     } catch (ClientDisconnectedException disconnected) {
       LOG.log(Level.DEBUG, "HTTP client disconnected reason={0}", disconnected.getMessage());
     } catch (RuntimeException unexpected) {
-      LOG.log(Level.ERROR, "HTTP request failed uri=" + exchange.head().uri(), unexpected);
+      LOG.log(
+          Level.ERROR,
+          "HTTP request failed uri=" + PathParameter.path(exchange.head().uri()),
+          unexpected);
       sendError(exchange, INTERNAL_ERROR);
     } catch (InvariantViolationError | OutOfMemoryError fatal) {
       sendError(exchange, INTERNAL_ERROR);
@@ -154,29 +158,26 @@ public final class Dispatcher {
   }
 
   private Route route(String method, String path) {
-    Route found = null;
+    String allowed = null;
     for (Route route : routes) {
       if (PathParameter.matches(route.path(), path)) {
-        found = route;
-        break;
+        if (route.method().equals(method)
+            || (method.equals("HEAD") && route.method().equals("GET"))) {
+          return route;
+        }
+        allowed = allowed == null ? route.method() : allowed + ", " + route.method();
       }
     }
-    if (found == null) {
-      throw new HttpStatusException(Response.empty(404));
-    }
-    boolean isHead = method.equals("HEAD") && found.method().equals("GET");
-    if (!isHead && !found.method().equals(method)) {
-      throw new HttpStatusException(new Response(405, null, found.method(), new byte[0]));
-    }
-    return found;
+    throw new HttpStatusException(
+        allowed == null ? Response.empty(404) : new Response(405, null, allowed, new byte[0]));
   }
 
-  private static void sendError(Exchange exchange, Response response) {
+  private static void sendError(Exchange exchange, HttpStatusException error) {
     try {
       if (exchange.isStarted()) {
         exchange.abort(); // The client must not mistake a partial response for a complete one.
       } else {
-        exchange.send(response);
+        exchange.send(error.response(exchange.head().errorFormat()));
       }
     } catch (ClientDisconnectedException disconnected) {
       LOG.log(Level.DEBUG, "HTTP client disconnected reason={0}", disconnected.getMessage());

@@ -27,7 +27,8 @@ final class EventSender implements ActiveExchange, Runnable {
   private static final int POLLS_MAX = 4;
 
   private static final Logger LOG = System.getLogger(EventSender.class.getName());
-  private static final byte[] HEARTBEAT = {'\n'};
+  private static final byte[] EMPTY_LINE = {'\n'};
+  private static final byte[] EMPTY_COMMENT = {':', '\n', '\n'};
 
   private enum State {
     /// No thread is sending.
@@ -40,6 +41,7 @@ final class EventSender implements ActiveExchange, Runnable {
 
   private final EventStream events;
   private final ResponseStream output;
+  private final byte[] heartbeatBytes;
   private final Runnable release;
   private final boolean mayKeepConnection;
   private final BooleanSupplier isAuthorized;
@@ -55,6 +57,7 @@ final class EventSender implements ActiveExchange, Runnable {
   private @Nullable Runnable whenEnded;
 
   /// @param heartbeat the longest time without output to the client; zero disables heartbeats
+  /// @param isEventStream whether the response consists of Server-Sent Events
   /// @param release releases the stream's permit
   /// @param mayKeepConnection whether the response announced that the connection is persistent
   /// @param isAuthorized whether the client's credential is still valid; checked once per second
@@ -62,12 +65,14 @@ final class EventSender implements ActiveExchange, Runnable {
       EventStream events,
       ResponseStream output,
       Duration heartbeat,
+      boolean isEventStream,
       Runnable release,
       boolean mayKeepConnection,
       BooleanSupplier isAuthorized) {
     this.events = events;
     this.output = output;
     this.heartbeatNanos = heartbeat.toNanos();
+    this.heartbeatBytes = isEventStream ? EMPTY_COMMENT : EMPTY_LINE;
     this.release = release;
     this.mayKeepConnection = mayKeepConnection;
     this.isAuthorized = isAuthorized;
@@ -212,7 +217,7 @@ final class EventSender implements ActiveExchange, Runnable {
 
   private void sendHeartbeatIfDue() {
     if (isHeartbeatDue()) {
-      send(HEARTBEAT, 0, HEARTBEAT.length);
+      send(heartbeatBytes, 0, heartbeatBytes.length);
     }
   }
 

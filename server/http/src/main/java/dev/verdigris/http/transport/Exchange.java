@@ -210,6 +210,12 @@ public final class Exchange implements ActiveExchange {
     if (response.allow() != null) {
       nettyResponse.headers().set(HttpHeaderNames.ALLOW, response.allow());
     }
+    if (response.position() != null) {
+      nettyResponse.headers().set(Response.POSITION_HEADER, response.position());
+    }
+    if (response.status() == HttpResponseStatus.UNAUTHORIZED.code()) {
+      nettyResponse.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"verdigris\"");
+    }
     if (response.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()
         || response.status() == HttpResponseStatus.TOO_MANY_REQUESTS.code()) {
       nettyResponse.headers().set(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
@@ -272,7 +278,7 @@ public final class Exchange implements ActiveExchange {
       Duration heartbeat,
       Runnable release,
       Predicate<Identity> mayContinue) {
-    open(200, Response.NDJSON, headers);
+    open(200, head.acceptsEventStream() ? Response.EVENT_STREAM : Response.NDJSON, headers);
     if (isHead()) {
       events.close();
       end();
@@ -285,6 +291,7 @@ public final class Exchange implements ActiveExchange {
             events,
             new ResponseStream(channel, stallTimeout, backlog),
             heartbeat,
+            head.acceptsEventStream(),
             release,
             keepConnection,
             () -> {

@@ -1,6 +1,8 @@
 package dev.verdigris.http.transport;
 
+import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.PathParameter;
 import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.Response;
 import io.netty.handler.codec.http.HttpMethod;
@@ -27,6 +29,22 @@ public final class OriginPolicy {
     allowed = Set.copyOf(origins);
   }
 
+  /// Protects the one route that runs SQL for a `GET`. A browser sends no `Origin` with a `GET` that it considers same-origin, as it does after DNS rebinding.
+  private void requireKnownHost(@Nullable String header) {
+    String host = header == null ? "localhost" : header.toLowerCase(Locale.ROOT);
+    if (!FIXED_HOST.matcher(host).matches()
+        && !allowed.contains("http://" + host)
+        && !allowed.contains("https://" + host)) {
+      throw HttpStatusException.text(
+          403,
+          "this API needs no token, so a GET may not subscribe through the host name "
+              + host
+              + ": use POST or an IP address, or add http://"
+              + host
+              + " to api.cors_origins");
+    }
+  }
+
   /// Checks the `Origin` of a request, and adds the CORS headers to its response.
   ///
   /// @param isOpen whether the API accepts requests without a token. It then rejects every origin
@@ -38,6 +56,11 @@ public final class OriginPolicy {
     RequestHead head = exchange.head();
     String origin = head.origin();
     if (origin == null) {
+      if (isOpen
+          && !head.method().equals(HttpMethod.POST)
+          && PathParameter.path(head.uri()).equals(ApiPaths.SUBSCRIPTIONS)) {
+        requireKnownHost(head.host());
+      }
       return;
     }
     boolean isPreflight = head.method().equals(HttpMethod.OPTIONS);

@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Extends Netty's HTTP/1.1 encoder with a fast path that writes an [eligible][#isFastPathEligible]
-/// [Response] directly. Within one second, the heads of such responses differ only in the length,
+/// [Response] directly. Within one second, the heads of such responses differ only in the length and position,
 /// so the rest is cached.
 final class ResponseEncoder extends HttpResponseEncoder {
   /// Copying a larger body costs more than the fast path saves.
@@ -32,6 +32,9 @@ final class ResponseEncoder extends HttpResponseEncoder {
 
   private static final byte[] END_OF_HEAD = {'\r', '\n', '\r', '\n'};
 
+  private static final byte[] POSITION_HEADER =
+      ("\r\n" + Response.POSITION_HEADER + ": ").getBytes(StandardCharsets.US_ASCII);
+
   private @Nullable HeadPrefix last;
 
   /// Returns whether the response can use the fast path, provided that the connection is persistent
@@ -45,13 +48,13 @@ final class ResponseEncoder extends HttpResponseEncoder {
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise)
       throws Exception {
-    if (message instanceof Response(_, String contentType, _, byte[] body)) {
+    if (message instanceof Response(_, String contentType, _, byte[] body, String position)) {
       var encoded =
-          new JsonBytes()
-              .raw(headPrefix(Objects.requireNonNull(contentType)))
-              .number(body.length)
-              .raw(END_OF_HEAD)
-              .raw(body);
+          new JsonBytes().raw(headPrefix(Objects.requireNonNull(contentType))).number(body.length);
+      if (position != null) {
+        encoded.raw(POSITION_HEADER).raw(position);
+      }
+      encoded.raw(END_OF_HEAD).raw(body);
       var _ =
           ctx.write(
               ctx.alloc()

@@ -38,7 +38,8 @@ class RequestMemoryTest {
   void rejectsOversizedBodyBeforeReadingIt() {
     try (RequestMemory.Reservation reservation = memory.newReservation(10 * MEMORY + 1)) {
       assertRejected(
-          413, () -> StatementReader.readOne(new RequestBody.Buffered(new byte[0]), reservation));
+          413,
+          () -> StatementReader.readOne(new RequestBody.Buffered(new byte[0]), reservation, false));
     }
   }
 
@@ -124,7 +125,7 @@ class RequestMemoryTest {
     var input = new StreamingBody(-1, () -> {}, Duration.ZERO);
     input.put(Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
     input.end(null);
-    StatementReader.readOne(input, reservation);
+    StatementReader.readOne(input, reservation, false);
   }
 
   private static void assertRejected(int status, ThrowingCallable action) {

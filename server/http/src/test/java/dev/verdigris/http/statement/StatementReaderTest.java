@@ -99,7 +99,7 @@ class StatementReaderTest {
   private static List<SqlStatement> read(byte[] body) {
     var memory = new RequestMemory(256L << 20, 256L << 20, Duration.ofSeconds(10));
     try (RequestMemory.Reservation reservation = memory.newReservation(body.length)) {
-      return StatementReader.readList(new RequestBody.Buffered(body), reservation);
+      return StatementReader.readList(new RequestBody.Buffered(body), reservation, false);
     }
   }
 
