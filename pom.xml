@@ -26,6 +26,7 @@
     <module>engine/live</module>
     <module>server/backup</module>
     <module>server/pki</module>
+    <module>server/console</module>
     <module>server/http</module>
     <module>server/postgres</module>
     <module>engine/net</module>
@@ -141,6 +142,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

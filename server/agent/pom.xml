@@ -53,6 +53,10 @@
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-pki</artifactId>
     </dependency>
     <dependency>

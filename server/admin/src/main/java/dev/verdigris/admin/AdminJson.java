@@ -8,12 +8,12 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /// Writes maps, lists and scalars as JSON.
-final class AdminJson {
+public final class AdminJson {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private AdminJson() {}
 
-  static byte[] write(@Nullable Object value) {
+  public static byte[] write(@Nullable Object value) {
     var out = new ByteArrayOutputStream();
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       write(json, value);

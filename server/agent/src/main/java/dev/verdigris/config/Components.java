@@ -4,6 +4,7 @@ import dev.verdigris.agent.limits.LimitsSection;
 import dev.verdigris.agent.verify.VerifySection;
 import dev.verdigris.backup.component.BackupSection;
 import dev.verdigris.component.config.Section;
+import dev.verdigris.console.ConsoleSection;
 import dev.verdigris.consul.component.ConsulSection;
 import dev.verdigris.discovery.DiscoverySection;
 import dev.verdigris.http.component.ApiSection;
@@ -37,6 +38,7 @@ final class Components {
           new TemplatesSection(),
           new ConsulSection(),
           new DiscoverySection(),
+          new ConsoleSection(),
           new PathsSection());
 
   private Components() {}

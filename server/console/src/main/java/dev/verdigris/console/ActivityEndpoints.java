@@ -1,0 +1,70 @@
+package dev.verdigris.console;
+
+import dev.verdigris.access.Identity;
+import dev.verdigris.access.Role;
+import dev.verdigris.live.LiveInfo;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.StatementInfo;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// The data of the activity view: running statements and live queries.
+record ActivityEndpoints(NodeContext node) {
+  /// The limit on live queries in a response. The most expensive ones are listed.
+  private static final int LIVE_QUERIES_MAX = 1_000;
+
+  /// The SQL of a live query is truncated to this length.
+  private static final int SQL_CHARS_MAX = 2_000;
+
+  /// Returns all statements to an admin, and only their own to other users, because SQL text can
+  /// contain data.
+  List<Map<String, Object>> statements(Identity user) {
+    return node.store().statements().list().stream()
+        .filter(each -> user.hasRole(Role.ADMIN) || each.origin().user().equals(user.name()))
+        .map(ActivityEndpoints::json)
+        .toList();
+  }
+
+  private static Map<String, Object> json(StatementInfo statement) {
+    return Map.of(
+        "id", statement.id(),
+        "state", statement.state().label(),
+        "source", statement.origin().source().label(),
+        "user", statement.origin().user(),
+        "client", statement.origin().client(),
+        "elapsed_ms", statement.elapsed().toMillis(),
+        "memory_bytes", statement.memoryBytes(),
+        "sql", statement.sql());
+  }
+
+  Map<String, Object> cancel(Parameters parameters) {
+    return Map.of("canceled", node.store().statements().cancel(parameters.number("id")));
+  }
+
+  Map<String, Object> liveQueries() {
+    List<LiveInfo> all = node.liveQueries().list();
+    return Map.of(
+        "total",
+        all.size(),
+        "queries",
+        all.stream()
+            .sorted(Comparator.comparingDouble(LiveInfo::costMillisPerSecond).reversed())
+            .limit(LIVE_QUERIES_MAX)
+            .map(ActivityEndpoints::json)
+            .toList());
+  }
+
+  private static Map<String, Object> json(LiveInfo query) {
+    return Map.of(
+        "id", query.id().toString(),
+        "sql", Texts.truncate(query.sql(), SQL_CHARS_MAX),
+        "strategy", query.strategy().name().toLowerCase(Locale.ROOT),
+        "reason", query.reason(),
+        "rows", query.rows(),
+        "changes", query.lastChange(),
+        "subscribers", query.subscribers(),
+        "cost_ms_per_second", query.costMillisPerSecond());
+  }
+}

@@ -1,0 +1,138 @@
+package dev.verdigris.console;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.runtime.MergeListener;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.ProtocolSample;
+import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.protocol.ReleaseMark;
+import dev.verdigris.statemachine.UnreachableTarget;
+import dev.verdigris.swim.MemberView;
+import dev.verdigris.swim.SwimStats;
+import dev.verdigris.sync.PeerLag;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// The data of the cluster view, as this node sees it. Thread-safe.
+final class ClusterEndpoints {
+  private final NodeContext node;
+  private final DelayHistogram delays = new DelayHistogram();
+  private final AtomicBoolean isMeasuring = new AtomicBoolean();
+
+  ClusterEndpoints(NodeContext node) {
+    this.node = node;
+  }
+
+  /// Returns the health of this node, and the counters for the charts. It also responds while the
+  /// event loop is stalled.
+  Map<String, @Nullable Object> status() throws InterruptedException {
+    measureDelays();
+    ProtocolSample sample = node.protocolSample();
+    Map<ActorId, ActorVersions> versions = node.store().versionVector();
+    long local = head(versions, node.actor());
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("actor_id", node.actor().toUuidString());
+    json.put("address", Addresses.of(node.gossipAddress()).toString());
+    json.put("ready", node.catchUp().isReady());
+    json.put("problems", node.problems().list().stream().map(ClusterEndpoints::json).toList());
+    SwimStats membership = sample.stats().swim();
+    json.put("alive", membership.alive() + 1);
+    json.put("suspect", membership.suspected());
+    json.put("down", sample.missingMembers());
+    json.put("missing_versions", sample.lag().versions());
+    json.put("missing_ms", millis(sample.lag().age()));
+    json.put("disk_free_bytes", node.store().diskSpace().freeBytes());
+    json.put("monotonic_ms", System.nanoTime() / 1e6);
+    json.put("local_versions", local);
+    json.put("remote_versions", storedCount(versions) - local);
+    json.put("delay_buckets", delays.buckets());
+    return json;
+  }
+
+  /// Starts at the first request, so that a node whose console nobody opens measures nothing.
+  private void measureDelays() {
+    if (!isMeasuring.getAndSet(true)) {
+      node.addMergeListener(
+          new MergeListener() {
+            @Override
+            public void merged(Changeset.Full changeset, Duration lag, long nanos) {
+              // While the node catches up, the age of a change shows how long it was offline.
+              if (node.catchUp().isCaughtUp()) {
+                delays.add(lag);
+              }
+            }
+          });
+    }
+  }
+
+  private static long storedCount(Map<ActorId, ActorVersions> versions) {
+    return versions.values().stream().mapToLong(each -> each.completeVersions().count()).sum();
+  }
+
+  private static long head(Map<ActorId, ActorVersions> versions, ActorId actor) {
+    return versions.getOrDefault(actor, ActorVersions.EMPTY).head().value();
+  }
+
+  private static Map<String, Object> json(NodeProblem problem) {
+    return Map.of(
+        "code", problem.code().code(),
+        "critical", problem.code().isCritical(),
+        "since", problem.since().toString(),
+        "message", problem.message());
+  }
+
+  /// Returns the other members, and the peers that this node cannot reach.
+  Map<String, Object> members() throws InterruptedException {
+    ProtocolSample sample = node.protocolSample();
+    var behind = new HashMap<ActorId, PeerLag.@Nullable Behind>();
+    sample.peersBehind().forEach(peer -> behind.put(peer.actor(), peer.behind()));
+    var missing = new HashMap<ActorId, Long>();
+    sample.lag().actors().forEach(each -> missing.put(each.actor(), each.versions()));
+    Map<ActorId, ActorVersions> versions = node.store().versionVector();
+    var members = new ArrayList<Map<String, @Nullable Object>>();
+    for (MemberView member : node.members()) {
+      ActorId actor = member.identity().actor();
+      PeerLag.Behind lag = behind.get(actor);
+      var json = new LinkedHashMap<String, @Nullable Object>();
+      json.put("actor_id", actor.toUuidString());
+      json.put("address", member.identity().address().toString());
+      json.put("state", member.liveness().name().toLowerCase(Locale.ROOT));
+      json.put("outdated", !ReleaseMark.isOn(member.identity().generation()));
+      json.put("rtt_ms", median(member.roundTrips()));
+      json.put("head", head(versions, actor));
+      json.put("missing_versions", missing.getOrDefault(actor, 0L));
+      json.put("behind_versions", lag == null ? null : lag.versions());
+      json.put("behind_ms", lag == null ? null : millis(lag.age()));
+      members.add(json);
+    }
+    return Map.of(
+        "members",
+        members,
+        "unreachable",
+        node.unreachablePeers().stream().map(ClusterEndpoints::json).toList());
+  }
+
+  private static Map<String, Object> json(UnreachableTarget peer) {
+    return Map.of("address", peer.target(), "reason", peer.reason(), "ms", millis(peer.duration()));
+  }
+
+  private static @Nullable Double median(List<Duration> samples) {
+    return samples.isEmpty()
+        ? null
+        : millis(samples.stream().sorted().toList().get(samples.size() / 2));
+  }
+
+  private static double millis(Duration duration) {
+    return duration.toSeconds() * 1e3 + duration.toNanosPart() / 1e6;
+  }
+}

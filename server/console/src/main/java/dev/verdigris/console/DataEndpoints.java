@@ -1,0 +1,175 @@
+package dev.verdigris.console;
+
+import dev.verdigris.access.Grants;
+import dev.verdigris.access.Identity;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.schema.SchemaView;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.QuerySession;
+import dev.verdigris.store.SqlNames;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.TablePolicy;
+import dev.verdigris.store.types.RowBlame;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The data of the data view that SQL does not provide: the tables that a user may read, and the
+/// writers of a row.
+record DataEndpoints(Store store) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /// A table or view.
+  private record Relation(String name, String type, List<String> statements) {}
+
+  /// Returns the tables and views that the user may read, by name.
+  List<Map<String, Object>> tables(Identity user) {
+    var replicated = new HashMap<String, List<String>>();
+    for (SchemaView.Table table : store.schemaView().tables()) {
+      replicated.put(table.name(), table.statements());
+    }
+    Grants grants = user.grants();
+    return store.query(
+        Deadline.after(TIMEOUT),
+        session -> {
+          var tables = new ArrayList<Map<String, Object>>();
+          for (Relation relation : relations(session)) {
+            if (grants == null || mayRead(session, user, grants, relation.name())) {
+              List<String> statements = replicated.get(relation.name());
+              tables.add(
+                  Map.of(
+                      "name",
+                      relation.name(),
+                      "kind",
+                      statements != null ? "replicated" : relation.type(),
+                      "columns",
+                      columns(session, relation.name()),
+                      "statements",
+                      statements != null ? statements : relation.statements()));
+            }
+          }
+          return tables;
+        });
+  }
+
+  private static List<Relation> relations(QuerySession session) {
+    var relations = new LinkedHashMap<String, Relation>();
+    try (Statement rows =
+        session.prepare(
+            """
+            SELECT name, iif(type = 'table', 'local', type), tbl_name, sql FROM sqlite_schema
+            WHERE type <> 'trigger' AND sql IS NOT NULL AND name NOT LIKE 'sqlite^_%' ESCAPE '^'
+            ORDER BY type = 'index', name COLLATE NOCASE
+            """)) {
+      while (rows.step()) {
+        String name = text(rows, 0);
+        if (SqlNames.isInternal(name)) {
+          continue;
+        }
+        if (!text(rows, 1).equals("index")) {
+          relations.put(name, new Relation(name, text(rows, 1), new ArrayList<>()));
+        }
+        Relation owner = relations.get(text(rows, 2));
+        if (owner != null) {
+          owner.statements().add(text(rows, 3));
+        }
+      }
+    }
+    return List.copyOf(relations.values());
+  }
+
+  /// Compiles a query with the user's grants, so that views follow the same rules as in the API.
+  private static boolean mayRead(QuerySession session, Identity user, Grants grants, String name) {
+    session.restrictTables(new TablePolicy(user.name(), grants::mayRead, grants::mayWrite));
+    try (var _ = session.prepareFirst("SELECT * FROM " + SqlNames.quoted(name))) {
+      return true;
+    } catch (SqliteException _) {
+      return false;
+    } finally {
+      session.restrictTables(null);
+    }
+  }
+
+  /// Returns no columns for a view whose tables are missing. Querying it shows the reason.
+  private static List<Map<String, @Nullable Object>> columns(QuerySession session, String table) {
+    var columns = new ArrayList<Map<String, @Nullable Object>>();
+    try (Statement rows =
+        session.prepare(
+            "SELECT name, type, \"notnull\", dflt_value, pk FROM pragma_table_xinfo(?)"
+                + " WHERE hidden <> 1")) {
+      rows.bindText(1, table);
+      while (rows.step()) {
+        var json = new LinkedHashMap<String, @Nullable Object>();
+        json.put("name", rows.columnText(0));
+        json.put("type", rows.columnText(1));
+        json.put("not_null", rows.columnLong(2) != 0);
+        json.put("default", rows.columnText(3));
+        json.put("key_position", rows.columnLong(4));
+        columns.add(json);
+      }
+      return columns;
+    } catch (SqliteException _) {
+      return List.of();
+    }
+  }
+
+  private static String text(Statement row, int column) {
+    return Objects.requireNonNull(row.columnText(column));
+  }
+
+  /// Returns the last write to each cell of a row. The parameter `key` is repeated for each key
+  /// column; see [Store#blame].
+  Map<String, @Nullable Object> blame(Identity user, Parameters parameters) {
+    String table = parameters.text("table");
+    Grants grants = user.grants();
+    if (grants != null && !TablePolicy.mayRead(table, grants::mayRead)) {
+      throw new RequestRejectedException(
+          403,
+          "permission denied for table %s: user %s has no grant to read it"
+              .formatted(table, user.name()));
+    }
+    RowBlame row;
+    try {
+      row = store.blame(table, parameters.all("key"));
+    } catch (IllegalArgumentException invalid) {
+      throw new RequestRejectedException(400, String.valueOf(invalid.getMessage()));
+    }
+    if (row == null) {
+      throw new RequestRejectedException(404, "this node has no record of the row");
+    }
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("deleted_by", json(row.deletion()));
+    json.put("cells", row.cells().stream().map(DataEndpoints::json).toList());
+    return json;
+  }
+
+  private static Map<String, @Nullable Object> json(RowBlame.Cell cell) {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("column", cell.column());
+    json.put("column_version", cell.columnVersion());
+    json.put("written_by", json(cell.write()));
+    return json;
+  }
+
+  private static @Nullable Map<String, @Nullable Object> json(RowBlame.@Nullable Write write) {
+    if (write == null) {
+      return null;
+    }
+    Timestamp time = write.time();
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("actor_id", write.actor().toUuidString());
+    json.put("local", write.isLocal());
+    json.put("address", write.address());
+    json.put("version", write.version());
+    json.put("time", time == null ? null : Instant.ofEpochMilli(time.unixMillis()).toString());
+    return json;
+  }
+}
