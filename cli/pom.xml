@@ -47,6 +47,10 @@
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-client</artifactId>
     </dependency>
     <dependency>

@@ -24,6 +24,7 @@ import dev.verdigris.cli.demo.DemoCommand;
 import dev.verdigris.cli.devcluster.DevclusterCommand;
 import dev.verdigris.cli.discovery.ServiceCommand;
 import dev.verdigris.cli.doctor.DoctorCommand;
+import dev.verdigris.cli.load.LoadCommand;
 import dev.verdigris.cli.query.ExecCommand;
 import dev.verdigris.cli.query.QueryCommand;
 import dev.verdigris.cli.security.AccessCommand;
@@ -58,6 +59,7 @@ final class Commands {
               Map.entry("devcluster", DevclusterCommand.class),
               Map.entry("query", QueryCommand.class),
               Map.entry("exec", ExecCommand.class),
+              Map.entry("load", LoadCommand.class),
               Map.entry("template", TemplateCommand.class),
               Map.entry("service", ServiceCommand.class),
               Map.entry("reload", ReloadCommand.class),

@@ -30,6 +30,12 @@ final class Examples {
                   "verdigris devcluster cluster.txt --statedir state --schemadir schema",
                   "verdigris devcluster --nodes 5 --latency 50ms --loss 1%")),
           Map.entry(
+              "load",
+              List.of(
+                  "verdigris load --create hosts hosts.csv",
+                  "verdigris load --upsert apps apps.json",
+                  "verdigris load --dry-run events < events.jsonl")),
+          Map.entry(
               "query",
               List.of(
                   "verdigris query",

@@ -16,22 +16,27 @@ import java.util.Map;
 /// choose the separator by locale, and users often put a title above the header.
 ///
 /// @param headerLine the 1-based number of the line that contains the column names
-record CsvDialect(String separator, long headerLine) {
+public record CsvDialect(String separator, long headerLine) {
   private static final int SAMPLE_RECORDS = 200;
 
   /// In order of preference when several fit equally well. The comma is last because it also occurs
   /// in text and numbers.
-  private static final List<String> SEPARATORS = List.of("\t", ";", "|", ",");
+  public static final List<String> SEPARATORS = List.of("\t", ";", "|", ",");
 
   static CsvDialect detect(String text) {
+    return detect(text, SEPARATORS);
+  }
+
+  /// @param separators the candidates; the last one is used if the text has only one column
+  public static CsvDialect detect(String text, List<String> separators) {
     Sample best =
-        SEPARATORS.stream()
+        separators.stream()
             .map(separator -> Sample.detect(text, separator))
             .filter(sample -> sample.columns() > 1)
             .max(
                 Comparator.comparingDouble(Sample::agreement)
                     .thenComparingInt(sample -> -SEPARATORS.indexOf(sample.separator())))
-            .orElseGet(() -> Sample.detect(text, ","));
+            .orElseGet(() -> Sample.detect(text, separators.getLast()));
     // Handwritten files often have a space after each separator.
     Sample spaced = Sample.detect(text, best.separator() + " ");
     boolean hasSpaces =
@@ -39,6 +44,11 @@ record CsvDialect(String separator, long headerLine) {
             && spaced.columns() == best.columns()
             && spaced.agreement() == best.agreement();
     return new CsvDialect((hasSpaces ? spaced : best).separator(), best.headerLine());
+  }
+
+  /// Returns the first records that are not blank, up to any malformed one.
+  public static List<CsvRecord> sample(String text, String separator) {
+    return Sample.detect(text, separator).records();
   }
 
   /// Returns a reader that skips empty lines and accepts records with any number of fields.

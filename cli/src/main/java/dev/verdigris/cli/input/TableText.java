@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// within quotes.
 ///
 /// @param isGuessed whether Windows-1252 was assumed because no other encoding fits
-record TableText(String text, boolean isGuessed) {
+public record TableText(String text, boolean isGuessed) {
   private static final Charset WINDOWS = Charset.forName("windows-1252");
 
   /// Matches patterns that do not occur in Western European text when it is decoded as ISO 8859-1:
@@ -74,16 +75,29 @@ record TableText(String text, boolean isGuessed) {
     try {
       return new TableText(withLineFeeds(TextFile.decode(bytes, name)), false);
     } catch (TextFileException notUnicode) {
-      if (NOT_WESTERN.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).find()) {
+      if (indexOfNonWestern(bytes, bytes.length) >= 0) {
         throw new InputException(String.valueOf(notUnicode.getMessage()));
       }
       return new TableText(withLineFeeds(new String(bytes, WINDOWS)), true);
     }
   }
 
+  /// Returns the position of the first byte that is implausible in Western European text in
+  /// Windows-1252, or -1 if there is none.
+  public static int indexOfNonWestern(byte[] bytes, int length) {
+    Matcher matcher =
+        NOT_WESTERN.matcher(new String(bytes, 0, length, StandardCharsets.ISO_8859_1));
+    for (int i = 0; i < length; i++) {
+      if (bytes[i] <= 0 && matcher.region(i, length).lookingAt()) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
   /// Recognizes binary formats that users may pass by mistake. Returns a description with advice,
   /// or null for other content.
-  private static @Nullable String describeBinaryFormat(byte[] bytes) {
+  public static @Nullable String describeBinaryFormat(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, 16), StandardCharsets.ISO_8859_1);
     if (start.startsWith("PK\u0003\u0004") || start.startsWith("\u00d0\u00cf\u0011\u00e0")) {
       return "a spreadsheet or a ZIP archive; save the table as CSV";
@@ -93,7 +107,7 @@ record TableText(String text, boolean isGuessed) {
 
   /// Detects UTF-16 from ASCII characters, whose zero byte is always at the same position in each
   /// byte pair.
-  private static @Nullable Charset unmarkedUtf16(byte[] bytes) {
+  public static @Nullable Charset unmarkedUtf16(byte[] bytes) {
     int length = Math.min(bytes.length, SAMPLE_BYTES);
     var zeros = new int[2];
     for (int i = 0; i < length; i++) {

@@ -1,0 +1,146 @@
+package dev.verdigris.cli.load;
+
+import de.siegmar.fastcsv.reader.CsvRecord;
+import dev.verdigris.cli.input.CsvDialect;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// How a CSV file is laid out, according to the options or else to its beginning.
+///
+/// @param headerLine the line of the column names, or 0 if there is none
+/// @param firstLine the first line that is not Excel's `sep=` line
+/// @param isPadded whether spaces around unquoted fields are removed
+/// @param usesCrlf whether every line ends with CRLF, so that a CRLF in a field stands for LF
+/// @param sample the first records below the header
+record CsvLayout(
+    char delimiter,
+    long headerLine,
+    long firstLine,
+    boolean isPadded,
+    boolean usesCrlf,
+    List<CsvRecord> sample) {
+  private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*(?=[\\r\\n])");
+  private static final Pattern LONE_LINE_FEED = Pattern.compile("(?<!\\r)\\n");
+
+  /// @param specified the delimiter, or null to detect it
+  /// @param isColumn tests whether a name denotes a column of the table
+  static CsvLayout detect(
+      DecodingReader input,
+      @Nullable Character specified,
+      InputOptions options,
+      Predicate<String> isColumn)
+      throws IOException {
+    String text = input.peek();
+    if (!input.isFullyDecoded() && text.lastIndexOf('\n') > 0) {
+      text = text.substring(0, text.lastIndexOf('\n') + 1);
+    }
+    List<String> delimiters = CsvDialect.SEPARATORS;
+    Matcher sep = SEP_LINE.matcher(text);
+    boolean hasSepLine = sep.lookingAt();
+    if (hasSepLine) {
+      delimiters = List.of(sep.group(1));
+      text = text.substring(sep.end());
+    }
+    if (specified != null) {
+      delimiters = List.of(specified.toString());
+    }
+    if (delimiters.contains(String.valueOf(options.quote))) {
+      throw new LoadException("the delimiter and the quote must be different characters");
+    }
+    // The sampler knows only the double quote.
+    String quoted =
+        options.quote == '"' ? text : text.replace('"', '_').replace(options.quote, '"');
+    CsvDialect dialect = findHeader(quoted, delimiters, options, isColumn);
+    String delimiter = dialect.separator().substring(0, 1);
+    long headerLine = options.headerLine == null ? dialect.headerLine() : options.headerLine;
+    return new CsvLayout(
+        delimiter.charAt(0),
+        headerLine,
+        hasSepLine ? 2 : 1,
+        options.trim == null ? isPadded(quoted, delimiter, headerLine) : options.trim,
+        !options.keepsCrlf && !LONE_LINE_FEED.matcher(text).find(),
+        CsvDialect.sample(quoted, delimiter).stream()
+            .filter(record -> record.getStartingLineNumber() > headerLine)
+            .toList());
+  }
+
+  /// Prefers the record with the most column names, and otherwise relies on the file's structure.
+  private static CsvDialect findHeader(
+      String text, List<String> delimiters, InputOptions options, Predicate<String> isColumn) {
+    String structural = CsvDialect.detect(text, delimiters).separator().substring(0, 1);
+    CsvDialect best = new CsvDialect(structural, firstFullLine(text, structural));
+    if (!options.columns.isEmpty() || options.headerLine != null && options.headerLine == 0) {
+      return best;
+    }
+    long mostNames = 0;
+    for (String delimiter : delimiters) {
+      for (CsvRecord record : CsvDialect.sample(text, delimiter)) {
+        long names = record.getFields().stream().filter(isColumn).count();
+        boolean breaksTie =
+            names > 0
+                && names == mostNames
+                && delimiter.equals(structural)
+                && record.getStartingLineNumber() == best.headerLine();
+        if (names > mostNames || breaksTie) {
+          mostNames = names;
+          best = new CsvDialect(delimiter, record.getStartingLineNumber());
+        }
+      }
+    }
+    return best;
+  }
+
+  /// Returns the line of the header according to the file's structure. A title may contain the
+  /// delimiter, so a later record is the header if it is wider than all before it, has no number,
+  /// and either follows an empty line or precedes numbers.
+  private static long firstFullLine(String text, String delimiter) {
+    long line = CsvDialect.detect(text, List.of(delimiter)).headerLine();
+    List<CsvRecord> records = CsvDialect.sample(text, delimiter);
+    int widest = 0;
+    for (int i = 0; i + 1 < records.size(); i++) {
+      CsvRecord record = records.get(i);
+      boolean followsGap =
+          i > 0 && record.getStartingLineNumber() > records.get(i - 1).getStartingLineNumber() + 1;
+      if (width(record) > widest
+          && record.getStartingLineNumber() >= line
+          && !hasNumber(record)
+          && (followsGap || hasNumber(records.get(i + 1)))
+          && records.get(i + 1).getFieldCount() >= width(record)) {
+        return record.getStartingLineNumber();
+      }
+      widest = Math.max(widest, width(record));
+    }
+    return line;
+  }
+
+  /// Returns the number of fields up to and including the last one with a value.
+  private static int width(CsvRecord record) {
+    int width = record.getFieldCount();
+    while (width > 0 && record.getField(width - 1).isBlank()) {
+      width--;
+    }
+    return width;
+  }
+
+  private static boolean hasNumber(CsvRecord record) {
+    return record.getFields().stream().anyMatch(field -> DecimalMark.isNumber(field.strip()));
+  }
+
+  /// Returns whether a space follows each delimiter of the header.
+  private static boolean isPadded(String text, String delimiter, long headerLine) {
+    String header = text.lines().skip(Math.max(0, headerLine - 1)).findFirst().orElse("");
+    return !delimiter.equals(" ")
+        && header.contains(delimiter + " ")
+        && !header.replace(delimiter + " ", "").contains(delimiter);
+  }
+
+  /// Returns whether a field has a value in any record of the sample.
+  boolean hasValues(int field) {
+    return sample.stream()
+        .anyMatch(record -> field < record.getFieldCount() && !record.getField(field).isBlank());
+  }
+}

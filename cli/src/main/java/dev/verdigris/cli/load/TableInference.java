@@ -1,0 +1,270 @@
+package dev.verdigris.cli.load;
+
+import dev.verdigris.cli.load.InputRecord.Blank;
+import dev.verdigris.cli.load.InputRecord.Json;
+import dev.verdigris.cli.load.TargetTable.Column;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.postgres.ColumnTypes;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Derives a table from all records of the input. A column is `INTEGER`, `REAL` or `BOOLEAN` only
+/// if that type preserves every one of its values, and otherwise `TEXT`.
+final class TableInference {
+  /// @param marks the decimal marks of the numeric columns, by name
+  record Result(TargetTable table, String sql, Map<String, DecimalMark> marks) {}
+
+  /// Matches telephone numbers and IPv4 addresses, which can look like signed or grouped numbers.
+  private static final Pattern IDENTIFIER =
+      Pattern.compile("\\+[\\d ]{7,}|\\d+( \\d+)+|\\d+(\\.\\d+){3}");
+
+  /// The digits that identify a double. A number with more is not the output of one.
+  private static final int REAL_DIGITS_MAX = 17;
+
+  private static final String KEY = "id";
+
+  private final NumberReader.Context numbers;
+
+  /// The columns by folded name, because JSON keys may differ in letter case between rows.
+  private final Map<String, Values> columns = new LinkedHashMap<>();
+
+  private long rows;
+
+  /// Reads all records.
+  ///
+  /// @param progress receives the number of records so far
+  TableInference(RecordReader records, NumberReader.Context numbers, LongConsumer progress) {
+    this.numbers = numbers;
+    var byField = new ArrayList<Values>();
+    addFields(records.names(), byField);
+    for (InputRecord record = records.next(); record != null; record = records.next()) {
+      addFields(records.names(), byField);
+      for (int i = 0; i < byField.size(); i++) {
+        byField.get(i).add(record.field(i), record.line());
+      }
+      progress.accept(++rows);
+    }
+  }
+
+  private void addFields(List<String> names, List<Values> byField) {
+    while (byField.size() < names.size()) {
+      String name = names.get(byField.size()).replaceAll("[\\p{Cc}\\h]+", " ").strip();
+      byField.add(
+          name.isEmpty()
+              ? new Values(name)
+              : columns.computeIfAbsent(Name.folded(name), _ -> new Values(name)));
+    }
+  }
+
+  /// @param key the primary key's columns. If empty, a column `id` without gaps is the key
+  /// @param generatesKey whether to add a generated key even if there is such a column
+  /// @param types the declarations that replace the inferred ones, by column name
+  Result table(String name, List<String> key, boolean generatesKey, Map<String, String> types) {
+    if (columns.isEmpty()) {
+      throw new LoadException("the input has no fields from which to create a table");
+    }
+    List<Values> all = List.copyOf(columns.values());
+    var names =
+        new TargetTable(
+            name, all.stream().map(each -> column(each.name, "", false)).toList(), List.of());
+    types.forEach((column, type) -> all.get(names.require(column, "--type")).specified = type);
+    all.stream()
+        .filter(Values::isNumeric)
+        .forEach(each -> numbers.seen().addAll(each.provenMark()));
+    var keyNames = new ArrayList<String>();
+    key.forEach(column -> keyNames.add(all.get(names.require(column, "--key")).name));
+    Values id = columns.get(KEY);
+    if (key.isEmpty() && !generatesKey && id != null && id.count == rows) {
+      keyNames.add(id.name);
+    }
+    var defined = new ArrayList<Column>();
+    if (keyNames.isEmpty()) {
+      String generated = KEY;
+      while (columns.containsKey(generated)) {
+        generated = "row_" + generated;
+      }
+      keyNames.add(generated);
+      defined.add(column(generated, "INTEGER", true));
+    }
+    var marks = new HashMap<String, DecimalMark>();
+    for (Values each : all) {
+      DecimalMark mark = each.isNumeric() ? each.mark() : null;
+      if (mark != null) {
+        marks.put(each.name, mark);
+      }
+      defined.add(column(each.name, each.declaration(mark), keyNames.contains(each.name)));
+    }
+    return new Result(
+        new TargetTable(name, defined, List.of()), sql(name, defined, keyNames), marks);
+  }
+
+  private static Column column(String name, String declaration, boolean isKey) {
+    return new Column(
+        name, declaration, ColumnTypes.of(declaration, null), isKey, isKey, false, false);
+  }
+
+  private static String sql(String name, List<Column> columns, List<String> key) {
+    var sql =
+        new StringJoiner(",\n  ", "CREATE TABLE " + TargetTable.quoted(name) + " (\n  ", "\n)");
+    for (Column column : columns) {
+      sql.add(
+          TargetTable.quoted(column.name())
+              + " "
+              + column.declaration()
+              + (column.isKey() ? " NOT NULL" : "")
+              + (column.isKey() && key.size() == 1 ? " PRIMARY KEY" : ""));
+    }
+    if (key.size() > 1) {
+      sql.add(
+          "PRIMARY KEY ("
+              + String.join(", ", key.stream().map(TargetTable::quoted).toList())
+              + ")");
+    }
+    return sql.toString();
+  }
+
+  /// A summary of one column's values.
+  private final class Values {
+    private final String name;
+    private @Nullable String specified;
+    private long count;
+    private long booleans;
+    private long identifiers;
+    private boolean hasText;
+    private boolean hasRoundedInteger;
+
+    /// The marks with which every value is a number, and with which some value is not an integer.
+    private final Set<DecimalMark> possible;
+
+    private final Set<DecimalMark> fractional = EnumSet.noneOf(DecimalMark.class);
+    private @Nullable String firstAmbiguous;
+    private long ambiguousLine;
+
+    Values(String name) {
+      this.name = name;
+      DecimalMark mark = numbers.specified();
+      possible = mark == null ? EnumSet.allOf(DecimalMark.class) : EnumSet.of(mark);
+    }
+
+    void add(Object field, long line) {
+      if (field instanceof Blank || field instanceof String text && text.isBlank()) {
+        return;
+      }
+      count++;
+      if (hasText) {
+        return;
+      }
+      if (field instanceof Json(Json.Kind kind, String text)) {
+        switch (kind) {
+          case BOOLEAN -> booleans++;
+          case NUMBER -> {
+            for (DecimalMark mark : DecimalMark.values()) {
+              addNumber(text, mark);
+            }
+          }
+          case STRUCTURE -> hasText = true;
+        }
+      } else if (numbers.isJson()) {
+        hasText = true;
+      } else {
+        addText(((String) field).strip(), line);
+      }
+    }
+
+    private void addText(String text, long line) {
+      if (NumberReader.isPlainInteger(text)) {
+        hasRoundedInteger |= NumberReader.isRoundedInteger(text);
+        return;
+      }
+      if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
+        booleans++;
+        return;
+      }
+      for (DecimalMark mark : DecimalMark.values()) {
+        String number = possible.contains(mark) ? mark.normalize(text) : null;
+        if (number == null) {
+          possible.remove(mark);
+        } else {
+          addNumber(number, mark);
+        }
+      }
+      hasText |= possible.isEmpty();
+      if (identifiers == count - 1 && IDENTIFIER.matcher(text).matches()) {
+        identifiers++;
+      }
+      if (firstAmbiguous == null && possible.size() > 1 && text.matches(".*[.,].*")) {
+        firstAmbiguous = text;
+        ambiguousLine = line;
+      }
+    }
+
+    private void addNumber(String number, DecimalMark mark) {
+      hasText |= NumberReader.hasLeadingZero(number);
+      if (NumberReader.hasOnlyDigits(number)) {
+        hasText |= NumberReader.toLong(number) == null;
+        hasRoundedInteger |= NumberReader.isRoundedInteger(number);
+      } else {
+        fractional.add(mark);
+        // Codes such as 12E34 have neither a fraction nor a signed exponent.
+        boolean hasExponent = NumberReader.hasExponent(number);
+        hasText |= hasExponent && !numbers.isJson() && number.matches("\\d+[eE]\\d+");
+        hasText |= (hasExponent || number.length() > REAL_DIGITS_MAX) && !fitsReal(number);
+      }
+    }
+
+    private static boolean fitsReal(String number) {
+      double value = Double.parseDouble(number);
+      if (Double.isInfinite(value) || value == 0) {
+        return number.matches("-?[0.]+([eE].*)?");
+      }
+      return new BigDecimal(number).stripTrailingZeros().precision() <= REAL_DIGITS_MAX;
+    }
+
+    boolean isNumeric() {
+      return !hasText
+          && booleans == 0
+          && identifiers < count
+          && (specified == null || ColumnTypes.of(specified, null).isNumber());
+    }
+
+    Set<DecimalMark> provenMark() {
+      return possible.size() == 1 ? possible : Set.of();
+    }
+
+    /// Returns the mark of a numeric column, or null if no value has one.
+    @Nullable DecimalMark mark() {
+      if (possible.size() == 1) {
+        return possible.iterator().next();
+      }
+      String ambiguous = firstAmbiguous;
+      try {
+        return ambiguous == null ? null : numbers.resolve(ambiguous, false);
+      } catch (LoadException unresolved) {
+        throw LoadException.inColumn("line " + ambiguousLine, name, unresolved.problem());
+      }
+    }
+
+    String declaration(@Nullable DecimalMark mark) {
+      if (specified != null) {
+        return specified;
+      }
+      if (!isNumeric()) {
+        return !hasText && booleans > 0 && booleans == count ? "BOOLEAN" : "TEXT";
+      }
+      if (!fractional.contains(mark == null ? DecimalMark.POINT : mark)) {
+        return "INTEGER";
+      }
+      return hasRoundedInteger ? "TEXT" : "REAL";
+    }
+  }
+}

@@ -1,0 +1,299 @@
+package dev.verdigris.cli.load;
+
+import dev.verdigris.cli.load.InputOptions.DateOrder;
+import dev.verdigris.cli.load.InputRecord.Blank;
+import dev.verdigris.cli.load.InputRecord.Json;
+import dev.verdigris.cli.load.TargetTable.Column;
+import dev.verdigris.postgres.functions.Assignments;
+import dev.verdigris.postgres.types.InvalidValueException;
+import dev.verdigris.postgres.types.Value;
+import dev.verdigris.sql.postgres.SqlType;
+import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the fields of one column to the values that it stores. Types beyond SQLite's own get
+/// the form that PostgreSQL clients store, so that the values compare equal.
+final class ValueConverter {
+  private static final String AS_TEXT = "store it in a TEXT column";
+
+  private final Column column;
+  private final SqlType type;
+  private final boolean isSpecified;
+  private final NumberReader numbers;
+  private final @Nullable DateOrder dateOrder;
+
+  /// Whether SQLite stores text that looks like a number as a number in this column.
+  private final boolean hasNumericAffinity;
+
+  /// @param specified the type from `--type`, which replaces the column's
+  ValueConverter(
+      Column column,
+      @Nullable SqlType specified,
+      NumberReader numbers,
+      @Nullable DateOrder dateOrder) {
+    this.column = column;
+    this.type = specified == null ? column.type() : specified;
+    this.isSpecified = specified != null;
+    this.numbers = numbers;
+    this.dateOrder = dateOrder;
+    this.hasNumericAffinity =
+        !column
+            .declaration()
+            .toUpperCase(Locale.ROOT)
+            .matches("|ANY|(?!.*INT).*(CHAR|CLOB|TEXT|BLOB).*");
+  }
+
+  /// Learns the decimal mark from a field ahead of converting it.
+  void observe(Object field) {
+    if (type.isNumber() && field instanceof String text) {
+      numbers.observe(text.strip());
+    }
+  }
+
+  /// Returns a `Long`, `Double`, `String` or `byte[]`, or else `NULL` or `ABSENT`.
+  ///
+  /// @throws LoadException without a location, if the column cannot store the value
+  Object convert(Object field) {
+    try {
+      return switch (field) {
+        case String text -> text(text);
+        case Json json -> json(json);
+        default -> field == Blank.EMPTY ? empty() : field;
+      };
+    } catch (InvalidValueException invalid) {
+      throw new LoadException(
+          LoadException.printable(invalid.message())
+              + (type.isDateTime() ? "; write dates as 2026-12-31 or 2026-12-31 23:59:59" : ""));
+    }
+  }
+
+  private Object empty() {
+    if (!column.isNotNull() || column.isKey()) {
+      return Blank.NULL;
+    }
+    return type.isString() ? "" : column.hasDefault() ? Blank.ABSENT : Blank.NULL;
+  }
+
+  private Object json(Json json) {
+    String text = json.text();
+    if (type.isString() || type.isJson()) {
+      return text(text);
+    }
+    boolean isDynamic = type.is(Kind.DYNAMIC);
+    return switch (json.kind()) {
+      case BOOLEAN -> isDynamic ? (Object) (text.equals("true") ? 1L : 0L) : text(text);
+      case NUMBER -> {
+        if (isDynamic) {
+          yield NumberReader.hasOnlyDigits(text) ? integer(text, text) : (Object) real(text, text);
+        }
+        yield type.isNumber() ? number(text, text) : text(text);
+      }
+      case STRUCTURE -> type.is(Kind.BYTEA) ? Blobs.fromArray(text) : text(text);
+    };
+  }
+
+  private Object text(String text) {
+    if (type.is(Kind.TEXT) || type.is(Kind.DYNAMIC)) {
+      return hasNumericAffinity && !isSpecified ? requirePreserved(text) : text;
+    }
+    if (type.isString()) {
+      return assign(text, SqlType.TEXT, type);
+    }
+    if (type.is(Kind.INT8) && NumberReader.isPlainInteger(text)) {
+      return Long.parseLong(text);
+    }
+    if (type.is(Kind.BYTEA)) {
+      return Blobs.fromText(text);
+    }
+    String value = type.is(Kind.ENUM) ? text : text.strip();
+    if (value.isEmpty()) {
+      return empty();
+    }
+    if (type.isNumber()) {
+      String number = numbers.read(value, type.isInteger());
+      return number == null ? word(value) : number(number, value);
+    }
+    if (type.isDateTime()) {
+      return dateTime(value);
+    }
+    // An array is stored, and thus exported, as JSON.
+    boolean isJsonArray = type.is(Kind.ARRAY) && value.startsWith("[");
+    return assign(value, isJsonArray ? SqlType.TEXT.array() : SqlType.TEXT, type);
+  }
+
+  /// Rejects text that a column of an unknown type, such as `STRING`, would store with other digits.
+  private String requirePreserved(String text) {
+    String number = DecimalMark.POINT.normalize(text.strip());
+    if (number != null
+        && !text.contains(",")
+        && (NumberReader.hasLeadingZero(number)
+            || NumberReader.hasOnlyDigits(number) && NumberReader.toLong(number) == null)) {
+      throw invalid(text, "would lose digits in a column of type " + column.declaration(), AS_TEXT);
+    }
+    return text;
+  }
+
+  private Object word(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "true" -> 1L;
+      case "false" -> 0L;
+      case String word when !type.isInteger() && word.matches("[+-]?inf(inity)?") ->
+          word.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
+      default ->
+          throw invalid(text, "is not a number", "correct it, or specify --null if it means NULL");
+    };
+  }
+
+  /// @param number the normalized form of `written`
+  private Object number(String number, String written) {
+    if (!isSpecified && NumberReader.hasLeadingZero(number)) {
+      throw invalid(
+          written,
+          "would lose its leading zeros",
+          AS_TEXT + ", or specify --type COLUMN=" + column.declaration() + " to drop them");
+    }
+    if (type.is(Kind.INT8)) {
+      return integer(number, written);
+    }
+    if (type.is(Kind.FLOAT8)) {
+      return real(number, written);
+    }
+    return assign(
+        type.isInteger() ? integer(number, written).toString() : number, SqlType.TEXT, type);
+  }
+
+  private static Long integer(String number, String written) {
+    if (NumberReader.hasExponent(number) && number.contains(".")) {
+      throw invalid(
+          written, "is in scientific notation and may have been rounded", "export all its digits");
+    }
+    Long value = NumberReader.toLong(number);
+    if (value != null) {
+      return value;
+    }
+    throw NumberReader.hasOnlyDigits(number)
+        ? invalid(written, "does not fit in a 64-bit integer", AS_TEXT)
+        : invalid(written, "is not an integer", "correct it, or store it in a REAL column");
+  }
+
+  private Double real(String number, String written) {
+    double value = Double.parseDouble(number);
+    if (Double.isInfinite(value) || !isSpecified && NumberReader.isRoundedInteger(number)) {
+      throw invalid(written, "has too many digits for a REAL", AS_TEXT);
+    }
+    return value;
+  }
+
+  private Object dateTime(String text) {
+    if (text.length() >= Dates.UNIX_DIGITS_MIN && NumberReader.isPlainInteger(text)) {
+      return Long.parseLong(text);
+    }
+    // PostgreSQL would resolve words such as "today".
+    if (text.chars().noneMatch(Character::isDigit) && !text.endsWith("infinity")) {
+      throw invalid(text, "is not a date", "correct it, or specify --null if it means NULL");
+    }
+    // Unlike PostgreSQL, apply a time zone offset instead of ignoring it.
+    SqlType zoned =
+        type.is(Kind.TIMESTAMP)
+            ? SqlType.TIMESTAMPTZ.withModifier(type.precision(), type.scale())
+            : type;
+    String iso = Dates.toIso(text, dateOrder);
+    if (type.is(Kind.DATE) && Dates.hasTimeOfDay(iso)) {
+      throw invalid(text, "would lose its time of day", "store it in a TIMESTAMP column");
+    }
+    return assign(iso, SqlType.TEXT, zoned);
+  }
+
+  private static Object assign(String text, SqlType from, SqlType to) {
+    return switch (Assignments.of(from, to, "UTC").apply(Value.Text.of(text))) {
+      case Value.Null _ -> Blank.NULL;
+      case Value.Int(long value) -> value;
+      case Value.Real(double value) -> value;
+      case Value.Text value -> value.toString();
+      case Value.Blob(byte[] bytes) -> bytes;
+    };
+  }
+
+  private static LoadException invalid(String value, String problem, String remedy) {
+    return new LoadException(LoadException.quote(value) + " " + problem + "; " + remedy);
+  }
+
+  /// Rewrites the usual national forms of dates in ISO order.
+  private static final class Dates {
+    /// Shorter integers, such as 20261231 or a spreadsheet's day number, are not Unix times.
+    static final int UNIX_DIGITS_MIN = 9;
+
+    private static final int MONTHS = 12;
+    private static final Pattern YEAR_FIRST =
+        Pattern.compile("(\\d{4})[/.](\\d\\d?)[/.](\\d\\d?)([ T].*)?");
+    private static final Pattern YEAR_LAST =
+        Pattern.compile("(\\d\\d?)([/.-])(\\d\\d?)\\2(\\d{4})(?:,?( .*))?");
+    private static final Pattern TWELVE_HOURS =
+        Pattern.compile("(?i)(\\S+ )(0?[1-9]|1[0-2])(:[\\d:.]+)\\h?([ap])m");
+    private static final Pattern TIME_OF_DAY = Pattern.compile("[^ T]+[ T][0:.]*[1-9].*(?<! BC)");
+
+    static String toIso(String text, @Nullable DateOrder order) {
+      Matcher time = TWELVE_HOURS.matcher(text);
+      if (time.matches()) {
+        int hour =
+            Integer.parseInt(time.group(2)) % 12 + (time.group(4).equalsIgnoreCase("p") ? 12 : 0);
+        return toIso(time.group(1) + hour + time.group(3), order);
+      }
+      Matcher date = YEAR_LAST.matcher(text);
+      if (!date.matches()) {
+        date = YEAR_FIRST.matcher(text);
+        return date.matches() ? date.replaceFirst("$1-$2-$3$4") : text;
+      }
+      if (order == null && !date.group(2).equals(".")) {
+        boolean isAmbiguous =
+            Math.max(Integer.parseInt(date.group(1)), Integer.parseInt(date.group(3))) <= MONTHS;
+        throw invalid(
+            text,
+            isAmbiguous ? "is ambiguous" : "does not start with the year",
+            "specify --date-order dmy or mdy");
+      }
+      return date.replaceFirst(order == DateOrder.MDY ? "$4-$1-$3$5" : "$4-$3-$1$5");
+    }
+
+    static boolean hasTimeOfDay(String iso) {
+      return TIME_OF_DAY.matcher(iso).matches();
+    }
+  }
+
+  /// Reads the forms in which `verdigris query` and PostgreSQL print a BLOB.
+  private static final class Blobs {
+    private static final Pattern HEX =
+        Pattern.compile("(?i)x'(\\p{XDigit}*+)'|\\\\x(\\p{XDigit}*+)");
+
+    /// Any other text stands for its UTF-8 bytes.
+    static byte[] fromText(String text) {
+      Matcher hex = HEX.matcher(text);
+      if (!hex.matches()) {
+        return text.getBytes(StandardCharsets.UTF_8);
+      }
+      String digits = hex.group(1) == null ? hex.group(2) : hex.group(1);
+      if (digits.length() % 2 != 0) {
+        throw invalid(text, "has an odd number of hexadecimal digits", "correct it");
+      }
+      return HexFormat.of().parseHex(digits);
+    }
+
+    static byte[] fromArray(String json) {
+      String elements = json.substring(1, json.length() - 1);
+      String[] numbers = elements.isEmpty() ? new String[0] : elements.split(",", -1);
+      var bytes = new byte[numbers.length];
+      for (int i = 0; i < bytes.length; i++) {
+        if (!NumberReader.isPlainInteger(numbers[i]) || Long.parseLong(numbers[i]) >>> 8 != 0) {
+          throw invalid(json, "is not a BLOB", "write an array of integers from 0 to 255");
+        }
+        bytes[i] = (byte) Integer.parseInt(numbers[i]);
+      }
+      return bytes;
+    }
+  }
+}
