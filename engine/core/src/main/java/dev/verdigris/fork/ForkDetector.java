@@ -36,7 +36,14 @@ public final class ForkDetector {
   static final Duration SAVE_RETRY_DELAY = Duration.ofSeconds(1);
 
   private final ActorId self;
-  private final EpochState.@Nullable Current current;
+  private EpochState.@Nullable Current current;
+
+  /// The first version of this process.
+  private final long firstVersion;
+
+  /// The IDs of the newest epochs of this process, including the current one.
+  private final TreeSet<Long> ownIds = new TreeSet<>();
+
   private final VersionVectorView versions;
   private final EpochHistory history = new EpochHistory();
   private final ReissueScheduler reissues;
@@ -67,6 +74,10 @@ public final class ForkDetector {
       RandomGenerator random) {
     this.self = self;
     this.current = state.current();
+    firstVersion = current == null ? 0 : current.first();
+    if (current != null) {
+      ownIds.add(current.id());
+    }
     this.versions = versions;
     reissues = new ReissueScheduler(versions, peerCount, clock, random);
     extendCurrentEpoch();
@@ -98,6 +109,15 @@ public final class ForkDetector {
     }
   }
 
+  /// Continues in another epoch. The previous one ends at the local head.
+  public void onEpochRenewed(EpochState.Current epoch) {
+    current = epoch;
+    ownIds.add(epoch.id());
+    if (ownIds.size() > Epoch.PER_ACTOR_MAX) {
+      ownIds.pollFirst();
+    }
+  }
+
   private void extendCurrentEpoch() {
     if (current != null && localHead() >= current.first()) {
       history.add(new Epoch(self, current.id(), current.first(), localHead()));
@@ -116,8 +136,8 @@ public final class ForkDetector {
       }
       ActorId actor = epoch.actor();
       if (actor.equals(self)) {
-        if (current != null && epoch.id() == current.id()) {
-          contestCurrentEpoch();
+        if (ownIds.contains(epoch.id())) {
+          contestOwnVersions();
         }
         checkSelf(now);
       } else {
@@ -137,17 +157,17 @@ public final class ForkDetector {
   /// already, it was written or relayed by a node of release 0.1.0.
   public void onHistoryLost(Event.HistoryLost event, Moment now) {
     if (!isSelfForked) {
-      contestCurrentEpoch();
+      contestOwnVersions();
       endActor(event, now);
     }
   }
 
-  /// Contests all versions of the current epoch, by recording a second epoch that covers them. This
+  /// Contests all versions of this process, by recording a second epoch that covers them. This
   /// is necessary if the other writer has no epoch of its own, as when it is a copy of this very
   /// process.
-  private void contestCurrentEpoch() {
+  private void contestOwnVersions() {
     if (current != null) {
-      record(new Epoch(self, current.id() ^ 1, current.first(), Epoch.VALUE_MAX));
+      record(new Epoch(self, current.id() ^ 1, firstVersion, Epoch.VALUE_MAX));
     }
   }
 

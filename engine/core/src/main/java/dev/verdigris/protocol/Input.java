@@ -32,6 +32,10 @@ public sealed interface Input {
     }
   }
 
+  /// The local versions from `epoch.first()` on belong to a new epoch. This precedes their
+  /// [Committed], and follows that of all earlier versions.
+  record EpochRenewed(EpochState.Current epoch) implements Input {}
+
   /// A chunk of a local transaction was read back after its commit and is ready to broadcast.
   record LocalChunkRead(Changeset.Full chunk) implements Input {}
 

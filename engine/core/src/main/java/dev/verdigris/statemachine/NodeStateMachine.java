@@ -170,6 +170,7 @@ public final class NodeStateMachine {
         updateVersions(swim.self().actor(), localVersions, now, out);
         changes.forEach(chunk -> originate(chunk, now));
       }
+      case Input.EpochRenewed(var epoch) -> forks.onEpochRenewed(epoch);
       case Input.LocalChunkRead(var chunk) -> originate(chunk, now);
       case Input.Applied(var changed, var parked) -> {
         stability.setParked(parked);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A hybrid logical clock. It stays close to physical time, is later than every timestamp that it
 /// has observed, and never goes backwards except in [#resetIfFarAhead].
 ///
-/// This is the only mutable class in the module that is thread-safe.
+/// This class and its [PauseDetector] are the only mutable ones in the module that are thread-safe.
 public final class HybridClock {
   /// The furthest that a peer's time may be ahead of the physical clock and still advance this
   /// clock.
@@ -26,10 +26,17 @@ public final class HybridClock {
   private static final long COUNTER_MASK = 0xf;
 
   private final WallClock wall;
+  private final PauseDetector pauses;
   private final AtomicLong last = new AtomicLong();
 
   public HybridClock(WallClock wall) {
     this.wall = wall;
+    pauses = new PauseDetector(wall);
+  }
+
+  /// Returns the detector of jumps in the physical clock.
+  public PauseDetector pauses() {
+    return pauses;
   }
 
   /// Returns a timestamp later than every one returned or observed before.

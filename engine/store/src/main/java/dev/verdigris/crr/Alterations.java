@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.Layout;
@@ -156,7 +157,7 @@ public final class Alterations {
             absent.initialCausalLength());
     exec(new TableSql(table).createClock());
     prepareUniqueKeys(table.name());
-    if (!RowExpressions.of(sql, table.name()).inputs().isEmpty()) {
+    if (RowExpressions.of(sql, table.name()).canFail()) {
       conflicts.create(); // a row whose cells have not all arrived may need placeholders
     }
     shadowValues.restore(absent, table);
@@ -336,14 +337,15 @@ public final class Alterations {
   /// local transaction. User triggers do not fire.
   ///
   /// @param value an expression, which is evaluated for each row
-  public void fillColumn(String name, String column, String value) {
+  public void fillColumn(String name, String column, String value, UnwrittenCells.Scope scope) {
     ReplicatedTable table = Objects.requireNonNull(tables.find(name));
     withoutTriggers(
         table,
         () -> {
           objects.createTriggers(table);
           sql.withoutChecks(
-              () -> exec(UnwrittenCells.fill(table, table.columns().indexOf(column), value)));
+              () ->
+                  exec(UnwrittenCells.fill(table, table.columns().indexOf(column), value, scope)));
           objects.dropTriggers(table);
           uniqueness.resolve(name);
         });
@@ -425,7 +427,7 @@ public final class Alterations {
               .copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
       return true;
     } catch (SqliteException e) {
-      if (!ForcedWrite.isRetryable(sql, e) || RowExpressions.of(sql, REBUILT).inputs().isEmpty()) {
+      if (!ForcedWrite.isRetryable(sql, e) || !RowExpressions.of(sql, REBUILT).canFail()) {
         throw e;
       }
       conflicts.create();
@@ -447,6 +449,8 @@ public final class Alterations {
                     + keys
                     + " FROM "
                     + quoted(table.name())
+                    + " t WHERE NOT "
+                    + HiddenRows.isMarkedSql(table)
                     + " EXCEPT SELECT "
                     + keys
                     + " FROM "

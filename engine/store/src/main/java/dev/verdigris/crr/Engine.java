@@ -12,6 +12,7 @@ import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.RemoteWrites;
+import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
 import dev.verdigris.crr.reap.CausalLengthUpgrade;
 import dev.verdigris.crr.reap.Reaper;
@@ -24,6 +25,7 @@ import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.RaiseGuards;
+import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
@@ -43,9 +45,9 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
@@ -102,6 +104,7 @@ public final class Engine implements AutoCloseable {
   private final CheckViolations checkViolations;
   private final List<MergedConstraint> constraints;
   private final List<Savepoint> savepoints = new ArrayList<>();
+  private @Nullable LocalEpoch localEpoch;
 
   /// A client savepoint.
   ///
@@ -122,7 +125,7 @@ public final class Engine implements AutoCloseable {
     objects = new ReplicationObjects(sql, tables);
     conflicts = new Conflicts(sql, tables);
     uniqueness = new Uniqueness(sql, tables, sites, conflicts);
-    expressionFailures = new ExpressionFailures(sql, tables, objects, conflicts);
+    expressionFailures = new ExpressionFailures(sql, tables, objects, conflicts, this::reinsert);
     checkViolations = new CheckViolations(sql, tables, conflicts, uniqueness);
     alterations = new Alterations(sql, tables, sites, objects, conflicts, uniqueness);
     remote =
@@ -222,13 +225,19 @@ public final class Engine implements AutoCloseable {
   /// @param changed the names of those tables
   public void recheckForeignKeys(Collection<String> changed) {
     clearTableCaches();
-    orphans.recheckAll(changed);
     recheckRows(changed);
+    orphans.recheckAll(changed);
   }
 
   private void recheckRows(Collection<String> changed) {
     expressionFailures.recheck(changed);
     checkViolations.recheck(changed);
+  }
+
+  private void reinsert(ReplicatedTable table, PackedKey key) {
+    merger.clearCaches(); // the table has been prepared for hidden rows
+    new TableRows(sql, sites, table).reinsert(key);
+    uniqueness.resolve(table.name());
   }
 
   /// Returns the conflict resolutions that the schema prescribes for locally written rows found
@@ -319,15 +328,13 @@ public final class Engine implements AutoCloseable {
   /// Draws the epoch in which this process writes. Call it once, before the first write.
   ///
   /// @param random differs between any two processes, also on copies of one database
-  public EpochState.Current beginEpoch(Timestamp now, long random) {
-    long previousId = Epoch.LEGACY_ID;
-    for (Epoch epoch : epochs.load()) {
-      keys.addEpoch(epoch);
-      previousId = epoch.actor().equals(actor()) ? epoch.id() : previousId;
-    }
-    long id = Epoch.nextId(previousId, now, random);
-    keys.beginEpoch(id);
-    return new EpochState.Current(id, epochs.localHead() + 1);
+  public void beginEpoch(HybridClock clock, long random) {
+    localEpoch = new LocalEpoch(epochs, keys, clock, actor(), random);
+  }
+
+  /// Requires [#beginEpoch].
+  public LocalEpoch localEpoch() {
+    return Objects.requireNonNull(localEpoch);
   }
 
   public EpochTable epochs() {
@@ -493,7 +500,7 @@ public final class Engine implements AutoCloseable {
     for (Changeset changeset : Chunks.joinCompleteVersions(batch)) {
       remote.apply(pending, changeset, effects);
     }
-    remote.retryUnblocked(effects);
+
     return finishBatch(effects);
   }
 

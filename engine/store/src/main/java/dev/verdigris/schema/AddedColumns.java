@@ -2,6 +2,7 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.ImplicitDefault;
+import dev.verdigris.crr.tables.UnwrittenCells.Scope;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
@@ -12,13 +13,18 @@ import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 
 /// Gives existing rows a value in a new column whose default is not constant, as PostgreSQL does.
 ///
 /// The node that runs the DDL evaluates the default once, and records the result in the column's
 /// definition as its [ImplicitDefault]. All nodes show that value, also in rows that were inserted
 /// concurrently, and no row is sent. A random default must differ between rows, so that node also
-/// writes it to each row that it has.
+/// writes it to each row that it has. Every other node writes it to those of its own rows that the
+/// first had not received.
+///
+/// A schema file cannot record a value. A node that adds a `NOT NULL` column from one therefore
+/// writes the default to each row for which no peer has sent a value.
 final class AddedColumns {
   private AddedColumns() {}
 
@@ -57,15 +63,42 @@ final class AddedColumns {
   /// Writes a separate value to each row for the new columns whose default is random. User triggers
   /// do not fire.
   static void fillRandomDefaults(
+      Engine engine, ParsedSchema.Table before, ParsedSchema.Table after, Scope scope) {
+    fill(
+        engine,
+        before,
+        after,
+        scope,
+        (_, term) -> term.cause() == NonDeterministicTerm.Cause.RANDOMNESS);
+  }
+
+  /// Writes the default to each row for the new `NOT NULL` columns whose default is not
+  /// deterministic. User triggers do not fire.
+  static void fillRequiredDefaults(
       Engine engine, ParsedSchema.Table before, ParsedSchema.Table after) {
+    fill(
+        engine,
+        before,
+        after,
+        Scope.ALL_ROWS,
+        (column, _) ->
+            column.constraints().stream().anyMatch(Constraint.NotNull.class::isInstance));
+  }
+
+  private static void fill(
+      Engine engine,
+      ParsedSchema.Table before,
+      ParsedSchema.Table after,
+      Scope scope,
+      BiPredicate<ColumnDefinition, NonDeterministicTerm> needsValue) {
     for (ColumnDefinition column : ((CreateTable) Sql.parse(after.sql())).columns()) {
+      String name = column.name().text();
       Expression value = defaultOf(column);
-      if (!before.columns().containsKey(column.name().text())
+      if (after.columns().containsKey(name)
+          && !before.columns().containsKey(name)
           && NonDeterministicTerm.in(value).stream()
-              .anyMatch(term -> term.cause() == NonDeterministicTerm.Cause.RANDOMNESS)) {
-        engine
-            .alterations()
-            .fillColumn(after.name(), column.name().text(), "(" + value.sql() + ")");
+              .anyMatch(term -> needsValue.test(column, term))) {
+        engine.alterations().fillColumn(after.name(), name, "(" + value.sql() + ")", scope);
       }
     }
   }

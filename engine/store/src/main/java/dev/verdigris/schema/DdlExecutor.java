@@ -4,6 +4,7 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
+import dev.verdigris.crr.tables.UnwrittenCells;
 import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.CreateTable;
@@ -106,7 +107,7 @@ final class DdlExecutor {
     var violations = new ViolationCheck(engine, before == null ? List.of() : List.of(table));
     materializer.materialize(table, keepDisplacedNames(table, elements));
     if (before != null) {
-      AddedColumns.fillRandomDefaults(engine, before, after);
+      AddedColumns.fillRandomDefaults(engine, before, after, UnwrittenCells.Scope.ALL_ROWS);
     }
     completeChange(table, after);
     duplicates.rejectNew();

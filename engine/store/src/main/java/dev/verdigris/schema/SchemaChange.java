@@ -7,6 +7,7 @@ import dev.verdigris.crr.merge.UnstorableRowException;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
+import dev.verdigris.crr.tables.UnwrittenCells;
 import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Span;
@@ -40,7 +41,7 @@ public final class SchemaChange {
   private final ParsedSchema existing;
   private final List<Step> steps = new ArrayList<>();
   private final Set<String> changed = new LinkedHashSet<>();
-  private boolean recreatesOnKeyChange; // instead of rejecting a key change
+  private boolean isFromCluster; // and not from schema files
 
   /// One planned operation on a table.
   private record Step(String table, Runnable work) {}
@@ -133,7 +134,7 @@ public final class SchemaChange {
   ///     effects
   static boolean applyClusterTable(Engine engine, List<SchemaText> texts) {
     var change = new SchemaChange(engine, SchemaBuilder.build(texts));
-    change.recreatesOnKeyChange = true;
+    change.isFromCluster = true;
     change.desired.schema().tables().values().forEach(change::plan);
     change.execute();
     return !change.changed.isEmpty();
@@ -240,7 +241,7 @@ public final class SchemaChange {
   private void plan(ParsedSchema.Table table) {
     requireSameCase(table, "table", table.name(), existing.tables().keySet());
     ParsedSchema.Table present = existing.tables().get(table.name());
-    if (recreatesOnKeyChange && present != null && hasColumnDifferingInCase(table, present)) {
+    if (isFromCluster && present != null && hasColumnDifferingInCase(table, present)) {
       planRecreation(table);
       return;
     }
@@ -327,7 +328,7 @@ public final class SchemaChange {
 
   private void planRekey(
       ParsedSchema.Table table, ParsedSchema.Table present, ReplicatedTable replicated) {
-    if (recreatesOnKeyChange) {
+    if (isFromCluster) {
       planRecreation(table);
       return;
     }
@@ -379,11 +380,12 @@ public final class SchemaChange {
                 .anyMatch(
                     column -> !column.getValue().equals(table.columns().get(column.getKey())));
     if (isDestructive || changes || needsRebuild) {
-      if (!recreatesOnKeyChange) {
+      if (!isFromCluster) {
         add(table.name(), () -> requireValues(present, table));
       }
       add(table.name(), () -> alterations.rebuild(replicated, createSqlForName(table)));
       planIndexes(table, Map.of());
+      add(table.name(), () -> fillAddedColumns(present, table));
       return false;
     }
     add(
@@ -396,6 +398,14 @@ public final class SchemaChange {
           alterations.registerAddedColumns(replicated);
         });
     return true;
+  }
+
+  private void fillAddedColumns(ParsedSchema.Table before, ParsedSchema.Table after) {
+    if (isFromCluster) {
+      AddedColumns.fillRandomDefaults(engine, before, after, UnwrittenCells.Scope.OWN_ROWS);
+    } else {
+      AddedColumns.fillRequiredDefaults(engine, before, after);
+    }
   }
 
   private void requireValues(ParsedSchema.Table before, ParsedSchema.Table after) {

@@ -5,6 +5,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.EpochState;
 import org.jspecify.annotations.Nullable;
 
 /// A committed local version.
@@ -13,9 +14,22 @@ import org.jspecify.annotations.Nullable;
 /// @param lastSeq the sequence number of the last row that it touched
 /// @param changes the whole version, if it is small and the listener requested changes; otherwise
 ///     null, and [Replication#readVersion] reads it
+/// @param renewedEpoch the epoch that begins with this version, if the process has replaced the one
+///     that it started with
 public record Commit(
     ActorVersions actorVersions,
     DbVersion version,
     Seq lastSeq,
     Timestamp timestamp,
-    Changeset.@Nullable Full changes) {}
+    Changeset.@Nullable Full changes,
+    EpochState.@Nullable Current renewedEpoch) {
+  /// Creates a commit that begins no epoch.
+  public Commit(
+      ActorVersions actorVersions,
+      DbVersion version,
+      Seq lastSeq,
+      Timestamp timestamp,
+      Changeset.@Nullable Full changes) {
+    this(actorVersions, version, lastSeq, timestamp, changes, null);
+  }
+}

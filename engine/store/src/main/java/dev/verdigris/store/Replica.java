@@ -245,7 +245,9 @@ public final class Replica implements AutoCloseable {
     return core;
   }
 
-  Connection connection() {
+  /// Returns the connection, on which statements bypass replication. The simulator injects faults
+  /// with it.
+  public Connection connection() {
     return core.connection();
   }
 

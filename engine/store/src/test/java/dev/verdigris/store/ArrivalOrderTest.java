@@ -15,6 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that nothing in a node's schema makes its rows depend on the order in which changes arrive.
@@ -44,7 +45,14 @@ class ArrivalOrderTest {
         "a INT, b INT, doc TEXT, total AS (a * b) NOT NULL)",
         "a INT, b INT, doc TEXT, ratio AS (nullif(a, b)) STORED NOT NULL)",
         "a INT, b INT, doc TEXT, n AS (doc ->> 'n') NOT NULL)",
-        "a INT UNIQUE, b INT, doc TEXT NOT NULL, n AS (doc ->> 'n'), CHECK (a <= b))"
+        "a INT UNIQUE, b INT, doc TEXT NOT NULL, n AS (doc ->> 'n'), CHECK (a <= b))",
+        "a INT, b INT, doc TEXT, n AS (nullif(doc ->> 'n', a)) NOT NULL)",
+        "a INT, b INT, doc TEXT, n AS (CASE WHEN a <> b AND b > 1 AND doc ->> 'n' THEN 1 END)"
+            + " STORED NOT NULL, CHECK (a < 4))",
+        "a INT UNIQUE, b INT, doc TEXT, n AS (nullif(doc ->> 'n', b)) NOT NULL)",
+        "a INT UNIQUE, b INT, doc TEXT, total AS (a * b) NOT NULL)",
+        "a INT, b INT, doc TEXT); CREATE INDEX by_n ON t(json(CASE WHEN b IS doc ->> 'n' OR"
+            + " ifnull(b, 1) = 1 THEN 'x' END))"
       })
   void everyOrderGivesTheSameRowsAndConflicts(String definition) {
     String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
@@ -57,7 +65,9 @@ class ArrivalOrderTest {
         try {
           versions.add(run(writer, randomWrite(random)));
         } catch (SqliteException rejected) {
-          assertThat(rejected.isConstraint()).as("seed %d: %s", seed, rejected).isTrue();
+          assertThat(rejected.isConstraint() || rejected.message().equals("malformed JSON"))
+              .as("seed %d: %s", seed, rejected)
+              .isTrue();
         }
         if (random.nextInt(4) == 0) {
           Peers.sendMissing(writers.get(random.nextInt(3)), writer);
@@ -143,6 +153,68 @@ class ArrivalOrderTest {
   }
 
   @Test
+  void rowThatNoPlaceholderSatisfiesIsHiddenUntilItChanges() {
+    Replica a = group.open();
+    Replica b = group.open();
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, doc TEXT, name TEXT, v AS (doc ->> name) NOT NULL)",
+        "CREATE TABLE child(id INTEGER PRIMARY KEY, t INT REFERENCES t ON DELETE CASCADE)");
+    run(
+        a,
+        "INSERT INTO t SELECT column1, '{\"x\":1,\"y\":2}', 'x' FROM (VALUES (1), (2), (3), (4))",
+        "INSERT INTO child VALUES (1, 3)");
+    sync(a, b);
+    Replica late = group.open();
+    sync(a, late);
+    run(a, "UPDATE t SET doc = '{\"x\":3}'");
+    run(b, "UPDATE t SET name = 'y'");
+    sync(a, b);
+    assertThat(text(a, ROWS)).isEmpty();
+    assertThat(text(a, "SELECT kind, columns, other_key FROM verdigris_conflicts WHERE key = 2"))
+        .isEqualTo(
+            "expression,doc, name,a generated column or index expression; the row is hidden");
+    assertThat(conflicts(b)).contains("reference");
+
+    run(a, "ALTER TABLE t ADD note TEXT NOT NULL DEFAULT (1 + 1)");
+    run(b, "INSERT INTO t VALUES (1, '{\"z\":5}', 'z')");
+    run(late, "UPDATE t SET doc = '{\"x\":4,\"y\":6}' WHERE id = 2", "DELETE FROM t WHERE id = 4");
+    sync(a, b);
+    sync(a, late);
+    sync(a, b);
+    for (Replica replica : List.of(a, b, late)) {
+      assertThat(text(replica, "SELECT id, v, note FROM t")).isEqualTo("1,5,2 2,6,2");
+      assertThat(replica.digest()).isEqualTo(a.digest());
+    }
+
+    run(a, "ALTER TABLE t DROP COLUMN v");
+    sync(a, b);
+    sync(a, late);
+    for (Replica replica : List.of(a, b, late)) {
+      assertThat(text(replica, "SELECT t.* FROM t JOIN child ON t = t.id"))
+          .isEqualTo("3,{\"x\":3},y,2");
+      assertThat(conflicts(replica)).isEmpty();
+    }
+  }
+
+  @Test
+  void concurrentGeneratedColumnHidesTheRowsThatItCannotCompute() {
+    Replica a = group.open();
+    Replica b = group.open();
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, doc TEXT)");
+    sync(a, b);
+    String add = "ALTER TABLE t ADD n AS (doc ->> 'n') STORED NOT NULL";
+    run(a, add);
+    run(b, "INSERT INTO t VALUES (1, '[]'), (2, '{\"n\":7}')");
+    assertThatThrownBy(() -> run(b, add)).hasMessageContaining("[1]");
+    sync(a, b);
+    assertThat(text(b, "SELECT id, n FROM t")).isEqualTo("2,7");
+    assertThat(text(a, ROWS)).isEqualTo(text(b, ROWS));
+    assertThat(conflicts(b)).isEqualTo(conflicts(a)).contains("[]", "hidden");
+    assertThat(b.digest()).isEqualTo(a.digest());
+  }
+
+  @Test
   void strictColumnShowsValueOfAnotherTypeAsNullAndKeepsIt() {
     Replica a = group.open();
     Replica b = group.open();
@@ -190,18 +262,46 @@ class ArrivalOrderTest {
     assertThat(text(group.reopen(b), triggers)).isEqualTo(text(b, triggers));
   }
 
-  @Test
-  void failingTriggerIsSkippedOnlyForThatRowAndReported() {
+  @ParameterizedTest
+  @ValueSource(strings = {"ABORT", "FAIL", "ROLLBACK"})
+  void failingTriggerIsSkippedOnlyForThatRowAndReported(String resolution) {
     String table = "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT)";
     Replica a = group.open(table);
     Replica b = group.open(table);
     run(
         b,
         "CREATE TABLE seen(n UNIQUE)",
-        "CREATE TRIGGER audit AFTER INSERT ON t BEGIN INSERT INTO seen VALUES (NEW.n); END");
+        "CREATE TRIGGER audit AFTER INSERT ON t BEGIN INSERT OR "
+            + resolution
+            + " INTO seen VALUES (NEW.n); END");
     RemoteResult result = b.apply(run(a, "INSERT INTO t VALUES (1, 5), (2, 5), (3, 6)"));
     assertThat(result.skippedTriggers()).containsEntry("t", "UNIQUE constraint failed: seen.n");
     assertThat(text(b, ROWS)).isEqualTo(text(a, ROWS));
     assertThat(text(b, "SELECT n FROM seen")).isEqualTo("5 6");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BEFORE, FAIL", "AFTER, FAIL", "BEFORE, ROLLBACK", "AFTER, ROLLBACK"})
+  void triggersThatFailForEveryRowRejectNoChange(String time, String resolution) {
+    String table = "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT UNIQUE)";
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    run(
+        a,
+        "INSERT INTO t WITH RECURSIVE s(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 40)"
+            + " SELECT i, i FROM s");
+    run(b, "INSERT INTO t VALUES (100, 1)", "CREATE TABLE log(entry NOT NULL)");
+    for (String event : List.of("INSERT", "UPDATE", "DELETE")) {
+      run(
+          b,
+          "CREATE TRIGGER on_%s %s %s ON t BEGIN INSERT OR %s INTO log VALUES (NULL); END"
+              .formatted(event, time, event, resolution));
+    }
+    sync(a, b);
+    run(a, "UPDATE t SET n = -n WHERE id IN (1, 2)", "DELETE FROM t WHERE id = 3");
+    sync(a, b);
+    assertThat(text(b, PARKED)).isEmpty();
+    assertThat(text(b, ROWS)).isEqualTo(text(a, ROWS)).endsWith("40,40 100,1");
+    assertThatThrownBy(() -> run(b, "DELETE FROM t")).hasMessageContaining("log.entry");
   }
 }

@@ -99,11 +99,29 @@ class GeneratedValuesTest {
     run(a, "CREATE TRIGGER frozen BEFORE UPDATE ON t BEGIN SELECT RAISE(ABORT, 'frozen'); END");
     sync(a, b);
     run(a, "ALTER TABLE t ADD token TEXT DEFAULT (hex(randomblob(16)))" + constraints);
-    run(b, "INSERT INTO t VALUES (4)");
+    run(b, "INSERT INTO t VALUES (4), (5)");
+    sync(a, b);
     sync(a, b);
     assertThat(text(b, "SELECT count(DISTINCT token) FROM t WHERE length(token) = 32"))
-        .isEqualTo("4");
+        .isEqualTo("5");
     assertThat(text(b, ROWS)).isEqualTo(text(a, ROWS));
+  }
+
+  @Test
+  void requiredTimestampFromASchemaFileIsWrittenOnceAndSurvivesALateReload() {
+    String table = "CREATE TABLE t(id INTEGER PRIMARY KEY";
+    List<String> wider = List.of(table + ", made timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP)");
+    Replica first = group.open(table + ")");
+    Replica late = group.open(table + ")");
+    run(late, "INSERT INTO t VALUES (1), (2)");
+    sync(first, late);
+    first.applySchema(wider);
+    run(first, "UPDATE t SET made = '2001-01-01 00:00:00' WHERE id = 2");
+    sync(first, late);
+    assertThat(late.applySchema(wider).commit()).isNull();
+    assertThat(text(late, "SELECT id FROM t WHERE made > datetime('now', '-1 hour')"))
+        .isEqualTo("1");
+    assertThat(text(late, ROWS)).isEqualTo(text(first, ROWS));
   }
 
   @Test

@@ -161,12 +161,12 @@ class LargeVersionTest {
     Replica one = open(TABLE);
     Replica two = open(TABLE);
     Replica three = open(TABLE);
-    write(
-        two,
-        "CREATE TRIGGER rejects BEFORE INSERT ON t WHEN NEW.b = "
-            + ROWS
-            + " BEGIN INSERT OR ROLLBACK INTO log VALUES (NULL); END");
-    write(two, "CREATE TABLE log(entry NOT NULL)");
+    two.connection()
+        .exec(
+            "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN (SELECT max(b) FROM t) >"
+                + " "
+                + ROWS * 9 / 10
+                + " BEGIN SELECT RAISE(ABORT, 'injected'); END");
     write(one, FILL);
 
     applySingly(two, Peers.writtenBy(one));
@@ -175,7 +175,7 @@ class LargeVersionTest {
     applySingly(three, all(two, one));
     assertThat(three.digest()).isEqualTo(one.digest());
 
-    write(two, "DROP TRIGGER rejects");
+    two.connection().exec("DROP TRIGGER rejects");
     assertThat(two.core().merger().retryParked().touched().rows()).isEqualTo(ROWS);
     assertThat(two.digest()).isEqualTo(one.digest());
   }

@@ -375,14 +375,10 @@ class MergeTest {
   }
 
   @Test
-  void triggerThatEndsTransactionDoesNotBlockOtherVersions() {
+  void versionThatEndsTransactionDoesNotBlockOtherVersions() {
     Replica one = open(1, SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)");
-    Replica two =
-        openWithTriggers(
-            2,
-            "CREATE TABLE small(\"no b\" NOT NULL)",
-            "CREATE TRIGGER rejects BEFORE INSERT ON t BEGIN INSERT OR ROLLBACK INTO small VALUES"
-                + " (nullif(NEW.b, 50)); END");
+    Replica two = open(2, SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)");
+    Peers.failClockInserts(two, "NEW.id IN (3, 5)");
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     write(one, "INSERT INTO t VALUES (2, 'y', 2), (3, 'bad', 50)");
     write(one, "INSERT INTO t VALUES (4, 'z', 4)");
@@ -392,12 +388,13 @@ class MergeTest {
     assertThat(result.parked())
         .extracting(parked -> parked.version().value())
         .containsExactly(2L, 4L);
-    assertThat(result.parked()).allSatisfy(parked -> assertThat(parked.reason()).contains("no b"));
+    assertThat(result.parked())
+        .allSatisfy(parked -> assertThat(parked.reason()).contains("injected"));
     assertThat(rows(two, "SELECT id FROM t UNION SELECT id FROM u")).isEqualTo("1 4 6");
     assertThat(result.touched().rows()).isEqualTo(3);
     assertThat(two.versionVector()).isEqualTo(one.versionVector());
 
-    write(two, "DROP TRIGGER rejects");
+    two.connection().exec("DROP TRIGGER rejects");
     SchemaResult schema =
         two.applySchema(List.of(SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)"));
     assertThat(schema.unparked().touched().rows()).isEqualTo(3);
@@ -448,12 +445,8 @@ class MergeTest {
   @Test
   void parkedVersionThatRollsBackDoesNotBlockSchemaChange() {
     Replica one = open(1, SCHEMA);
-    Replica two =
-        openWithTriggers(
-            2,
-            "CREATE TABLE log(never NOT NULL)",
-            "CREATE TRIGGER rejects BEFORE INSERT ON t BEGIN INSERT OR ROLLBACK INTO log VALUES"
-                + " (NULL); END");
+    Replica two = open(2, SCHEMA);
+    Peers.failClockInserts(two, "true");
     write(one, "INSERT INTO t VALUES (1, 'x', 1)");
     two.apply(all(one));
     SchemaResult result =
@@ -464,7 +457,7 @@ class MergeTest {
                 "CREATE TABLE more(id INTEGER PRIMARY KEY NOT NULL)"));
     assertThat(result.unparked().parked()).hasSize(1);
     assertThat(rows(two, "SELECT count(*) FROM more, __vg_parked")).isEqualTo("0");
-    assertThat(rows(two, "SELECT reason FROM __vg_parked")).contains("never");
+    assertThat(rows(two, "SELECT reason FROM __vg_parked")).contains("injected");
   }
 
   @ParameterizedTest
@@ -531,11 +524,12 @@ class MergeTest {
   @Test
   void unmergeableChunkedVersionIsParkedEntirely() {
     Replica one = openWithChunkedVersion();
-    Replica strict =
-        open(
-            2,
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, "
-                + "b, g AS (CASE WHEN b = 0 OR id < 600 THEN 1 END) NOT NULL)");
+    Replica strict = open(2, SCHEMA);
+    strict
+        .connection()
+        .exec(
+            "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN NEW.id >= 600 BEGIN"
+                + " SELECT RAISE(ABORT, 'injected'); END");
     List<Changeset> chunks = all(one).reversed();
     for (Changeset chunk : chunks) {
       strict.apply(List.of(chunk));

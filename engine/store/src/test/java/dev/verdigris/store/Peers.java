@@ -38,4 +38,15 @@ public final class Peers {
             });
     to.apply(changesets);
   }
+
+  /// Makes a replica roll back whenever it stores a new clock of table `t` that satisfies the
+  /// condition, so that it parks the version. Dropping the trigger `rejects` ends that.
+  static void failClockInserts(Replica replica, String condition) {
+    replica
+        .connection()
+        .exec(
+            "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN "
+                + condition
+                + " BEGIN SELECT RAISE(ROLLBACK, 'injected'); END");
+  }
 }

@@ -536,7 +536,7 @@ class ReplicaTest {
   }
 
   @Test
-  void versionWithUnstorableRowIsParkedEntirely() {
+  void unstorableRowIsHiddenAndTheRestOfItsVersionIsMerged() {
     Replica strict = Replica.open(ReplicaConfig.memory(new ActorId(0, 5)), clock);
     opened.add(strict);
     strict.applySchema(
@@ -545,18 +545,21 @@ class ReplicaTest {
                 + " NULL)"));
     write(one, "INSERT INTO t VALUES (1, 'x', 5), (2, 'y', 50)");
     write(one, "INSERT INTO t VALUES (3, 'z', 5)");
-    assertThat(strict.apply(all(one)).parked()).hasSize(1);
-    assertThat(rows(strict, "SELECT id, a, b FROM t")).isEqualTo("3,z,5");
+    assertThat(strict.apply(all(one)).parked()).isEmpty();
+    assertThat(rows(strict, "SELECT id, a, b FROM t")).isEqualTo("1,x,5 3,z,5");
+    assertThat(strict.digest()).isEqualTo(one.digest());
   }
 
   @Test
   void unexpectedMergeErrorParksVersionAndRestOfBatchCommits() {
     Replica strict = Replica.open(ReplicaConfig.memory(new ActorId(0, 5)), clock);
     opened.add(strict);
-    strict.applySchema(
-        List.of(
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, "
-                + "b, g AS (json_type(iif(id = 3, 'no JSON', b))))"));
+    strict.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b)"));
+    strict
+        .connection()
+        .exec(
+            "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN NEW.id = 3 BEGIN SELECT"
+                + " json(NEW.id || 'no JSON'); END");
     write(one, "INSERT INTO t VALUES (1, 'x', '[]')");
     write(one, "INSERT INTO t VALUES (2, 'y', '[]'), (3, 'z', 'no JSON')");
     write(one, "INSERT INTO t VALUES (4, 'z', '[]')");

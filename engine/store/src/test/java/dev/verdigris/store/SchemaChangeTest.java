@@ -131,7 +131,7 @@ class SchemaChangeTest {
   }
 
   @Test
-  void nonDeterministicDefaultIsNotAppliedToExistingRows() {
+  void nonDeterministicDefaultIsWrittenToExistingRowsIfTheColumnIsRequired() {
     String wider =
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, "
             + "made TEXT DEFAULT CURRENT_TIMESTAMP, at DATETIME NOT NULL DEFAULT (unixepoch()),"
@@ -142,11 +142,13 @@ class SchemaChangeTest {
     write(two, "INSERT INTO t VALUES (2, 'z', 3)");
     sendAll(two, one);
     String all = "SELECT id, a, made, at, token, three, word, yes FROM t ORDER BY id";
-    assertThat(rows(one, all))
-        .isEqualTo(
-            "1,y,null,1970-01-01 00:00:00,0,3,word,1 2,z,null,1970-01-01 00:00:00,0,3,word,1");
+    String first = rows(one, all + " LIMIT 1");
     sendAll(one, two);
     two.applySchema(List.of(wider));
+    sendAll(two, one);
+    assertThat(rows(one, all))
+        .startsWith(first)
+        .matches("1,y,null,\\d{10},(\\w{8}),3,word,1 2,z,null,\\d{10},(?!\\1)\\w{8},3,word,1");
     assertThat(rows(two, all)).isEqualTo(rows(one, all));
 
     write(one, "INSERT INTO t(id) VALUES (3)");
@@ -444,11 +446,12 @@ class SchemaChangeTest {
 
   @Test
   void unmergeableVersionsBeyondParkingLimitRemainGaps() {
-    Replica strict =
-        open(
-            3,
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, g AS (nullif(id >= 0, 1))"
-                + " NOT NULL)");
+    Replica strict = open(3, T);
+    strict
+        .connection()
+        .exec(
+            "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN NEW.id >= 0 BEGIN SELECT"
+                + " RAISE(ABORT, 'injected'); END");
     for (int i = 0; i < 10_001; i++) {
       write(one, "INSERT INTO t VALUES (" + i + ", 'x', 50)");
     }
@@ -462,7 +465,8 @@ class SchemaChangeTest {
         .isEqualTo(RangeSet.of(10_001, 10_001));
     assertThat(rows(strict, "SELECT id FROM t")).as("others are merged").isEqualTo("-1");
 
-    applyDestructively(strict, T);
+    strict.connection().exec("DROP TRIGGER rejects");
+    strict.applySchema(List.of(T));
     strict.apply(changesets);
     assertThat(strict.digest()).isEqualTo(one.digest());
     assertThat(strict.versionVector()).isEqualTo(one.versionVector());

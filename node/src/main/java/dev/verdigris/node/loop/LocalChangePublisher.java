@@ -2,6 +2,8 @@ package dev.verdigris.node.loop;
 
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Replication;
 import java.lang.System.Logger.Level;
@@ -53,6 +55,10 @@ public final class LocalChangePublisher {
   public void committed(Commit commit) {
     Changeset.Full changes = commit.changes();
     try {
+      EpochState.Current epoch = commit.renewedEpoch();
+      if (epoch != null) {
+        inbox.put(new Inbox.Item.ForNode(new Input.EpochRenewed(epoch)));
+      }
       inbox.putCommit(commit.actorVersions(), changes);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The store is closing, so no broadcast is needed.

@@ -51,6 +51,7 @@ import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.time.PauseDetector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -72,7 +73,7 @@ import org.jspecify.annotations.Nullable;
 /// The parts of one actor. They are created from top to bottom and closed in reverse order.
 final class ActorRuntime implements NodeContext {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
-  private static final Duration HEALTH_POLL_PERIOD = Duration.ofSeconds(1);
+  private static final Duration HEALTH_POLL_PERIOD = PauseDetector.TICK_PERIOD;
 
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
@@ -231,7 +232,8 @@ final class ActorRuntime implements NodeContext {
     store().setOutdatedMembers(() -> OutdatedMembers.of(loop));
     verifier.start();
     resources.add("verifier", verifier);
-    resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD);
+    clock.pauses().start(() -> new SecureRandom().nextLong());
+    resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD, clock.pauses()::tick);
   }
 
   private static NodeStateMachine newStateMachine(

@@ -56,8 +56,10 @@ final class HealthMonitor implements AutoCloseable {
   }
 
   /// Starts to poll. The event loop must be running.
-  void start(Duration period) {
-    Thread.ofPlatform().daemon().name("health").start(() -> run(period));
+  ///
+  /// @param onPoll runs first in each poll
+  void start(Duration period, Runnable onPoll) {
+    Thread.ofPlatform().daemon().name("health").start(() -> run(period, onPoll));
   }
 
   /// See [NodeContext#protocolSample].
@@ -65,9 +67,10 @@ final class HealthMonitor implements AutoCloseable {
     return protocol.get();
   }
 
-  private void run(Duration period) {
+  private void run(Duration period, Runnable onPoll) {
     try {
       do {
+        onPoll.run();
         poll(period);
       } while (!closed.await(period.toNanos(), TimeUnit.NANOSECONDS));
     } catch (InterruptedException _) {

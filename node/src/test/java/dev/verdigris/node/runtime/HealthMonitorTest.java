@@ -50,7 +50,7 @@ class HealthMonitorTest {
     var monitor =
         new HealthMonitor(
             node.store(), problems, node.catchUp(), () -> node.inspect(_ -> sample), sample);
-    monitor.start(Duration.ofMillis(5));
+    monitor.start(Duration.ofMillis(5), () -> {});
     return monitor;
   }
 

@@ -3,10 +3,13 @@ package dev.verdigris.sim;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.sim.fault.FaultyHosts;
+import dev.verdigris.time.PauseDetector;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the disks of hosts, and starts hosts on such copies.
@@ -25,7 +28,36 @@ final class DiskCopies {
   }
 
   FaultyHosts.DiskImage copy(SimHost source) {
+    return restorable(source, source.store.copyDisk(), world::start);
+  }
+
+  /// See [FaultyHosts#copyMemory].
+  FaultyHosts.DiskImage copyWithMemory(SimHost source, Duration clockDelay) {
+    if (!source.isUp() || source.actorEndsAfter != null) {
+      return copy(source);
+    }
+    world.crash(source);
     HostStore.Image image = source.store.copyDisk();
+    long copiedAt = source.unixNanos();
+    world.start(source);
+    FaultyHosts.DiskImage resumable =
+        restorable(
+            source,
+            image,
+            host -> {
+              Duration age = Duration.ofNanos(host.unixNanos() - copiedAt);
+              host.shiftClock(age.negated());
+              host.store.shareSeedWith(source.store);
+              world.start(host);
+              world.schedule.after(clockDelay, () -> host.shiftClock(age));
+            });
+    return target ->
+        world.hosts.get(target).unixNanos() - copiedAt > PauseDetector.GAP_MAX.toNanos()
+            && resumable.restoreTo(target);
+  }
+
+  private FaultyHosts.DiskImage restorable(
+      SimHost source, HostStore.Image image, Consumer<SimHost> start) {
     ActorId actor = source.actor;
     return target -> {
       SimHost host = world.hosts.get(target);
@@ -41,7 +73,7 @@ final class DiskCopies {
         world.recordActorChange(host);
       }
       host.replaceDisk(image, actor);
-      world.start(host);
+      start.accept(host);
       return true;
     };
   }

@@ -60,6 +60,11 @@ final class HostFaults implements FaultyHosts {
   }
 
   @Override
+  public DiskImage copyMemory(int host, Duration clockDelay) {
+    return world.diskCopies.copyWithMemory(world.hosts.get(host), clockDelay);
+  }
+
+  @Override
   public void restart(int host) {
     restart.accept(world.hosts.get(host));
   }

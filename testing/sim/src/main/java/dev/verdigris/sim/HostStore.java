@@ -57,6 +57,12 @@ interface HostStore extends AutoCloseable {
     throw new UnsupportedOperationException("this store has no rows");
   }
 
+  /// Makes the next process draw the same random numbers as one of `original`. If it starts on the
+  /// same disk contents at the same time, it is an exact copy.
+  default void shareSeedWith(HostStore original) {
+    throw new UnsupportedOperationException("this store has no rows");
+  }
+
   /// Calls [dev.verdigris.store.Replica#assignNewActor]. The host must be down.
   default void assignNewActor(ActorId newActor, long lastPreviousVersion) {
     throw new UnsupportedOperationException("this store has no rows");

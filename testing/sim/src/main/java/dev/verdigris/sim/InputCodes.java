@@ -21,6 +21,7 @@ final class InputCodes {
       case Input.Received(Message.Push push) -> kind(20, push.rumors().size());
       case Input.TimerFired _ -> kind(21, 0);
       case Input.Committed(var own, _) -> kind(22, own.head().value());
+      case Input.EpochRenewed(var epoch) -> kind(60, epoch.first());
       case Input.LocalChunkRead(var chunk) -> kind(23, chunk.changes().size());
       case Input.Applied(var versionVector, _) -> kind(24, versionVector.size());
       case Input.VersionsReloaded(var versionVector) -> kind(35, versionVector.size());

@@ -208,6 +208,11 @@ public final class SimCluster implements AutoCloseable {
     guarded(() -> verification.runWithoutFalseAlarms(duration));
   }
 
+  /// Runs one pass of the background verification, which repairs what it finds.
+  public void verifyAndRepair() {
+    guarded(verification::repairAll);
+  }
+
   /// Advances virtual time until every running node has all changes and membership is stable, then
   /// checks the rows on all nodes.
   ///

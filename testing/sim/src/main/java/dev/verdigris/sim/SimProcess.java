@@ -10,6 +10,7 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
@@ -28,6 +29,7 @@ import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Commit;
 import dev.verdigris.sync.SyncStats;
+import dev.verdigris.time.PauseDetector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -110,6 +112,16 @@ final class SimProcess {
 
   void start() {
     decide(() -> node.start(schedule.now(), this::perform));
+  }
+
+  /// Reads the clock regularly, as the agent's health monitor does.
+  void tickPeriodically(PauseDetector pauses) {
+    later(
+        PauseDetector.TICK_PERIOD,
+        () -> {
+          pauses.tick();
+          tickPeriodically(pauses);
+        });
   }
 
   void kill() {
@@ -446,6 +458,10 @@ final class SimProcess {
       world.ledger.committed(host.actor, commit.actorVersions(), chunks);
     }
     world.worldConfig.observer().committed(host, commit);
+    EpochState.Current epoch = commit.renewedEpoch();
+    if (epoch != null) {
+      handle(new Input.EpochRenewed(epoch));
+    }
     handle(new Input.Committed(commit.actorVersions()));
     later(
         times.produce(rowsOf(chunks)),

@@ -53,18 +53,20 @@ final class SqliteStore implements HostStore {
   /// cluster.
   private static final Template WITH_PRECREATED_TABLES = Template.of(withPrecreatedTables());
 
-  /// Triggers that make a host reject certain local changes and park such remote ones. Unlike
-  /// `RAISE`, a statement that ends the transaction also stops a merge.
+  /// Triggers that make a host fail to store the clocks of some rows. No schema can do that, but it
+  /// is handled like a key that does not fit: local changes are rejected, and remote ones parked.
   private static final List<String> REJECTING =
       List.of(
-          "CREATE TABLE IF NOT EXISTS rejection (reason NOT NULL)",
-          "CREATE TRIGGER IF NOT EXISTS no_insert BEFORE INSERT ON service WHEN NEW.port = 8001"
-              + " BEGIN INSERT OR ROLLBACK INTO rejection VALUES (NULL); END",
-          "CREATE TRIGGER IF NOT EXISTS no_update BEFORE UPDATE ON service WHEN NEW.port = 8001"
-              + " BEGIN INSERT OR ROLLBACK INTO rejection VALUES (NULL); END");
+          "CREATE TEMP TRIGGER IF NOT EXISTS no_insert BEFORE INSERT ON service__vg_clock"
+              + " WHEN NEW.id % 3 = 1 BEGIN SELECT RAISE(ABORT, 'poisoned'); END",
+          "CREATE TEMP TRIGGER IF NOT EXISTS no_update BEFORE UPDATE ON service__vg_clock"
+              + " WHEN NEW.id % 3 = 2 BEGIN SELECT RAISE(ROLLBACK, 'poisoned'); END");
 
   private static final List<String> ACCEPTING =
       List.of("DROP TRIGGER IF EXISTS no_insert", "DROP TRIGGER IF EXISTS no_update");
+
+  /// The only column that simulations add with a random default.
+  static final String RANDOM_COLUMN = "token";
 
   private final ActorId firstActor;
   private final Template template;
@@ -74,6 +76,9 @@ final class SqliteStore implements HostStore {
 
   /// The image that survives a power failure.
   private ReplicaConfig.Location synced;
+
+  /// The seed for the next start only, if that resumes a copy of a process.
+  private @Nullable ActorId resumedSeed;
 
   private boolean rejects;
   private boolean hasRejected;
@@ -166,9 +171,11 @@ final class SqliteStore implements HostStore {
   @Override
   public void open(HybridClock clock) {
     // The ID is not used as an actor. It seeds the epoch, which must differ between hosts.
+    ActorId seed = Objects.requireNonNullElse(resumedSeed, firstActor);
+    resumedSeed = null;
     replica =
         Replica.open(
-            new ReplicaConfig(disk, firstActor, CACHE_KIB, ReplicaConfig.Durability.NORMAL), clock);
+            new ReplicaConfig(disk, seed, CACHE_KIB, ReplicaConfig.Durability.NORMAL), clock);
     if (usesClientDdl) {
       replica.setDdlMode(Ddl.CLUSTER);
     }
@@ -204,7 +211,12 @@ final class SqliteStore implements HostStore {
   public void replaceDisk(Image image) {
     disk = image.database();
     schemaChanged |= image.schemaChanged();
-    hasRejected = true; // the image may contain the rejecting triggers
+    hasRejected = true; // the image may contain parked versions
+  }
+
+  @Override
+  public void shareSeedWith(HostStore original) {
+    resumedSeed = ((SqliteStore) original).firstActor;
   }
 
   @Override
@@ -246,9 +258,7 @@ final class SqliteStore implements HostStore {
   /// changes. A schema change waits until rejection is off, because its new columns could restore
   /// values that the triggers reject.
   private void updateSchema() {
-    for (String statement : rejects ? REJECTING : ACCEPTING) {
-      replica().transact(session -> session.execute(statement));
-    }
+    (rejects ? REJECTING : ACCEPTING).forEach(replica().connection()::exec);
     if (rejects) {
       return;
     }
@@ -287,11 +297,12 @@ final class SqliteStore implements HostStore {
   public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
     RemoteResult result = replica().apply(batch, epochs);
     hasParked = result.hasParked();
+    Commit schemaCommit = result.schema() == null ? null : result.schema().commit();
     LazyAssert.check(
-        result.schema() == null || result.schema().commit() == null,
+        schemaCommit == null || writesOnlyRandomDefaults(schemaCommit),
         () -> "applying the replicated schema unexpectedly wrote rows");
     Commit eagerCommit = resolvesOrphansEagerly ? replica().resolveOrphans(Duration.ZERO) : null;
-    Stream.of(result.orphanCommit(), eagerCommit)
+    Stream.of(schemaCommit, result.orphanCommit(), eagerCommit)
         .filter(Objects::nonNull)
         .forEach(
             commit -> {
@@ -299,6 +310,12 @@ final class SqliteStore implements HostStore {
               synced = image();
             });
     return result.updatedVersions();
+  }
+
+  private boolean writesOnlyRandomDefaults(Commit commit) {
+    return read(commit.version()).stream()
+        .flatMap(chunk -> chunk.changes().stream())
+        .allMatch(change -> change.column().equals(RANDOM_COLUMN));
   }
 
   @Override

@@ -121,6 +121,13 @@ final class VerificationCheck {
     world.run(REPLICATION_TIME);
   }
 
+  /// Lets the first host compare its rows with each other one, and repair both.
+  void repairAll() {
+    List<SimHost> up = upHosts();
+    up.subList(1, up.size())
+        .forEach(host -> new Pass(up.getFirst()).run(host, VerifyOptions.Repair.ALL));
+  }
+
   /// Gives the rows that were in flight during the first pass a second one, once all hosts have the
   /// same versions. Ends the period in which rows may be wrong.
   void repairRemainder() {

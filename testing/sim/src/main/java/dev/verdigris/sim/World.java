@@ -177,6 +177,12 @@ final class World {
     var process = new SimProcess(this, host, node);
     host.setProcess(process);
     process.start();
+    if (worldConfig.fullChecks()) {
+      clock
+          .pauses()
+          .start(seededRandom.stream("entropy " + host.index + " " + host.processCount)::nextLong);
+      process.tickPeriodically(clock.pauses());
+    }
   }
 
   void recordActorChange(SimHost host) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests restored disks and cloned hosts. Each convergence check compares all nodes with a model of
+/// Tests restored disks, cloned hosts and resumed snapshots. Each convergence check compares all nodes with a model of
 /// every committed transaction, of both branches.
 ///
 /// `-Dverdigris.sim.fork-seeds=N` runs N random seeds.
@@ -44,7 +44,7 @@ class ForkSimulationTest {
   void forksAmongOtherFaultsLoseNoWrite(long seed) {
     SimConfig swarm = SimConfig.swarm(4 + (int) (seed % 4), seed);
     var faults = new TreeSet<>(swarm.faults());
-    faults.addAll(List.of(Fault.RESTORED_DISK, Fault.CLONED_HOST));
+    faults.addAll(List.of(Fault.RESTORED_DISK, Fault.CLONED_HOST, Fault.RESUMED_SNAPSHOT));
     var config =
         new SimConfig(
             swarm.nodes(),
@@ -109,6 +109,67 @@ class ForkSimulationTest {
       }
       cluster.awaitConvergence();
       assertRows(cluster, expected.toArray(String[]::new));
+    }
+  }
+
+  @Test
+  void resumedSnapshotThatWritesMoreThanItLostKeepsBothBranches() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      resumeInIsolation(cluster, Duration.ZERO);
+      cluster.awaitConvergence();
+      assertRows(cluster, "1:", "2:resumed", "3:", "10:", "20:", "21:");
+    }
+  }
+
+  @Test
+  void verificationKeepsBothBranchesIfTheClockOfAResumedSnapshotIsCorrectedLate() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      resumeInIsolation(cluster, SECOND.multipliedBy(10));
+      cluster.run(SECOND.multipliedBy(60));
+      cluster.verifyAndRepair();
+      cluster.verifyAndRepair();
+      cluster.awaitConvergence();
+      assertRows(cluster, "1:", "2:resumed", "3:", "10:", "20:", "21:");
+    }
+  }
+
+  private static void resumeInIsolation(SimCluster cluster, Duration clockDelay) {
+    FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, clockDelay);
+    insert(cluster, WRITER, 10);
+    run(cluster, WRITER, "DELETE FROM service WHERE id = 4");
+    cluster.run(SECOND.multipliedBy(10));
+    cluster.isolate(WRITER);
+    assertThat(image.restoreTo(WRITER)).isTrue();
+    run(cluster, WRITER, "UPDATE service SET name = 'resumed' WHERE id = 2");
+    insert(cluster, WRITER, 20);
+    insert(cluster, WRITER, 21);
+    cluster.heal(WRITER);
+  }
+
+  @Test
+  void copyOfARunningHostGeneratesOtherKeysInTheSameSecond() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, Duration.ZERO);
+      cluster.run(SECOND.multipliedBy(10));
+      assertThat(image.restoreTo(3)).isTrue();
+      cluster.write(WRITER, "INSERT INTO service (name) VALUES ('original')");
+      cluster.write(3, "INSERT INTO service (name) VALUES ('copy')");
+      cluster.awaitConvergence();
+      assertThat(cluster.query(0, "SELECT name FROM service WHERE name <> '' ORDER BY name"))
+          .containsExactly(List.of("copy"), List.of("original"));
+    }
+  }
+
+  @Test
+  void clockJumpsRenewTheEpochAndKeepTheActor() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      for (int id = 10; id < 14; id++) {
+        cluster.shiftClock(WRITER, SECOND.multipliedBy(id % 2 == 0 ? -10 : 10));
+        insert(cluster, WRITER, id);
+      }
+      cluster.awaitConvergence();
+      assertThat(cluster.query(0, "SELECT count(*), count(DISTINCT actor) FROM __vg_epoch"))
+          .containsExactly(List.of("5", "1"));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.verdigris.crr.check;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -116,16 +117,16 @@ final class ClockCheck {
         packedKey = PackedKey.pack(key).bytes();
         seenSite = NO_SITE;
         long cl = row.columnIsNull(keys) ? -1 : row.columnLong(keys);
-        boolean exists = row.columnLong(keys + 4) != 0;
+        long presence = row.columnLong(keys + 4);
         if (pass == 0) {
-          count(exists);
+          count(presence == HiddenRows.VISIBLE);
         }
         if (cl == 0 || cl < 0 && cl % 2 == 0) {
           reportOnce("the stored causal length is invalid: " + cl);
           continue;
         }
         if (pass == 0 && table.isPresent()) {
-          checkExistence(cl, exists);
+          checkExistence(cl, presence != 0);
         }
         checkStamps(
             cl, row.columnLong(keys + 1), row.columnLong(keys + 2), row.columnBlob(keys + 3));

@@ -2,6 +2,7 @@ package dev.verdigris.crr.check;
 
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
@@ -51,6 +52,9 @@ final class ShadowValueCheck {
   }
 
   private void check(ReplicatedTable table, PackedKey key, long column) {
+    if (column == HiddenRows.MARK && clock.isAlive()) {
+      return;
+    }
     boolean isKnown = column >= 0 && column < table.columns().size();
     if (isKnown && !clock.cells().isPresent((int) column) && hasUniqueConflict(table, key)) {
       return; // the conflicting value is the column's default

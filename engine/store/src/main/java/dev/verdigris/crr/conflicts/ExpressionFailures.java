@@ -4,6 +4,7 @@ import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.InputPlaceholders;
 import dev.verdigris.crr.tables.InputPlaceholders.Input;
@@ -22,6 +23,7 @@ import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +45,18 @@ import org.jspecify.annotations.Nullable;
 /// Unlike a `CHECK` constraint, these expressions cannot be disabled. Such a row therefore shows
 /// [placeholders][InputPlaceholders] in the columns that they read, and the written values stay in
 /// shadow storage. Whenever a listed row changes, its written values are tried again.
+///
+/// If no placeholder helps, the row is [hidden][HiddenRows], and listed with all its values.
 public final class ExpressionFailures implements MergedConstraint {
   private static final String DESCRIPTION = "a generated column or index expression";
+
+  private static final String HIDDEN_DESCRIPTION = DESCRIPTION + "; the row is hidden";
 
   private final EngineSql sql;
   private final Tables tables;
   private final ReplicationObjects objects;
   private final Conflicts conflicts;
+  private final BiConsumer<ReplicatedTable, PackedKey> reinsert;
   private final Map<String, Columns> columnsByTable = new HashMap<>();
 
   /// The columns of a table that may show a placeholder.
@@ -62,8 +70,14 @@ public final class ExpressionFailures implements MergedConstraint {
       List<Integer> former,
       Map<String, ImplicitDefault> defaults) {}
 
+  /// @param reinsert removes a row and inserts it again, which hides or reveals it
   public ExpressionFailures(
-      EngineSql sql, Tables tables, ReplicationObjects objects, Conflicts conflicts) {
+      EngineSql sql,
+      Tables tables,
+      ReplicationObjects objects,
+      Conflicts conflicts,
+      BiConsumer<ReplicatedTable, PackedKey> reinsert) {
+    this.reinsert = reinsert;
     this.sql = sql;
     this.tables = tables;
     this.objects = objects;
@@ -77,10 +91,15 @@ public final class ExpressionFailures implements MergedConstraint {
   }
 
   /// Lets a table keep the written values of its inputs in shadow storage. This changes the schema.
-  public void prepare(String name) {
+  ///
+  /// @param hidesRows whether to do so for all columns
+  public void prepare(String name, boolean hidesRows) {
     conflicts.create();
     ReplicatedTable table = Objects.requireNonNull(tables.find(name));
-    List<Integer> inputs = columns(table).inputs();
+    List<Integer> inputs =
+        hidesRows
+            ? table.presentColumns().stream().map(table.columns()::indexOf).toList()
+            : columns(table).inputs();
     if (!inputs.stream().allMatch(table::isAltered)) {
       inputs.forEach(column -> objects.setAltered(table.id(), column));
       tables.load(table.id());
@@ -114,10 +133,25 @@ public final class ExpressionFailures implements MergedConstraint {
       if (tables.find(table) == null) {
         conflicts.removeAll(Kind.EXPRESSION, table);
       } else if (!rows.isEmpty()) {
-        prepare(table);
-        sql.withoutTriggers(() -> sql.withoutChecks(() -> resolve(rows)));
+        prepare(table, false);
+        sql.withoutTriggers(
+            () ->
+                sql.withoutChecks(
+                    () -> {
+                      rows.stream().filter(this::isHidden).forEach(this::reinsert);
+                      resolve(rows);
+                    }));
       }
     }
+  }
+
+  private boolean isHidden(RowKey row) {
+    return HiddenRows.isMarked(sql, Objects.requireNonNull(tables.find(row.table())), row.key());
+  }
+
+  private void reinsert(RowKey row) {
+    prepare(row.table(), true);
+    reinsert.accept(Objects.requireNonNull(tables.find(row.table())), row.key());
   }
 
   private List<RowKey> listed(List<RowKey> rows) {
@@ -129,13 +163,51 @@ public final class ExpressionFailures implements MergedConstraint {
 
   private List<RowKey> resolve(List<RowKey> rows) {
     for (RowKey row : rows) {
-      conflicts.of(Kind.EXPRESSION, row).forEach(conflicts::remove);
       ReplicatedTable table = tables.find(row.table());
-      if (table != null) {
-        resolve(columns(table), row);
+      conflicts.of(Kind.EXPRESSION, row).forEach(conflicts::remove);
+      if (table != null && isHidden(row)) {
+        resolveHidden(table, row);
+      } else if (table != null) {
+        resolveVisible(table, row);
       }
     }
     return rows;
+  }
+
+  private void resolveVisible(ReplicatedTable table, RowKey row) {
+    try {
+      resolve(columns(table), row);
+    } catch (SqliteException e) {
+      if (!ForcedWrite.isRetryable(sql, e)) {
+        throw e;
+      }
+      reinsert(
+          row); // only the placeholders of an earlier state fit, which other nodes may not show
+      if (!isHidden(row)) {
+        throw e;
+      }
+      resolve(List.of(row));
+    }
+  }
+
+  private void resolveHidden(ReplicatedTable table, RowKey row) {
+    var tableSql = new TableSql(table);
+    Statement visible = KeyBinder.bind(sql.get(tableSql.selectPresence()), row.key());
+    boolean isReplaced = visible.step(); // by a client's insert
+    visible.reset();
+    Map<Integer, SqlValue> written = isReplaced ? null : writtenValues(table, row.key());
+    if (written == null) {
+      KeyBinder.bind(sql.get(tableSql.deleteShadowValues()), row.key()).run();
+      return;
+    }
+    var values = new TreeMap<String, SqlValue>();
+    written.forEach((column, value) -> values.put(table.columns().get(column), value));
+    values.keySet().retainAll(table.presentColumns());
+    List<String> names = List.copyOf(values.keySet());
+    conflicts.put(
+        Conflict.withinRow(Kind.EXPRESSION, row, Conflicts.columns(names), HIDDEN_DESCRIPTION),
+        List.copyOf(values.values()),
+        WriteTimes.latest(sql, table, row.key(), names));
   }
 
   private void resolve(Columns columns, RowKey row) {
@@ -232,7 +304,7 @@ public final class ExpressionFailures implements MergedConstraint {
     changed.keySet().forEach(columns::set);
     ForcedWrite.run(
         sql,
-        table.name(),
+        new RowKey(table.name(), key),
         () -> {
           Statement update =
               KeyBinder.bind(sql.get(new MergeSql(table).updateRow(columns, false)), key);

@@ -3,6 +3,7 @@ package dev.verdigris.crr.conflicts;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
@@ -11,6 +12,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.UniqueKey;
@@ -89,8 +91,11 @@ final class UniqueRows {
     }
   }
 
-  /// Returns a row's claim, or null if the row does not exist.
+  /// Returns a row's claim, or null if the row does not exist or is hidden.
   @Nullable Claim claim(UniqueKey unique, PackedKey key) {
+    if (HiddenRows.isMarked(sql, table, key)) {
+      return null;
+    }
     Statement row = KeyBinder.bind(sql.get(tableSql.selectRowAndClock()), key);
     List<SqlValue> keyValues = Keys.values(key);
     try {
@@ -273,7 +278,8 @@ final class UniqueRows {
     int column = table.columns().indexOf(unique.placeholderColumn());
     SqlValue value = originalValue(unique, claim);
     try {
-      ForcedWrite.run(sql, table.name(), () -> update(column, claim.row(), value));
+      ForcedWrite.run(
+          sql, new RowKey(table.name(), claim.row()), () -> update(column, claim.row(), value));
     } catch (SqliteException e) {
       if (ForcedWrite.isRetryable(sql, e)) {
         return false;
@@ -298,7 +304,7 @@ final class UniqueRows {
     int[] next = {attempt};
     PlaceholderRowWriter.run(
         sql,
-        table.name(),
+        new RowKey(table.name(), claim.row()),
         () -> update(column, claim.row(), unique.placeholder(claim.row(), value, next[0])),
         () -> next[0]++);
   }

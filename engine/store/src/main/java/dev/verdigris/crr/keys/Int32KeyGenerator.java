@@ -76,6 +76,14 @@ final class Int32KeyGenerator {
     cursors.values().forEach(cursor -> cursor.limit = 0);
   }
 
+  /// Must be called when an epoch begins, which starts a run as a restart does.
+  void beginRun() {
+    if (owners.hadPeersAtStart()) {
+      cursors.clear();
+      dirtyTables.clear();
+    }
+  }
+
   void clearTableCache() {
     widths.clear();
   }

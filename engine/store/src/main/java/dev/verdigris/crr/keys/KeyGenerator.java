@@ -65,6 +65,7 @@ public final class KeyGenerator {
   private final Map<Integer, @Nullable Target> targets = new HashMap<>();
 
   private @Nullable HybridClock clock;
+  private Runnable beforeEachKey = () -> {};
   private final Deque<Long> replayKeys = new ArrayDeque<>();
   private @Nullable List<Long> recorded;
   private int slot = NO_SLOT;
@@ -127,6 +128,12 @@ public final class KeyGenerator {
   public void beginEpoch(long id) {
     owners.beginEpoch(id, sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_member)") != 0);
     slot = NO_SLOT;
+    int32Keys.beginRun();
+  }
+
+  /// Sets an action that runs before a key is generated, and may [begin an epoch][#beginEpoch].
+  public void beforeEachKey(Runnable action) {
+    beforeEachKey = action;
   }
 
   /// Rewrites a newly prepared client insert into `table`, so that SQLite never assigns a rowid
@@ -327,6 +334,7 @@ public final class KeyGenerator {
   }
 
   private long newKey(@Nullable ReplicatedTable table) {
+    beforeEachKey.run();
     if (table != null && int32Keys.appliesTo(table)) {
       long key;
       do {

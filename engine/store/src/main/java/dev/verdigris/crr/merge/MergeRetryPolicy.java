@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Nearly every version merges successfully, and a savepoint per version would make SQLite copy
 /// every modified page once more, so the first attempt uses none. If a version fails, the
 /// transaction is rolled back and the batch is retried with savepoints, which undo only the failing
-/// versions. If a version aborts the whole transaction, as `RAISE(ROLLBACK)` in a user trigger
-/// does, the next attempt parks it without trying it.
+/// versions. If a trigger aborts the whole transaction, the next attempt
+/// [skips it][dev.verdigris.crr.tables.TriggerRollbacks]. If the version aborts that one too, it is parked.
 ///
 /// The first attempt also leaves foreign key checks enabled, because disabling them recompiles all
 /// statements and a row usually arrives after its parent.

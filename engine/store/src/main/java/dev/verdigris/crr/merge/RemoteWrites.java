@@ -3,7 +3,6 @@ package dev.verdigris.crr.merge;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.ChunkBuffer;
@@ -20,11 +19,7 @@ import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Applies changesets within the current transaction. The pending version vector records only what
@@ -42,12 +37,6 @@ public final class RemoteWrites {
   private final ChunkBuffer buffer;
   private final UnknownSchemaRegistry unknownSchema;
   private final ExpressionFailures expressionFailures;
-
-  /// The parked versions that a later change to a row may unblock, by that row. A restart empties
-  /// it, and the first retry of the parked versions fills it again.
-  private final Map<RowKey, Set<Blocked>> blockedByRow = new HashMap<>();
-
-  private record Blocked(long site, DbVersion version) {}
 
   public RemoteWrites(
       EngineSql sql,
@@ -75,9 +64,7 @@ public final class RemoteWrites {
 
   /// Starts a merge attempt.
   public Effects begin(MergeRetryPolicy retryPolicy) {
-    if (!blockedByRow.isEmpty() && buffer.parkedCount() == 0) {
-      blockedByRow.clear();
-    }
+
     return new Effects(retryPolicy, new MergedRows(log, tables), new ArrayList<>());
   }
 
@@ -195,16 +182,9 @@ public final class RemoteWrites {
       undo(version, e, savepoint);
       effects.touched().dropVersion();
       if (e instanceof UnstorableRowException unstorable) {
-        if (unstorable.needsShadowStorage()) {
-          expressionFailures.prepare(unstorable.row().table());
-          merger.clearCaches();
-          return merge(site, version, effects);
-        }
-        if (buffer.parkedCount() < PARKED_MAX) {
-          blockedByRow
-              .computeIfAbsent(unstorable.row(), _ -> new HashSet<>())
-              .add(new Blocked(site, version.number()));
-        }
+        expressionFailures.prepare(unstorable.table(), unstorable.hidesRow());
+        merger.clearCaches();
+        return merge(site, version, effects);
       }
       return reason(e);
     }
@@ -339,45 +319,14 @@ public final class RemoteWrites {
     for (ChunkBuffer.Parked parked : buffer.parked()) {
       retry(parked, effects);
     }
-    retryUnblocked(effects);
   }
 
-  /// Retries the versions that were parked because of a row that this batch has changed.
-  public void retryUnblocked(Effects effects) throws MergeAttemptException {
-
-    boolean merged = !blockedByRow.isEmpty();
-    while (merged) {
-      var unblocked = new HashSet<Blocked>();
-      effects
-          .touched()
-          .forEachPage(
-              rows ->
-                  rows.forEach(row -> unblocked.addAll(blockedByRow.getOrDefault(row, Set.of()))));
-      merged = false;
-      for (ChunkBuffer.Parked parked :
-          unblocked.isEmpty() ? List.<ChunkBuffer.Parked>of() : buffer.parked()) {
-        if (unblocked.contains(new Blocked(parked.site(), parked.version()))) {
-          ActorId actor = sites.actor(parked.site());
-          effects
-              .parked()
-              .removeIf(
-                  earlier ->
-                      earlier.actor().equals(actor) && earlier.version().equals(parked.version()));
-          merged |= retry(parked, effects);
-        }
-      }
-    }
-  }
-
-  /// Returns whether the version was merged.
-  private boolean retry(ChunkBuffer.Parked parked, Effects effects) throws MergeAttemptException {
+  private void retry(ChunkBuffer.Parked parked, Effects effects) throws MergeAttemptException {
     long site = parked.site();
     var version = CompleteVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
     buffer.unpark(site, parked.version()); // frees a slot in case it is parked again
-    boolean merged = mergeOrPark(site, version, effects) == Outcome.MERGED;
-    if (merged) {
+    if (mergeOrPark(site, version, effects) == Outcome.MERGED) {
       buffer.drop(site, parked.version());
     }
-    return merged;
   }
 }

@@ -11,6 +11,7 @@ import dev.verdigris.crr.tables.ClockBatchSize;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.InputPlaceholders;
 import dev.verdigris.crr.tables.KeyBinder;
@@ -41,9 +42,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Merges remote changes into the rows and clocks of one table.
@@ -75,8 +78,8 @@ public final class TableRows implements RowMerge.TieBreak {
   private final UniquePlaceholders placeholders;
   private final boolean orFail;
 
-  /// The IDs of the [inputs][RowExpressions#inputs], or null until a write has failed.
-  private @Nullable List<Integer> inputColumns;
+  /// Null until a write has failed.
+  private @Nullable RowExpressions expressions;
 
   /// The values that the current statement writes to the inputs, if it needs placeholders.
   private final Map<Integer, SqlValue> shownInputs = new HashMap<>();
@@ -485,11 +488,11 @@ public final class TableRows implements RowMerge.TieBreak {
       case INSERT -> insertRow();
       case UPDATE -> {
         collectWrittenColumns();
-        if (!written.isEmpty()) {
-          runWithValues(this::updateSql, false);
-          requireNotIgnored();
+        if (written.isEmpty() || updateRow()) {
+          saveShadowValues(false);
+        } else {
+          reinsertRow();
         }
-        saveShadowValues(false);
       }
       case REPLACE -> {
         deleteRow();
@@ -499,11 +502,41 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
+  /// Returns false, with nothing written, if the row is hidden or must be.
+  private boolean updateRow() {
+    if (!runWithValues(this::updateSql, false)
+        || table.hasAltered()
+            && sql.connection().changes() == 0
+            && HiddenRows.isMarked(sql, table, key)) {
+      return false;
+    }
+    requireNotIgnored();
+    return true;
+  }
+
+  /// Removes the row and inserts it with all its written values, which hides or reveals it.
+  private void reinsertRow() {
+    var values = new TreeMap<Integer, SqlValue>();
+    for (int column = 0; column < row.columns(); column++) {
+      if (row.columnVersion(column) != 0) {
+        SqlValue value = row.written(column);
+        values.put(column, value == null ? valueOf(column) : value);
+      }
+    }
+    // The row is still alive, so no foreign key action may run.
+    sql.withoutForeignKeys(() -> ForcedWrite.run(sql, rowKey(), () -> withKey(deleteRow)));
+    withKey(tableSql.deleteShadowValues()).run();
+    row.begin(table.columns().size());
+    values.forEach((column, value) -> row.merge(0, 0, column, value, 1, 1));
+    insertRow();
+  }
+
   private void insertRow() {
     if (table.isPresent()) {
       collectWrittenColumns();
+      boolean isStored;
       try {
-        runWithValues(this::insertSql, true);
+        isStored = runWithValues(this::insertSql, true);
       } catch (SqliteException e) {
         if (e.extendedCode() != ResultCode.CONSTRAINT_PRIMARYKEY
             || !ForcedWrite.isRetryable(sql, e)) {
@@ -512,20 +545,35 @@ public final class TableRows implements RowMerge.TieBreak {
         // The row exists although its clock says otherwise, so the file was altered. Parking the
         // version would also keep verification from ever judging the row.
         deleteRow();
-        runWithValues(this::insertSql, true);
+        isStored = runWithValues(this::insertSql, true);
+      }
+      if (!isStored) {
+        hideRow();
+        return;
       }
       requireInserted();
     }
     saveShadowValues(true);
   }
 
+  private void hideRow() {
+    for (int column = 0; column < row.columns(); column++) {
+      SqlValue value = row.written(column);
+      if (value != null) {
+        bindCell(mergeSql.putShadowValue(), column, value).run();
+      }
+    }
+    HiddenRows.mark(sql, table, key);
+    ExpressionFailures.addProvisional(sql, rowKey());
+  }
+
   private void deleteRow() {
     if (table.isPresent()) {
+      Runnable delete = () -> ForcedWrite.run(sql, rowKey(), () -> withKey(deleteRow));
       if (deletions == null) {
-        ForcedWrite.run(sql, table.name(), () -> withKey(deleteRow));
+        delete.run();
       } else {
-        deletions.run(
-            table, key, () -> ForcedWrite.run(sql, table.name(), () -> withKey(deleteRow)));
+        deletions.run(table, key, delete);
       }
       requireNotIgnored();
     }
@@ -584,33 +632,57 @@ public final class TableRows implements RowMerge.TieBreak {
   /// fails, it retries with [InputPlaceholders].
   ///
   /// @param isNew whether the row is being inserted
-  private void runWithValues(Supplier<String> statement, boolean isNew) {
+  /// @return false, with nothing written, if the row must be [hidden][HiddenRows]
+  private boolean runWithValues(Supplier<String> statement, boolean isNew) {
+    SqliteException failure;
     try {
       runWithUniqueValues(statement, isNew);
+      return true;
     } catch (SqliteException e) {
-      if (!ForcedWrite.isRetryable(sql, e) || inputColumns().isEmpty()) {
+      failure = e;
+    }
+    if (!isExpressionFailure(failure)) {
+      throw failure;
+    }
+    List<Integer> inputs = expressions().inputs().stream().map(table.columns()::indexOf).toList();
+    requirePrepared(inputs.stream(), failure, false);
+    try {
+      runWithInputPlaceholders(inputs, statement, isNew);
+      return true;
+    } catch (SqliteException e) {
+      // Which row has a unique placeholder is not decided yet, so that must not hide a row.
+      if (!isExpressionFailure(e) || placeholders.areInUse() || table.presentColumns().isEmpty()) {
         throw e;
       }
-      var rowKey = new RowKey(table.name(), key);
-      if (!inputColumns().stream().allMatch(table::isAltered) || !ConflictTable.tableExists(sql)) {
-        throw new UnstorableRowException(rowKey, e, true);
-      }
-      runWithInputPlaceholders(rowKey, statement, isNew);
+      requirePrepared(table.presentColumns().stream().map(table.columns()::indexOf), e, true);
+      return false;
     }
   }
 
-  private List<Integer> inputColumns() {
-    if (inputColumns == null) {
-      inputColumns =
-          RowExpressions.of(sql, table.name()).inputs().stream().map(columnIds::get).toList();
-    }
-    return inputColumns;
+  private boolean isExpressionFailure(SqliteException failure) {
+    return ForcedWrite.isRetryable(sql, failure)
+        && failure.extendedCode() != ResultCode.CONSTRAINT_PRIMARYKEY
+        && expressions().canFail();
   }
 
-  private void runWithInputPlaceholders(RowKey rowKey, Supplier<String> statement, boolean isNew) {
+  private RowExpressions expressions() {
+    if (expressions == null) {
+      expressions = RowExpressions.of(sql, table.name());
+    }
+    return expressions;
+  }
+
+  private void requirePrepared(Stream<Integer> columns, SqliteException failure, boolean hidesRow) {
+    if (!columns.allMatch(table::isAltered) || !ConflictTable.tableExists(sql)) {
+      throw new UnstorableRowException(table.name(), failure, hidesRow);
+    }
+  }
+
+  private void runWithInputPlaceholders(
+      List<Integer> columns, Supplier<String> statement, boolean isNew) {
     var inputs = new ArrayList<InputPlaceholders.Input>();
     var originals = new HashMap<Integer, SqlValue>();
-    for (int column : inputColumns()) {
+    for (int column : columns) {
       SqlValue value = row.written(column);
       if (value == null && row.columnVersion(column) != 0) {
         value = valueOf(column);
@@ -633,13 +705,11 @@ public final class TableRows implements RowMerge.TieBreak {
             }
             runWithUniqueValues(statement, isNew);
           });
-    } catch (SqliteException e) {
-      throw ForcedWrite.isRetryable(sql, e) ? new UnstorableRowException(rowKey, e, false) : e;
     } finally {
       shownInputs.clear();
     }
     writtenInputs.putAll(originals);
-    ExpressionFailures.addProvisional(sql, rowKey);
+    ExpressionFailures.addProvisional(sql, rowKey());
   }
 
   /// Runs the statement for the columns in `written`. On a `UNIQUE` conflict, it retries with
@@ -649,7 +719,7 @@ public final class TableRows implements RowMerge.TieBreak {
   private void runWithUniqueValues(Supplier<String> statement, boolean isNew) {
     placeholders.begin();
     writtenInputs.clear();
-    if (placeholders.tryRun(() -> withValues(statement.get()))) {
+    if (placeholders.tryRun(rowKey(), () -> withValues(statement.get()))) {
       return;
     }
     placeholders.substitute(
@@ -751,6 +821,14 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
+  /// Inserts a live row again, so that it is [hidden][HiddenRows] exactly if the table cannot store it.
+  public void reinsert(PackedKey rowKey) {
+    key = rowKey;
+    if (readClock() && row.isAlive()) {
+      reinsertRow();
+    }
+  }
+
   /// Copies a row and its clock from another table.
   ///
   /// @param columns the source column of each column of this table, or a negative number if there
@@ -840,6 +918,10 @@ public final class TableRows implements RowMerge.TieBreak {
   @Override
   public int compareActors(long one, long other) {
     return sites.actor(one).compareTo(sites.actor(other));
+  }
+
+  private RowKey rowKey() {
+    return new RowKey(table.name(), key);
   }
 
   private Statement withKey(String statement) {

@@ -51,9 +51,9 @@ final class UniquePlaceholders {
   /// Runs a statement that writes the row.
   ///
   /// @return false if another row has one of its unique values, in which case nothing was written
-  boolean tryRun(Supplier<Statement> statement) {
+  boolean tryRun(RowKey row, Supplier<Statement> statement) {
     try {
-      ForcedWrite.run(sql, table.name(), statement);
+      ForcedWrite.run(sql, row, statement);
       return true;
     } catch (SqliteException e) {
       if (uniques.isEmpty() || !e.isUniqueViolation()) {
@@ -84,7 +84,7 @@ final class UniquePlaceholders {
   /// Runs a statement that writes the row with its [placeholders][#placeholder].
   void run(Supplier<Statement> statement) {
     attempt = 0;
-    PlaceholderRowWriter.run(sql, table.name(), statement, () -> attempt++);
+    PlaceholderRowWriter.run(sql, new RowKey(table.name(), key), statement, () -> attempt++);
   }
 
   /// Returns whether any column of the row has a placeholder.

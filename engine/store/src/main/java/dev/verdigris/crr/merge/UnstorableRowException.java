@@ -1,28 +1,27 @@
 package dev.verdigris.crr.merge;
 
-import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.sqlite.SqliteException;
 
-/// Thrown when SQLite cannot compute a generated column or an index entry for a merged row.
+/// Thrown when SQLite cannot compute a generated column or an index entry for a merged row, and the
+/// table must first be [prepared][dev.verdigris.crr.conflicts.ExpressionFailures#prepare] for that.
 public final class UnstorableRowException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final transient RowKey row;
-  private final boolean needsShadowStorage;
+  private final String table;
+  private final boolean hidesRow;
 
-  UnstorableRowException(RowKey row, SqliteException cause, boolean needsShadowStorage) {
+  UnstorableRowException(String table, SqliteException cause, boolean hidesRow) {
     super(cause.message(), cause);
-    this.row = row;
-    this.needsShadowStorage = needsShadowStorage;
+    this.table = table;
+    this.hidesRow = hidesRow;
   }
 
-  public RowKey row() {
-    return row;
+  public String table() {
+    return table;
   }
 
-  /// Returns whether placeholders were not tried, because the table must first be
-  /// [prepared][dev.verdigris.crr.conflicts.ExpressionFailures#prepare] for them.
-  public boolean needsShadowStorage() {
-    return needsShadowStorage;
+  /// Returns whether the row must be hidden, because no placeholder helps.
+  public boolean hidesRow() {
+    return hidesRow;
   }
 }

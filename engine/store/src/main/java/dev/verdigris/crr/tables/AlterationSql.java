@@ -111,14 +111,16 @@ public final class AlterationSql {
     return copyToShadowStorage(column) + " AND " + next.alters(tableSql.value(column));
   }
 
-  /// Removes from shadow storage the values that `next` stores unchanged.
+  /// Removes from shadow storage the values that `next` stores unchanged, except those of hidden rows.
   public String dropOriginals(int column, Storage next) {
     return "DELETE FROM __vg_attic WHERE tbl = "
         + table.id()
         + " AND col = "
         + column
         + " AND NOT "
-        + next.alters("value");
+        + next.alters("value")
+        + " AND NOT "
+        + HiddenRows.isMarkedSql(table, "__vg_attic.key");
   }
 
   /// Copies the live rows into a table with the same key.

@@ -15,8 +15,14 @@ public final class EngineSql extends PreparedStatements {
   private boolean firesTriggers = true;
   private final SortedMap<String, String> skippedTriggers = new TreeMap<>();
 
+  private final TriggerRollbacks triggerRollbacks = new TriggerRollbacks();
+
   public EngineSql(Connection connection) {
     super(connection);
+  }
+
+  public TriggerRollbacks triggerRollbacks() {
+    return triggerRollbacks;
   }
 
   /// Returns the virtual table that passes many keys to one statement. A write connection has one.
@@ -98,6 +104,11 @@ public final class EngineSql extends PreparedStatements {
   /// Repeats a write without triggers after it has failed, and records that if it then succeeds.
   void skipTriggers(String table, String failure, Runnable write) {
     withoutTriggers(write);
+    skippedTriggers.put(table, failure);
+  }
+
+  /// Records that a trigger stopped early, and that its row was written.
+  void recordFailedTrigger(String table, String failure) {
     skippedTriggers.put(table, failure);
   }
 

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 /// - `CHECK` constraints and foreign keys stay disabled, and their violations are listed at the end
 ///   of the transaction.
 /// - Triggers are skipped for this statement only, which is [recorded][EngineSql#skipTriggers].
+///   If a trigger has ended the transaction, they are skipped in its [next attempt][TriggerRollbacks].
 public final class ForcedWrite {
   private ForcedWrite() {}
 
@@ -23,19 +24,33 @@ public final class ForcedWrite {
   /// @param statement supplies the statement with its values bound
   /// @throws SqliteException if another row has the same unique values, if a generated column or an
   ///     index cannot be computed, or if the transaction has ended
-  public static void run(EngineSql sql, String table, Supplier<Statement> statement) {
+  public static void run(EngineSql sql, RowKey row, Supplier<Statement> statement) {
+    String table = row.table();
+    String rollback = sql.triggerRollbacks().errorOf(row);
     try {
-      statement.get().run();
+      if (rollback == null) {
+        statement.get().run();
+      } else {
+        sql.skipTriggers(table, rollback, () -> statement.get().run());
+      }
     } catch (SqliteException e) {
-      if (!isRetryable(sql, e) || isDuplicate(table, e)) {
+      if (rollback == null && e.isConstraint() && !sql.connection().inTransaction()) {
+        sql.triggerRollbacks().add(row, e.message());
+      }
+      if (!isRetryable(sql, e)) {
+        throw e;
+      } else if (e.isConstraint() && sql.connection().changes() > 0) {
+        sql.recordFailedTrigger(
+            table, e.message()); // `OR FAIL` in an `AFTER` trigger keeps the row
+      } else if (isDuplicate(table, e)) {
         throw e;
       } else if (sql.enforcesChecks() && (e.isCheckViolation() || !e.isConstraint())) {
         sql.enforceChecks(false); // a condition can also fail with an error, as JSON functions do
-        run(sql, table, statement);
+        run(sql, row, statement);
       } else if (sql.enforcesForeignKeys()
           && e.extendedCode() == ResultCode.CONSTRAINT_FOREIGNKEY) {
         sql.enforceForeignKeys(false);
-        run(sql, table, statement);
+        run(sql, row, statement);
       } else if (hasUserTriggers(sql, table)) {
         sql.skipTriggers(table, e.message(), () -> statement.get().run());
       } else {

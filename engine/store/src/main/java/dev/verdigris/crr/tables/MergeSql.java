@@ -127,15 +127,11 @@ public final class MergeSql {
     if (!table.hasColumn(column)) {
       return "SELECT value FROM __vg_attic WHERE " + shadowKeyIsBound() + " AND col = " + column;
     }
-    String visible = quoted(table.columns().get(column));
-    return "SELECT "
-        + (table.isAltered(column)
-            ? shadowValueOr(visible, shadowKeyIsBound() + " AND col = " + column)
-            : visible)
-        + " FROM "
-        + quoted(table.name())
-        + " WHERE "
-        + tableSql.keyIsBound();
+    String visible = tableSql.selectOfRow(quoted(table.columns().get(column)));
+    return table.isAltered(column) // a hidden row has only the shadow value
+        ? "SELECT "
+            + shadowValueOr("(" + visible + ")", shadowKeyIsBound() + " AND col = " + column)
+        : visible;
   }
 
   /// Stores a shadow value. The key parameters are followed by the column ID and the value.

@@ -15,11 +15,10 @@ public final class PlaceholderRowWriter {
   ///
   /// @param statement supplies the statement with its values bound
   /// @param next advances to another placeholder when the current one is already in use
-  public static void run(
-      EngineSql sql, String table, Supplier<Statement> statement, Runnable next) {
+  public static void run(EngineSql sql, RowKey row, Supplier<Statement> statement, Runnable next) {
     for (int attempt = 1; ; attempt++) {
       try {
-        ForcedWrite.run(sql, table, statement);
+        ForcedWrite.run(sql, row, statement);
         return;
       } catch (SqliteException e) {
         if (!e.isUniqueViolation() || attempt == ATTEMPTS_MAX) {

@@ -22,7 +22,7 @@ public final class RangeSql {
     this.tableSql = new TableSql(table);
   }
 
-  /// Selects in key order: the key, whether the table has the row, the clock and the written values.
+  /// Selects in key order: the key, the [presence][HiddenRows#presence] of the row, the clock and the written values.
   public String selectRange(boolean hasAfter, boolean hasUntil) {
     return select() + " WHERE " + inRange("c", hasAfter, hasUntil) + " ORDER BY " + keys("c");
   }
@@ -75,7 +75,11 @@ public final class RangeSql {
   private String select() {
     return "SELECT "
         + keys("c")
-        + (table.isPresent() ? ", t." + quoted(table.keys().getFirst()) + " IS NOT NULL" : ", 0")
+        + (table.isPresent()
+            ? ", "
+                + HiddenRows.presence(
+                    table, "t." + quoted(table.keys().getFirst()) + " IS NOT NULL")
+            : ", 0")
         + ", "
         + list(
             List.of(TableSql.CL, TableSql.SITE, TableSql.VER, TableSql.CELLS), name -> "c." + name)

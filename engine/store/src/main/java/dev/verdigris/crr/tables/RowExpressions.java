@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /// @param checks the `CHECK` constraints
 /// @param inputs the columns that generated columns and index expressions read and that may show a
 ///     placeholder, sorted. They belong to no primary, unique or foreign key
-public record RowExpressions(List<Check> checks, List<String> inputs) {
+/// @param canFail whether there is a generated column or an index expression
+public record RowExpressions(List<Check> checks, List<String> inputs, boolean canFail) {
   public RowExpressions {
     checks = List.copyOf(checks);
     inputs = List.copyOf(inputs);
@@ -44,7 +45,7 @@ public record RowExpressions(List<Check> checks, List<String> inputs) {
   public static RowExpressions of(EngineSql sql, String table) {
     List<Command> definitions = definitions(sql, table);
     if (definitions.isEmpty() || !(definitions.getFirst() instanceof CreateTable create)) {
-      return new RowExpressions(List.of(), List.of());
+      return new RowExpressions(List.of(), List.of(), false);
     }
     var checks = new ArrayList<Check>();
     var inputs = new TreeSet<String>();
@@ -67,8 +68,20 @@ public record RowExpressions(List<Check> checks, List<String> inputs) {
             .forEach(term -> inputs.addAll(columnsIn(create, term)));
       }
     }
+    boolean canFail = !inputs.isEmpty();
     inputs.removeIf(column -> !canHoldPlaceholder(sql, table, column));
-    return new RowExpressions(checks, List.copyOf(inputs));
+    return new RowExpressions(checks, List.copyOf(inputs), canFail);
+  }
+
+  /// Returns whether a generated column of a table reads this column.
+  static boolean isReadByGenerated(EngineSql sql, String table, String column) {
+    var create = (CreateTable) definitions(sql, table).getFirst();
+    return create.columns().stream()
+        .flatMap(definition -> definition.constraints().stream())
+        .anyMatch(
+            constraint ->
+                constraint instanceof Constraint.Generated generated
+                    && columnsIn(create, generated.value()).contains(column));
   }
 
   /// Returns the table's definition, followed by those of its indexes.

@@ -246,7 +246,7 @@ public final class TableSql {
         + keyIsBound();
   }
 
-  /// Selects the key and clock of every row, including deleted ones, and whether the row exists.
+  /// Selects the key and clock of every row, including deleted ones, and its [presence][HiddenRows#presence].
   public String selectClocksWithRows() {
     return "SELECT "
         + list(table.keys(), key -> "c." + quoted(key))
@@ -260,11 +260,13 @@ public final class TableSql {
         + CELLS
         + ", "
         + (table.isPresent()
-            ? "EXISTS(SELECT 1 FROM "
-                + quoted(table.name())
-                + " t WHERE "
-                + and(key -> "t." + quoted(key) + " = c." + quoted(key))
-                + ")"
+            ? HiddenRows.presence(
+                table,
+                "EXISTS(SELECT 1 FROM "
+                    + quoted(table.name())
+                    + " t WHERE "
+                    + and(key -> "t." + quoted(key) + " = c." + quoted(key))
+                    + ")")
             : "0")
         + " FROM "
         + quoted(table.clock())

@@ -115,6 +115,7 @@ public final class UniqueKeys {
         .map(
             index ->
                 of(
+                    sql,
                     table,
                     index,
                     essential,
@@ -124,6 +125,7 @@ public final class UniqueKeys {
   }
 
   private static UniqueKey of(
+      EngineSql sql,
       String table,
       Index index,
       List<Index> all,
@@ -175,11 +177,15 @@ public final class UniqueKeys {
               + " constraints, or make these columns the primary key");
     }
     Column column = Objects.requireNonNull(columns.get(placeholderColumn));
+    // A NULL placeholder would usually make a generated `NOT NULL` column NULL too.
+    boolean needsValue =
+        columns.values().stream().anyMatch(other -> other.isGenerated && !other.mayBeNull)
+            && RowExpressions.isReadByGenerated(sql, table, placeholderColumn);
     return new UniqueKey(
         index.columns,
         index.collations,
         placeholderColumn,
-        column.mayBeNull,
+        column.mayBeNull && !needsValue,
         column.affinity,
         column.type,
         resolution,

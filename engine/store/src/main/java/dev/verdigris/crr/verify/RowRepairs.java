@@ -178,11 +178,9 @@ public final class RowRepairs {
     try {
       merger.merge(site, version.version().value(), changes, (_, _) -> {});
     } catch (UnstorableRowException unstorable) {
-      if (!unstorable.needsShadowStorage()) {
-        throw unstorable;
-      }
+
       sql.control("ROLLBACK TO vg_repair");
-      preparations.expressionFailures().prepare(unstorable.row().table());
+      preparations.expressionFailures().prepare(unstorable.table(), unstorable.hidesRow());
       merger.clearCaches();
       merge(version, changes);
     }

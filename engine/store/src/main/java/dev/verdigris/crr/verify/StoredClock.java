@@ -1,6 +1,7 @@
 package dev.verdigris.crr.verify;
 
 import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Statement;
@@ -20,14 +21,15 @@ final class StoredClock {
 
   void read(ReplicatedTable table, Statement row) {
     int keys = table.keys().size();
-    hasRow = row.columnLong(keys) != 0;
+    long presence = row.columnLong(keys);
+    hasRow = presence == HiddenRows.VISIBLE;
     try {
       clock.read(table, row, keys + 1);
       causalLength = clock.causalLength();
     } catch (InvariantViolationError | IndexOutOfBoundsException _) { // the cells cannot be decoded
       causalLength = 0;
     }
-    isDamaged = causalLength == 0 || table.isPresent() && hasRow != isAlive();
+    isDamaged = causalLength == 0 || table.isPresent() && (presence != 0) != isAlive();
   }
 
   /// Valid only if the causal length is not 0.

@@ -3,7 +3,6 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReplicaConfig;
@@ -32,11 +31,8 @@ public final class ReplicaCore implements AutoCloseable {
   private ReplicaCore(Connection connection, Engine engine, HybridClock clock, ActorId seed) {
     var authorizer = new ClientSqlAuthorizer(engine.tables());
     this.engine = engine;
-    Timestamp now = clock.wallTime();
-    long random = seed.high() ^ seed.low() ^ now.ntp64();
-    this.transactions =
-        new TransactionManager(
-            connection, engine, authorizer, clock, engine.beginEpoch(now, random));
+    engine.beginEpoch(clock, seed.high() ^ seed.low());
+    this.transactions = new TransactionManager(connection, engine, authorizer, clock);
     this.localWrites = new LocalWrites(transactions, engine, authorizer);
     this.schema = new SchemaManager(transactions, engine, authorizer);
     this.orphans = new OrphanActions(localWrites, engine);

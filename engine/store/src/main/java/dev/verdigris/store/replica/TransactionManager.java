@@ -5,6 +5,7 @@ import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.crr.tables.TriggerRollbacks;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
@@ -36,7 +37,7 @@ public final class TransactionManager {
   private final HybridClock clock;
   private final ActorId actor;
   private final VersionVector versionVector;
-  private final EpochState.Current epoch;
+
   private final AtomicLong schemaGeneration = new AtomicLong();
   private Runnable beforeCommit = () -> {};
   private @Nullable FeedQueue feed;
@@ -45,12 +46,7 @@ public final class TransactionManager {
   private Runnable protectedListener = () -> {};
 
   TransactionManager(
-      Connection connection,
-      Engine engine,
-      ClientSqlAuthorizer authorizer,
-      HybridClock clock,
-      EpochState.Current epoch) {
-    this.epoch = epoch;
+      Connection connection, Engine engine, ClientSqlAuthorizer authorizer, HybridClock clock) {
     this.connection = connection;
     this.engine = engine;
     this.authorizer = authorizer;
@@ -70,6 +66,7 @@ public final class TransactionManager {
   /// Reads the stored epochs.
   public EpochState epochs() {
     List<Epoch> stored = engine.epochs().load();
+    EpochState.Current epoch = engine.localEpoch().current();
     return new EpochState(
         stored.stream()
             .filter(other -> other.id() != epoch.id() || !other.actor().equals(actor))
@@ -197,9 +194,7 @@ public final class TransactionManager {
       engine.forEachCaptured(feed::touch);
     }
     Timestamp timestamp = clock.now();
-    if (version.value() == epoch.first()) {
-      engine.epochs().open(epoch.id(), epoch.first());
-    }
+    EpochState.Current renewedEpoch = engine.localEpoch().add(version);
     Seq lastSeq = engine.record(version, timestamp);
     if (engine.tables().haveConflicts()) {
       resolveConflicts(() -> engine.maintainConstraints(version));
@@ -210,7 +205,8 @@ public final class TransactionManager {
         version,
         lastSeq,
         timestamp,
-        includesChanges ? engine.readFresh(version, timestamp) : null);
+        includesChanges ? engine.readFresh(version, timestamp) : null,
+        renewedEpoch);
   }
 
   /// Records that the current transaction changes the schema.
@@ -277,6 +273,17 @@ public final class TransactionManager {
 
   /// Repeats `attempt` until it commits. Each failure makes the retry policy more conservative.
   <T> T runWithRetries(MergeRetryPolicy retryPolicy, MergeAttempt<T> attempt) {
+    TriggerRollbacks rollbacks = engine.sql().triggerRollbacks();
+    rollbacks.clear();
+    try {
+      return retry(retryPolicy, rollbacks, attempt);
+    } finally {
+      rollbacks.clear();
+    }
+  }
+
+  private <T> T retry(
+      MergeRetryPolicy retryPolicy, TriggerRollbacks rollbacks, MergeAttempt<T> attempt) {
     while (true) {
       begin();
       boolean committed = false;
@@ -285,9 +292,11 @@ public final class TransactionManager {
         committed = true;
         return result;
       } catch (MergeAttemptException failure) {
-        retryPolicy.escalate(failure);
+        if (!rollbacks.takeProgress()) {
+          retryPolicy.escalate(failure);
+        }
       } catch (SqliteException failure) {
-        if (!retryPolicy.escalate(failure)) {
+        if (!rollbacks.takeProgress() && !retryPolicy.escalate(failure)) {
           throw failure;
         }
       } finally {

@@ -47,7 +47,9 @@ public enum Fault {
   CLOCK_JUMP,
   /// After the workload, values are altered, or rows vanish or appear, on the disk of one host.
   /// Verification must repair them while other hosts write.
-  ALTERED_ROWS;
+  ALTERED_ROWS,
+  /// A host is rolled back to a snapshot of its memory and disk, or replaced by one of another host.
+  RESUMED_SNAPSHOT;
 
   /// Only one in this many runs changes its schema, because that costs about as much as the rest of
   /// a run.
@@ -78,7 +80,7 @@ public enum Fault {
   /// Returns whether the fault forks an actor. [#swarm] omits these, because they relax the checks
   /// that apply during a run.
   public boolean copiesDisks() {
-    return this == RESTORED_DISK || this == CLONED_HOST;
+    return this == RESTORED_DISK || this == CLONED_HOST || this == RESUMED_SNAPSHOT;
   }
 
   /// Returns whether the fault requires hosts with real databases.

@@ -7,6 +7,7 @@ import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -68,8 +69,14 @@ public final class FaultInjector {
           schedule.at(between(random), () -> hosts.changeSchema(changing));
         }
       }
-      case RESTORED_DISK -> schedule.at(early(random), () -> copyDisk(random, false));
-      case CLONED_HOST -> schedule.at(early(random), () -> copyDisk(random, true));
+      case RESTORED_DISK -> schedule.at(early(random), () -> copy(hosts::copyDisk, random, false));
+      case CLONED_HOST -> schedule.at(early(random), () -> copy(hosts::copyDisk, random, true));
+      case RESUMED_SNAPSHOT ->
+          schedule.at(
+              early(random),
+              () ->
+                  copy(
+                      host -> hosts.copyMemory(host, Duration.ZERO), random, random.nextBoolean()));
       case CLOCK_SKEW -> skewClocks(random);
       case CLOCK_JUMP ->
           repeat(
@@ -207,10 +214,11 @@ public final class FaultInjector {
     return now + (between(random) - now) / 4;
   }
 
-  /// Copies a disk, and later starts the same host or another one on the copy.
-  private void copyDisk(RandomGenerator random, boolean clones) {
+  /// Copies a host, and later starts the same host or another one on the copy.
+  private void copy(
+      IntFunction<FaultyHosts.DiskImage> images, RandomGenerator random, boolean clones) {
     int source = anyHost(random);
-    FaultyHosts.DiskImage image = hosts.copyDisk(source);
+    FaultyHosts.DiskImage image = images.apply(source);
     schedule.at(
         (early(random) + between(random)) / 2,
         () -> restoreWhenPossible(image, () -> clones ? anyHost(random) : source, random));

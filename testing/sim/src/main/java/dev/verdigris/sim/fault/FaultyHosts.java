@@ -19,6 +19,13 @@ public interface FaultyHosts {
   /// Copies the host's disk, whether or not the host is running.
   DiskImage copyDisk(int host);
 
+  /// Copies a host with its memory. The host is restarted for that, because the simulator can copy
+  /// a process only when it starts. The image can be restored once it is older than the [shortest
+  /// detectable pause][dev.verdigris.time.PauseDetector#GAP_MAX].
+  ///
+  /// @param clockDelay how long the resumed copy runs before its clock is corrected
+  DiskImage copyMemory(int host, Duration clockDelay);
+
   /// A copy of a disk, including its actor ID.
   @FunctionalInterface
   interface DiskImage {
