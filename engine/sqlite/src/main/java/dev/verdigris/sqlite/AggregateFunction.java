@@ -20,5 +20,8 @@ public interface AggregateFunction {
 
     /// Computes the result for the current rows. May be called repeatedly.
     void value(FunctionResult result);
+
+    /// Called once after the last other call, also if the statement fails.
+    default void close() {}
   }
 }

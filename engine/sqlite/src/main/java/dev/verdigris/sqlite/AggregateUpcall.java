@@ -67,8 +67,14 @@ final class AggregateUpcall implements UpcallTarget {
         start(group, state).add(arguments);
       } else if (state != null && callback == Callback.INVERSE) {
         state.remove(arguments);
-      } else if (state != null) {
+      } else if (state != null && callback == Callback.VALUE) {
         state.value(result);
+      } else if (state != null) {
+        try {
+          state.value(result);
+        } finally {
+          state.close();
+        }
       }
     } catch (Throwable t) {
       failures.record(t);

@@ -72,6 +72,14 @@ public final class Arguments {
     return Native.copy(bytes, Native.valueBytes(value));
   }
 
+  /// Returns the size of a string or blob in bytes, and 0 for other types.
+  public int lengthAt(int argument) {
+    ValueType type = type(argument);
+    return type == ValueType.TEXT || type == ValueType.BLOB
+        ? Native.valueBytes(value(argument))
+        : 0;
+  }
+
   /// Returns SQLite's own memory for a blob or for the value's UTF-8 text; empty for NULL. The
   /// segment is valid until the call returns or the argument is read as another type. Later access
   /// is not detected.

@@ -65,6 +65,9 @@ public interface InteractiveTransaction extends AutoCloseable {
   @Nullable Commit commit(Deadline deadline);
 
   /// Rolls back uncommitted work.
+  /// Returns the size of the steps that are kept for a replay.
+  long retainedBytes();
+
   @Override
   void close();
 }

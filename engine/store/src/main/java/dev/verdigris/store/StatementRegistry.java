@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class StatementRegistry implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatementRegistry.class.getName());
 
-  /// The part of the heap that templates may fill. Requests and live queries need the rest.
-  private static final long TEMPLATE_HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+  /// The part of the heap that templates and sessions may fill. Requests and live queries need the rest.
+  private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
   /// Why the node stopped a statement.
   public enum StopCause {
@@ -108,9 +108,17 @@ public final class StatementRegistry implements AutoCloseable {
     return false;
   }
 
-  /// Returns the part of the budget that templates may use together.
+  void addHeap(long bytes) {
+    heapBytes.addAndGet(bytes);
+  }
+
+  long unreservedHeapBytes() {
+    return heapBytesMax() - heapBytes.get();
+  }
+
+  /// Returns the part of the budget that templates and [reservations][HeapReservation] share.
   public long heapBytesMax() {
-    return Math.min(TEMPLATE_HEAP_BYTES_MAX, limits.memoryBytes() / 2);
+    return Math.min(HEAP_BYTES_MAX, limits.memoryBytes() / 2);
   }
 
   /// Returns the estimated use of the budget.

@@ -18,6 +18,17 @@ final class BufferedRows implements Rows {
   static final class Buffer extends ByteArrayOutputStream {
     private final MessageWriter messages = new MessageWriter(this);
 
+    private final long availableBytes;
+
+    Buffer() {
+      this(BYTES_MAX);
+    }
+
+    /// @param availableBytes what the memory budget allows
+    Buffer(long availableBytes) {
+      this.availableBytes = availableBytes;
+    }
+
     MessageWriter messages() {
       return messages;
     }
@@ -32,6 +43,12 @@ final class BufferedRows implements Rows {
                 + " MiB per statement; run the query before the first write, or page through the"
                 + " result with LIMIT");
       }
+      if (count + length > availableBytes) {
+        throw new PgException(
+            "53200",
+            "the result exceeded the memory budget that sessions share: page through it with LIMIT,"
+                + " or retry later");
+      }
       super.write(bytes, offset, length);
     }
 
@@ -45,7 +62,7 @@ final class BufferedRows implements Rows {
     }
   }
 
-  private final byte[] messages;
+  private byte[] messages;
   private int position;
 
   BufferedRows(byte[] messages) {
@@ -72,11 +89,20 @@ final class BufferedRows implements Rows {
       sent++;
     }
     out.put(messages, start, position - start).flushIfFull();
+    if (position == messages.length) {
+      close();
+    }
     return sent;
   }
 
   @Override
+  public long bufferedBytes() {
+    return messages.length;
+  }
+
+  @Override
   public void close() {
-    position = messages.length;
+    messages = new byte[0];
+    position = 0;
   }
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement with bound parameters, whose rows may be fetched in several batches.
 final class Portal implements AutoCloseable {
+  private static final int OVERHEAD_BYTES = 1_024;
+
   private @Nullable PostgresCommand command;
   private @Nullable Prepared statement;
   private final List<Value> parameters;
@@ -14,6 +16,7 @@ final class Portal implements AutoCloseable {
   private final @Nullable List<Column> described;
   private final boolean isHeld;
   private @Nullable Execution execution;
+  private long nativeBytes;
 
   /// The state of a portal that has started to execute.
   ///
@@ -97,6 +100,20 @@ final class Portal implements AutoCloseable {
 
   void start(Execution newExecution) {
     execution = newExecution;
+  }
+
+  /// Records the memory that SQLite keeps while this portal is suspended.
+  void setNativeBytes(long bytes) {
+    nativeBytes = bytes;
+  }
+
+  /// Estimates the memory that is held until the portal is closed.
+  long retainedBytes() {
+    return OVERHEAD_BYTES
+        + (statement == null && command instanceof PostgresCommand.Run run ? run.sql().length() : 0)
+        + Parameters.bytes(parameters)
+        + nativeBytes
+        + (execution == null ? 0 : execution.rows().bufferedBytes());
   }
 
   @Override

@@ -35,7 +35,7 @@ public final class PostgresServer implements AutoCloseable {
       throws IOException {
     store.prepareWriter(
         writer -> {
-          Functions.register(writer);
+          Functions.register(writer, store.statements());
           InsertedKeys.registerOnWriter(writer);
           LockingStep.register(writer);
           ConstraintErrors.register(writer);

@@ -16,6 +16,9 @@ record Prepared(
     List<PgType> parameters,
     List<Column> columns,
     @Nullable StatementSource source) {
+  private static final int OVERHEAD_BYTES = 512;
+  private static final int COLUMN_BYTES = 96;
+
   static final Prepared EMPTY = new Prepared(null, List.of(), List.of());
 
   Prepared {
@@ -25,5 +28,13 @@ record Prepared(
 
   Prepared(@Nullable PostgresCommand command, List<PgType> parameters, List<Column> columns) {
     this(command, parameters, columns, null);
+  }
+
+  /// Estimates the heap that the statement's text, its translation and its description take.
+  long retainedBytes() {
+    return OVERHEAD_BYTES
+        + (source == null ? 0L : source.text().length())
+        + (command instanceof PostgresCommand.Run run ? run.sql().length() : 0)
+        + (long) COLUMN_BYTES * columns.size();
   }
 }

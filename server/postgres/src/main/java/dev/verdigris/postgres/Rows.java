@@ -10,6 +10,11 @@ interface Rows extends AutoCloseable {
   /// @return the number of rows sent; fewer than `max` means that the result is exhausted
   long send(MessageWriter out, long max) throws IOException;
 
+  /// Returns the size of the rows that are buffered on the heap.
+  default long bufferedBytes() {
+    return 0;
+  }
+
   @Override
   void close();
 }

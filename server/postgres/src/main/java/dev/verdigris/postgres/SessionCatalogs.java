@@ -64,7 +64,7 @@ final class SessionCatalogs implements SessionInfo {
   /// Attaches catalogs that match the current schema to the session's connection.
   private void attach() {
     if (!isRegistered) {
-      Functions.register(connection);
+      Functions.register(connection, services.store().statements());
       Catalogs.register(connection, this);
       InsertedKeys.register(connection, this::keys);
       locks.register(connection);

@@ -80,6 +80,11 @@ final class Transaction {
     return writeTransaction != null;
   }
 
+  /// Returns the size of the statements that are kept for a replay.
+  long retainedBytes() {
+    return writeTransaction == null ? 0 : writeTransaction.retainedBytes();
+  }
+
   /// Returns a number that changes with every uncommitted schema change, or 0 if there is none.
   int schemaChanges() {
     return writeTransaction == null ? 0 : schemaChanges;

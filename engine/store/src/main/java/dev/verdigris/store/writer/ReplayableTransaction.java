@@ -109,6 +109,11 @@ public final class ReplayableTransaction implements InteractiveTransaction {
         });
   }
 
+  @Override
+  public long retainedBytes() {
+    return isReplayable() ? bytes : 0;
+  }
+
   private boolean isReplayable() {
     return bytes <= STEPS_BYTES_MAX;
   }

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ final class Aggregates {
 
   /// The size that is charged for each element of an array, in addition to its text.
   private static final int ELEMENT_CHARS = 16;
+
+  /// A growing string has spare capacity, and is copied as UTF-16 and as UTF-8 for the result.
+  static final int BYTES_PER_CHAR = 6;
 
   private Aggregates() {}
 
@@ -268,6 +272,11 @@ final class Aggregates {
     public @Nullable Object value() {
       return hasRows ? text.toString() : null;
     }
+
+    @Override
+    public long retainedBytes() {
+      return (long) BYTES_PER_CHAR * text.length();
+    }
   }
 
   private static final class Elements implements FunctionTable.Accumulator {
@@ -280,13 +289,32 @@ final class Aggregates {
       if (row.type(0).is(Kind.ARRAY)) {
         TypedArrays.requireRectangular(Arrays.asList(elements.getFirst(), elements.getLast()));
       }
-      chars += ELEMENT_CHARS + (row.nullable(0) instanceof String text ? text.length() : 0);
+      chars += size(row.nullable(0));
       requireSize(chars, row);
     }
 
     @Override
     public @Nullable Object value() {
       return elements.isEmpty() ? null : elements;
+    }
+
+    @Override
+    public long retainedBytes() {
+      return BYTES_PER_CHAR * chars;
+    }
+
+    private static long size(@Nullable Object value) {
+      return ELEMENT_CHARS
+          + switch (value) {
+            case String text -> text.length();
+            case byte[] bytes -> bytes.length;
+            case List<?> list -> list.stream().mapToLong(Elements::size).sum();
+            case Map<?, ?> object ->
+                object.entrySet().stream()
+                    .mapToLong(each -> size(each.getKey()) + size(each.getValue()))
+                    .sum();
+            case null, default -> 0;
+          };
     }
   }
 }

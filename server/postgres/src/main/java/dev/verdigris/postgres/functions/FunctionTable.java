@@ -33,6 +33,11 @@ final class FunctionTable implements FunctionCatalog {
     void add(Operands row);
 
     @Nullable Object value();
+
+    /// Estimates the heap that the state and its value take, if that grows with the rows.
+    default long retainedBytes() {
+      return 0;
+    }
   }
 
   sealed interface Implementation {}

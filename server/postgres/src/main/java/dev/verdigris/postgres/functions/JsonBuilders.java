@@ -121,6 +121,7 @@ final class JsonBuilders {
     private final Function<Operands, String> separator;
     private final Function<Operands, String> part;
     private @Nullable SqlType result;
+    private long values;
 
     Parts(
         String open,
@@ -135,7 +136,11 @@ final class JsonBuilders {
 
     @Override
     public void add(Operands row) {
-      text.append(result == null ? "" : separator.apply(row)).append(part.apply(row));
+      String next = part.apply(row);
+      text.append(result == null ? "" : separator.apply(row)).append(next);
+      if (row.result().is(Kind.JSONB)) { // The result is parsed into a tree.
+        values += 1 + next.chars().filter(each -> each == ',' || each == ':').count();
+      }
       Aggregates.requireSize(text.length(), row);
       result = row.result();
     }
@@ -143,6 +148,12 @@ final class JsonBuilders {
     @Override
     public @Nullable Object value() {
       return result == null ? null : typed(result, text + close);
+    }
+
+    @Override
+    public long retainedBytes() {
+      return (long) Aggregates.BYTES_PER_CHAR * text.length()
+          + FunctionMemory.OBJECT_BYTES * values;
     }
   }
 }

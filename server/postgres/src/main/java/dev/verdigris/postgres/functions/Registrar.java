@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Registers functions on a connection.
-record Registrar(Connection connection) {
+record Registrar(Connection connection, FunctionMemory memory) {
   private static final int ANY_NUMBER = -1;
   private static final Set<FunctionFlag> DETERMINISTIC_FLAGS =
       EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.INNOCUOUS);
@@ -19,6 +19,7 @@ record Registrar(Connection connection) {
   ///
   /// @param minArgs the minimum number of arguments
   void strict(String name, int minArgs, int maxArgs, ScalarFunction function) {
+    ScalarFunction limited = memory.limit(name, function);
     for (int count = minArgs; count <= maxArgs; count++) {
       connection.createFunction(
           name,
@@ -26,7 +27,7 @@ record Registrar(Connection connection) {
           DETERMINISTIC_FLAGS,
           (arguments, result) -> {
             if (!hasNull(arguments)) {
-              function.call(arguments, result);
+              limited.call(arguments, result);
             }
           });
     }
@@ -43,7 +44,7 @@ record Registrar(Connection connection) {
 
   /// Registers a function that accepts NULL and any number of arguments.
   void nonStrict(String name, ScalarFunction function) {
-    connection.createFunction(name, ANY_NUMBER, DETERMINISTIC_FLAGS, function);
+    connection.createFunction(name, ANY_NUMBER, DETERMINISTIC_FLAGS, memory.limit(name, function));
   }
 
   /// Registers a function that may return a different result on each call.

@@ -24,6 +24,12 @@ final class Rows implements TableFunction {
   private static final List<String> PARAMETERS =
       IntStream.range(0, ARRAYS_MAX).mapToObj(i -> "pg_array_" + i).toList();
 
+  private final FunctionMemory memory;
+
+  Rows(FunctionMemory memory) {
+    this.memory = memory;
+  }
+
   @Override
   public List<String> columns() {
     return COLUMNS;
@@ -36,6 +42,8 @@ final class Rows implements TableFunction {
 
   @Override
   public TableFunction.Rows rows(Arguments arguments) {
+    // A scan is not notified when it ends, so the arrays are only checked against the budget.
+    memory.release(memory.reserveForCall("unnest", arguments));
     var arrays = new ArrayList<List<@Nullable Object>>();
     int longest = 0;
     for (int i = 0; i < arguments.count(); i++) {

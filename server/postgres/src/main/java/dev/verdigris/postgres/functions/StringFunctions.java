@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's string and binary string functions.
 final class StringFunctions {
   /// The maximum length of a string that a function builds by repeating or padding.
-  static final int CHARS_MAX = 16 << 20;
+  static final int CHARS_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 32, 1 << 20, 16 << 20);
 
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z_][a-z0-9_$]*");
 

@@ -20,7 +20,15 @@ public final class MessageReader {
   /// The most bytes that [#hasEnded] reads ahead.
   private static final int LOOKAHEAD_BYTES = 512;
 
+  /// Decides whether the node has the memory for a large message.
+  @FunctionalInterface
+  public interface Admission {
+    /// @return null to receive the message, or the reason to discard it
+    @Nullable String admit(char kind, int length);
+  }
+
   private final InputStream in;
+  private Admission admission = (_, _) -> null;
 
   /// The bytes that [#hasEnded] has read and that belong after `filled`.
   private final ByteBuffer lookahead = ByteBuffer.allocate(LOOKAHEAD_BYTES);
@@ -39,19 +47,46 @@ public final class MessageReader {
     this.in = in;
   }
 
+  /// Sets the check for each message that does not fit into the retained buffer.
+  public void setAdmission(Admission check) {
+    admission = check;
+  }
+
   /// Waits for the next message, skipping any unread part of the current one.
   ///
   /// @return the message type, or 0 if the client has closed the connection
   /// @throws ProtocolViolationException if the message, including its length field, exceeds
   ///     `bytesMax`
+  /// @throws MessageDiscardedException if the [Admission] rejected the message
   public char next(int bytesMax) throws IOException {
     skipCurrentMessage();
     if (!fill(1 + LENGTH_BYTES)) {
       return 0;
     }
     char kind = (char) (bytes[at++] & 0xff);
+    int length = int32At(at);
+    String rejection =
+        length > RETAINED_BYTES && length <= bytesMax ? admission.admit(kind, length) : null;
+    if (rejection != null) {
+      discard(length);
+      throw new MessageDiscardedException(kind, rejection);
+    }
     begin(bytesMax);
     return kind;
+  }
+
+  /// Skips `length` bytes without enlarging the buffer.
+  private void discard(int length) throws IOException {
+    for (int left = length; left > 0; ) {
+      if (!fill(1)) {
+        throw new ProtocolViolationException(
+            "the connection was closed in the middle of a message");
+      }
+      int count = Math.min(left, filled - at);
+      at += count;
+      left -= count;
+    }
+    end = at;
   }
 
   /// Like [#next], for startup messages, which have no type byte.
