@@ -4,31 +4,39 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A request whose connection is open but that has not been sent yet.
 @FunctionalInterface
 interface Call {
+  /// The headers of a response.
+  @FunctionalInterface
+  interface Headers {
+    @Nullable String get(String name);
+  }
+
   /// Sends the request once and waits for the response.
   ///
+  /// @param listener receives the headers, also those of an error response
   /// @return the response body, which the caller must close
   /// @throws ClientException if the node rejects the request
-  InputStream execute() throws IOException;
+  InputStream execute(Consumer<Headers> listener) throws IOException;
 
   /// Reuses an idle connection to the node, or opens a new one.
   static Call open(URI node, @Nullable SSLSocketFactory tls, Request request) throws IOException {
     var endpoint = Endpoint.of(node, tls, !isVirtual(Thread.currentThread()));
     Connection idle = IdleConnections.GLOBAL.take(endpoint, System.nanoTime());
     if (idle != null) {
-      return () -> send(idle, request);
+      return listener -> send(idle, request, listener);
     }
     if (JdkCall.isRequired(node)) {
       return JdkCall.open(node, tls, request);
     }
     var connection = new Connection(endpoint);
     connection.open(request.readTimeoutMillis());
-    return () -> send(connection, request);
+    return listener -> send(connection, request, listener);
   }
 
   /// Recognizes a virtual thread by the thread group name that JEP 444 specifies, because Java 17
@@ -38,10 +46,12 @@ interface Call {
     return group != null && "VirtualThreads".equals(group.getName());
   }
 
-  private static InputStream send(Connection connection, Request request) throws IOException {
+  private static InputStream send(
+      Connection connection, Request request, Consumer<Headers> listener) throws IOException {
     Response response;
     try {
       response = connection.post(request);
+      listener.accept(response::header);
     } catch (IOException | RuntimeException failure) {
       connection.close();
       throw failure;

@@ -10,6 +10,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -57,19 +58,25 @@ final class JdkCall {
     if (request.bearerToken() != null) {
       connection.setRequestProperty("authorization", "Bearer " + request.bearerToken());
     }
+    if (request.idempotencyKey() != null) {
+      connection.setRequestProperty(Request.KEY_HEADER, request.idempotencyKey());
+    }
     connection.setDoOutput(true);
     if (!request.isRepeatable()) { // otherwise the JDK may resend the buffered body
       connection.setFixedLengthStreamingMode(request.body().length);
     }
     connection.connect();
-    return () -> send(connection, request.body());
+    return listener -> send(connection, request.body(), listener);
   }
 
-  private static InputStream send(HttpURLConnection connection, byte[] body) throws IOException {
+  private static InputStream send(
+      HttpURLConnection connection, byte[] body, Consumer<Call.Headers> listener)
+      throws IOException {
     try (OutputStream out = connection.getOutputStream()) {
       out.write(body);
     }
     int status = connection.getResponseCode();
+    listener.accept(connection::getHeaderField);
     if (status == HttpURLConnection.HTTP_OK) {
       return connection.getInputStream();
     }

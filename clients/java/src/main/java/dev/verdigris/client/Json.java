@@ -4,6 +4,7 @@ import dev.verdigris.jsontree.JsonTree;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -112,9 +113,26 @@ final class Json {
     List<?> row = asList(json);
     var values = new ArrayList<@Nullable Object>(row.size());
     for (Object value : row) {
-      values.add(value instanceof JsonTree.ByteList blob ? blob.bytes() : value);
+      values.add(value(value));
     }
     return values;
+  }
+
+  /// Converts a value in its plain or lossless JSON form.
+  static @Nullable Object value(@Nullable Object json) {
+    if (json instanceof JsonTree.ByteList blob) {
+      return blob.bytes();
+    }
+    if (json instanceof Map<?, ?> tagged) {
+      if (tagged.get("$int") instanceof String digits) {
+        return Long.valueOf(digits);
+      } else if (tagged.get("$real") instanceof String digits) {
+        return Double.valueOf(digits);
+      } else if (tagged.get("$blob") instanceof String base64) {
+        return Base64.getDecoder().decode(base64);
+      }
+    }
+    return json;
   }
 
   /// Like [#values], but copies BLOBs so that the subscribers of a shared stream share no mutable

@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 /// @param bearerToken the token, or null to send none
 /// @param readTimeoutMillis the read timeout; 0 for no limit
 /// @param isRepeatable whether the request is safe to send twice
+/// @param idempotencyKey the key by which the node recognizes a repetition, or null to send none
 record Request(
     String target,
     @Nullable String bearerToken,
     byte[] body,
     int readTimeoutMillis,
-    boolean isRepeatable) {
+    boolean isRepeatable,
+    @Nullable String idempotencyKey) {
+  static final String KEY_HEADER = "idempotency-key";
+
   /// Requests plain SQLite error messages, without the prefixes that Corrosion adds.
   static final String ERRORS_HEADER = "verdigris-errors";
 
@@ -24,6 +28,15 @@ record Request(
     if (bearerToken != null && bearerToken.chars().anyMatch(c -> c == '\r' || c == '\n')) {
       throw new IllegalArgumentException("the bearer token must not contain a line break");
     }
+  }
+
+  Request(
+      String target,
+      @Nullable String bearerToken,
+      byte[] body,
+      int readTimeoutMillis,
+      boolean isRepeatable) {
+    this(target, bearerToken, body, readTimeoutMillis, isRepeatable, null);
   }
 
   /// Encodes the request line and headers (RFC 9112, section 3).
@@ -43,6 +56,7 @@ record Request(
             + ERRORS_PLAIN
             + "\r\n"
             + (bearerToken == null ? "" : "authorization: Bearer " + bearerToken + "\r\n")
+            + (idempotencyKey == null ? "" : KEY_HEADER + ": " + idempotencyKey + "\r\n")
             + "\r\n")
         .getBytes(StandardCharsets.ISO_8859_1);
   }

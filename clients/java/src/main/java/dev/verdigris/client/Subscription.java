@@ -26,6 +26,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
 
   private final byte[] statement;
   private final boolean skipRows;
+  private final String format;
   private final ReconnectingStream connection;
   private final Iterator<LiveEvent> events = new BlockingEvents<>(this::read);
   private volatile @Nullable Position position;
@@ -34,12 +35,21 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   private boolean needsStartEvent;
   private int failures;
 
-  Subscription(Statement statement, StreamOptions options, ReconnectingStream connection) {
+  /// @param format query parameters that select the form of errors and values, each preceded by `&`
+  /// @param wait query parameters for the first connection only. A reconnection does not wait for
+  ///     earlier writes, whose node may be the one that failed
+  Subscription(
+      Statement statement,
+      StreamOptions options,
+      ReconnectingStream connection,
+      String format,
+      String wait) {
+    this.format = format;
     this.statement = Json.statement(statement);
     this.skipRows = options.skipRows();
     this.connection = connection;
     this.position = options.from();
-    connection.openFirst(this::open);
+    connection.openFirst(stream -> open(stream, format + wait));
   }
 
   /// Returns an iterator over the remaining events. It blocks until an event arrives, and ends when
@@ -64,23 +74,25 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     connection.close();
   }
 
-  private void open(EventStream stream) throws IOException {
+  private void open(EventStream stream, String parameters) throws IOException {
     Position last = position;
-    if (last != null && last.node().equals(stream.node()) && tryResume(stream, last)) {
+    if (last != null && last.node().equals(stream.node()) && tryResume(stream, parameters, last)) {
       return;
     }
     position = null;
     lastChange = UNKNOWN;
     needsStartEvent = skipRows;
-    stream.post(PATH, "&skip_rows=" + skipRows, statement);
+    stream.post(PATH, parameters + "&skip_rows=" + skipRows, statement);
     id = stream.header("corro-query-id");
   }
 
   /// Tries to resume at `last`. The request includes the statement, so that the position cannot
   /// resume a different query.
-  private boolean tryResume(EventStream stream, Position last) throws IOException {
+  private boolean tryResume(EventStream stream, String parameters, Position last)
+      throws IOException {
     try {
-      stream.post(PATH, "&skip_rows=" + skipRows + "&from=" + last.changeId(), statement);
+      stream.post(
+          PATH, parameters + "&skip_rows=" + skipRows + "&from=" + last.changeId(), statement);
     } catch (ClientException rejection) {
       if (rejection.isRetryable()) {
         throw rejection;
@@ -92,13 +104,13 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     if (!last.subscription().equals(stream.header("corro-query-id"))) {
       return false;
     }
-    stream.share(last.subscription(), lastChange);
+    stream.share(last.subscription() + format, lastChange);
     return true;
   }
 
   private @Nullable LiveEvent read() {
     while (true) {
-      EventStream stream = connection.awaitOpen(this::open);
+      EventStream stream = connection.awaitOpen(next -> open(next, format));
       if (stream == null) {
         return null;
       }
@@ -131,7 +143,9 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     if (event.get("change") instanceof List<?> change && change.size() == 4) {
       long changeId = number(change.get(3));
       if (lastChange != UNKNOWN && changeId != lastChange + 1) {
-        fail("expected change " + (lastChange + 1) + " but received change " + changeId);
+        fail(
+            new ClientException(
+                200, "expected change " + (lastChange + 1) + " but received change " + changeId));
         return null;
       }
       advanceTo(changeId, stream);
@@ -142,7 +156,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
           changeId);
     }
     if (event.containsKey("error")) {
-      fail(String.valueOf(event.get("error")));
+      fail(ClientException.decode(200, event.get("error")));
     }
     return null; // also ignores event types that newer nodes may add
   }
@@ -151,22 +165,22 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     lastChange = changeId;
     if (id != null && changeId != UNKNOWN) {
       position = new Position(stream.node(), id, changeId);
-      stream.share(id, changeId);
+      stream.share(id + format, changeId);
     }
     failures = 0;
     connection.markHealthy();
   }
 
-  private void fail(String reason) {
+  private void fail(ClientException error) {
     failures++;
     if (failures >= FAILURES_MAX) {
       connection.close();
-      throw new ClientException(200, reason);
+      throw error;
     }
     if (failures > 1) {
       position = null;
     }
-    connection.handleFailure(reason);
+    connection.handleFailure(String.valueOf(error.getMessage()));
   }
 
   private static long number(@Nullable Object json) {

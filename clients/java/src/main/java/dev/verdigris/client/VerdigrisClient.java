@@ -109,6 +109,12 @@ public final class VerdigrisClient {
         nodes, bearerToken, grace, requiresReady, context.getSocketFactory());
   }
 
+  /// Returns a session with this client's nodes and settings. It adds read-your-writes, safe
+  /// retries, waiting for replicas and error codes, and needs nodes of version 0.2.0 or later.
+  public Session newSession() {
+    return new Session(nodes, bearerToken, tls, grace, requiresReady);
+  }
+
   /// Returns the node that the next request is sent to first.
   public URI node() {
     return nodes.get(currentNode);
@@ -124,7 +130,7 @@ public final class VerdigrisClient {
   /// @throws ClientException if a node rejects the query or no node is reachable
   public Subscription subscribe(Statement query, StreamOptions options) {
     return new Subscription(
-        query, options, new ReconnectingStream(nodes, bearerToken, tls, options));
+        query, options, new ReconnectingStream(nodes, bearerToken, tls, options), "", "");
   }
 
   /// Subscribes to the primary keys of the rows that change in `table` from now on.
@@ -150,9 +156,25 @@ public final class VerdigrisClient {
   ///     notice that a new table exists only on this node
   public TransactionResult transact(
       List<Statement> statements, @Nullable Duration timeout, Consumer<String> notices) {
-    try (InputStream in =
-            post("/v1/transactions", timeout, Duration.ZERO, Json.statements(statements), false);
-        JsonParser json = Json.parser(in)) {
+    return transact(EncodedTransaction.of(statements), timeout, notices);
+  }
+
+  /// Like [#transact(List, Duration, Consumer)], for statements that were encoded in advance.
+  public TransactionResult transact(
+      EncodedTransaction transaction, @Nullable Duration timeout, Consumer<String> notices) {
+    try {
+      return readTransaction(
+          post("/v1/transactions", timeout, Duration.ZERO, transaction.body(), false), notices);
+    } catch (IOException | JacksonException failure) {
+      throw unreachable(failure);
+    }
+  }
+
+  /// Reads and closes the response to a transaction.
+  static TransactionResult readTransaction(InputStream body, Consumer<String> notices)
+      throws IOException {
+    try (body;
+        JsonParser json = Json.parser(body)) {
       json.nextToken();
       Map<?, ?> response = Json.asMap(JsonTree.read(json));
       readToEnd(json);
@@ -172,8 +194,6 @@ public final class VerdigrisClient {
           response.get("version") instanceof Long version ? version : null,
           String.valueOf(response.get("actor_id")),
           returned);
-    } catch (IOException | JacksonException failure) {
-      throw unreachable(failure);
     }
   }
 
@@ -184,7 +204,7 @@ public final class VerdigrisClient {
     return new Returned(
         strings(result.get("columns")),
         Json.asList(result.get("rows")).stream().map(Json::values).toList(),
-        result.get("last_insert_rowid") instanceof Long key ? key : null);
+        Json.value(result.get("last_insert_rowid")) instanceof Long key ? key : null);
   }
 
   private static List<String> strings(@Nullable Object json) {
@@ -199,8 +219,17 @@ public final class VerdigrisClient {
   /// @throws ClientException if the node rejects the query or the response is incomplete. `sink`
   ///     may already have received some rows
   public double query(Statement statement, @Nullable Duration timeout, RowSink sink) {
-    try (InputStream in = postQuery(timeout, Json.statement(statement));
-        JsonParser json = Json.parser(in)) {
+    try {
+      return readRows(postQuery(timeout, Json.statement(statement)), sink);
+    } catch (IOException | JacksonException failure) {
+      throw unreachable(failure);
+    }
+  }
+
+  /// Reads and closes the response to a query, and returns the query's duration in seconds.
+  static double readRows(InputStream body, RowSink sink) throws IOException {
+    try (body;
+        JsonParser json = Json.parser(body)) {
       while (json.nextToken() != null) {
         Map<?, ?> event = Json.asMap(JsonTree.read(json));
         if (event.containsKey("columns")) {
@@ -208,7 +237,7 @@ public final class VerdigrisClient {
         } else if (event.containsKey("row")) {
           sink.row(Json.values(Json.asList(event.get("row")).get(1)));
         } else if (event.containsKey("error")) {
-          throw new ClientException(200, String.valueOf(event.get("error")));
+          throw ClientException.decode(200, event.get("error"));
         } else if (event.containsKey("eoq")) {
           readToEnd(json);
           return Json.asMap(event.get("eoq")).get("time") instanceof Number seconds
@@ -216,9 +245,8 @@ public final class VerdigrisClient {
               : 0;
         }
       }
-      throw new ClientException(200, "the response ended before the query was complete");
-    } catch (IOException | JacksonException failure) {
-      throw unreachable(failure);
+      throw ClientException.of(
+          200, ErrorCode.CONNECTION_FAILED, "the response ended before the query was complete");
     }
   }
 
@@ -252,17 +280,23 @@ public final class VerdigrisClient {
       boolean isRepeatable)
       throws IOException {
     Duration limit = timeout == null ? defaultTimeout : timeout;
-    long seconds = limit.plusNanos(999_999_999).toSeconds(); // round up
-    // Without a read timeout, the client would wait forever for a node whose host has crashed.
-    Duration readTimeout =
-        seconds <= 0
-            ? Duration.ZERO
-            : Duration.ofSeconds(Math.min(seconds, READ_TIMEOUT_SECONDS_MAX)).plus(grace);
+    long seconds = wholeSeconds(limit);
     String target =
         path + (timeout == null ? "" : (path.contains("?") ? "&" : "?") + "timeout=" + seconds);
     return connect(
-            new Request(target, bearerToken, body, (int) readTimeout.toMillis(), isRepeatable))
-        .execute();
+            new Request(target, bearerToken, body, readTimeoutMillis(seconds, grace), isRepeatable))
+        .execute(headers -> {});
+  }
+
+  static long wholeSeconds(Duration timeout) {
+    return timeout.plusNanos(999_999_999).toSeconds(); // round up
+  }
+
+  /// Without a read timeout, the client would wait forever for a node whose host has crashed.
+  static int readTimeoutMillis(long timeoutSeconds, Duration grace) {
+    return timeoutSeconds <= 0
+        ? 0
+        : (int) grace.plusSeconds(Math.min(timeoutSeconds, READ_TIMEOUT_SECONDS_MAX)).toMillis();
   }
 
   /// Connects to the first reachable node. Failing over is safe because nothing has been sent yet.
@@ -282,30 +316,29 @@ public final class VerdigrisClient {
     }
   }
 
-  /// Converts an error response to an exception.
-  static ClientException errorResponse(int status, InputStream body) throws IOException {
-    return new ClientException(status, message(status, body.readNBytes(ERROR_BYTES_MAX)));
-  }
-
-  /// Returns the `error` field of a JSON error response, or otherwise the status code and the body.
-  private static String message(int status, byte[] body) {
+  /// Converts the `error` field of a JSON error response to an exception, or otherwise the status
+  /// code and the body.
+  static ClientException errorResponse(int status, InputStream in) throws IOException {
+    byte[] body = in.readNBytes(ERROR_BYTES_MAX);
     try (JsonParser json = Json.parser(new ByteArrayInputStream(body))) {
       Map<?, ?> response = Json.asMap(json.nextToken() == null ? null : JsonTree.read(json));
       List<?> results = Json.asList(response.get("results"));
       Object error =
           results.isEmpty() ? response.get("error") : Json.asMap(results.get(0)).get("error");
       if (error != null) {
-        return error.toString();
+        return ClientException.decode(status, error);
       }
     } catch (JacksonException notJson) {
       // The raw body is reported below.
     }
     String text = new String(body, StandardCharsets.UTF_8).strip();
-    return switch (status) {
-      case HttpURLConnection.HTTP_UNAUTHORIZED ->
-          "authentication failed: the bearer token is missing or invalid";
-      default -> "HTTP status " + status + (text.isEmpty() ? "" : ": " + text);
-    };
+    String message =
+        switch (status) {
+          case HttpURLConnection.HTTP_UNAUTHORIZED ->
+              "authentication failed: the bearer token is missing or invalid";
+          default -> "HTTP status " + status + (text.isEmpty() ? "" : ": " + text);
+        };
+    return ClientException.of(status, ErrorCode.UNEXPECTED_RESPONSE, message);
   }
 
   private ClientException unreachable(Exception failure) {
