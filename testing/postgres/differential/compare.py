@@ -4,10 +4,10 @@ import argparse
 import signal
 import sys
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import servers
-from generator import Generator, Statement, setup
+from generator import OIDS, Generator, Statement, setup
 from wire import Connection, Result
 
 REJECTED_SHARE_MAX = 0.05
@@ -19,6 +19,8 @@ def outcome(expected: Result, actual: Result) -> str:
         return "failed" if actual.state == "XX000" else "same"
     if actual.state:
         return "rejected" if actual.state == "0A000" else "failed"
+    if expected.state == "42883" and " json" in expected.message:
+        return "SQLite only"  # PostgreSQL cannot compare json, and SQLite compares its text
     return "same" if expected == actual else "different"
 
 
@@ -27,9 +29,19 @@ class Pair:
     postgres: Connection
     node: Connection
     zone: str = ""
+    reported: dict[int, int] = field(default_factory=dict)  # the node's OID for PostgreSQL's
 
-    def run(self, sql: str, parameters: tuple[str, ...] = ()) -> tuple[Result, Result]:
-        return self.postgres.run(sql, parameters), self.node.run(sql, parameters)
+    def run(
+        self, sql: str, parameters: tuple[str, ...] = (), oids: tuple[int, ...] = ()
+    ) -> tuple[Result, Result]:
+        expected = self.postgres.run(sql, parameters, oids)
+        expected.columns = [(name, self.reported.get(oid, oid)) for name, oid in expected.columns]
+        return expected, self.node.run(sql, parameters, oids)
+
+    def expect_enums_as_text(self) -> None:
+        query = "SELECT oid, typarray FROM pg_type WHERE typtype = 'e'"
+        for enum, array in self.postgres.run(query).rows:
+            self.reported |= {int(str(enum)): OIDS["text"], int(str(array)): OIDS["texts"]}
 
     def require(self, sql: str) -> None:
         for result in self.run(sql):
@@ -41,9 +53,9 @@ class Pair:
             self.zone = statement.zone
             self.require(f"SET TIME ZONE '{statement.zone}'")
         if not statement.check:
-            return self.run(statement.sql, tuple(statement.parameters))
+            return self.run(statement.sql, tuple(statement.parameters), statement.oids())
         self.require("BEGIN")
-        results = self.run(statement.sql, tuple(statement.parameters))
+        results = self.run(statement.sql, tuple(statement.parameters), statement.oids())
         if outcome(*results) == "same" and not results[0].state:
             results = self.run(statement.check)
         self.require("ROLLBACK")
@@ -83,6 +95,7 @@ def main() -> int:
         pair = Pair(postgres, node)
         for sql in setup(options.seed):
             pair.require(sql)
+        pair.expect_enums_as_text()
         for number in numbers:
             statement = Generator(options.seed, number).statement()
             verdict, description = pair.judge(statement)

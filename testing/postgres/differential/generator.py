@@ -34,6 +34,11 @@ TYPES = {
         {"s": "text", "c": "varchar(12)"},
         "|a|Ann|anna|ann_1|Émile|éa|10|9|1.0|a b |it's|50%|a\\b|[x]*|日本😀",
     ),
+    "char": _type("char(5)", {"ch": "char(5)"}, "|a|a  |Ann|é b|10"),
+    "enum": _type("mood", {"e": "mood"}, "sad|ok|happy|Very happy"),
+    "json": _type(
+        "json", {"js": "json"}, '{}|{"n": 5.0, "a":{"b":[1, 2.50]}}|{"s":"007","n":1}|[1, "a"]|"a"|7'
+    ),
     "date": _type("date", {"d": "date"}, "2024-01-31|2024-02-29|2024-03-10|1999-12-31|2024-11-03"),
     "time": _type("time", {"tm": "time"}, "00:00|12:30:00|23:59:59.5|04:05:06.789"),
     "timestamp": _type(
@@ -69,6 +74,13 @@ TYPES = {
     "ints": _type("int[]", {"ia": "integer[]"}, "{}|{1}|{1,2,3}|{10,NULL}|{9,2}"),
     "texts": _type("text[]", {"sa": "text[]"}, '{}|{a}|{Ann,anna}|{"a b",NULL,""}'),
 }
+# The types as which a client may declare a parameter. An enum's OID differs between the servers.
+OIDS = {
+    **{"bool": 16, "bytea": 17, "int8": 20, "int2": 21, "int4": 23, "text": 25, "json": 114},
+    **{"float4": 700, "float8": 701, "ints": 1007, "texts": 1009, "char": 1042, "date": 1082},
+    **{"time": 1083, "timestamp": 1114, "timestamptz": 1184, "interval": 1186, "numeric": 1700},
+    **{"uuid": 2950, "jsonb": 3802},
+}
 FAMILIES = {
     "number": ["int2", "int4", "int8", "numeric", "numeric", "float4", "float8"],
     "moment": ["date", "timestamp", "timestamptz"],
@@ -77,6 +89,7 @@ COLUMNS = {column: key for key, each in TYPES.items() for column in each.columns
 ZONES = ["UTC", "UTC", "America/New_York", "Europe/Berlin", "Asia/Kolkata"]
 STATEMENTS_PER_ZONE = 50
 ROWS = 12
+INDEXED = ["lower(s)", "upper(c)", "doc ->> 'n'", "doc ->> 'a'", "i + j"]
 
 # Aggregates whose result does not depend on the order of the rows. Equal values can be written
 # differently (1.0 and 1.00), and either server may keep either, so keys and extremes use columns.
@@ -124,7 +137,13 @@ QUERIES = [
     "SELECT id, e.* FROM t, unnest([[{ints}|{texts}]]) WITH ORDINALITY e (x, y) ORDER BY 1, 3",
     "SELECT [[*|row_to_json(t)|to_jsonb(t)]] FROM t WHERE {bool} ORDER BY id",
     "SELECT [[i|id]], {aggregate} FROM t GROUP BY [[i|id|j]] ORDER BY min(id)",
-    "SELECT {T} [[+|=|*]] {text} FROM t ORDER BY id",
+    "SELECT {T} [[+|*]] {uuid} FROM t ORDER BY id",
+    "SELECT id, {T} FROM copied t WHERE {bool} ORDER BY id",
+    "SELECT c.*, {T} FROM computed c (key, a, b, c1, d1, e1) JOIN t ON id = key ORDER BY id",
+    "SELECT id, o.* FROM t LEFT JOIN totals o ON o.total > {number} ORDER BY 1, 2",
+    "SELECT id FROM t WHERE [[lower(s)|upper(c)|doc ->> 'n'|doc ->> 'a']] = {text} ORDER BY id",
+    "SELECT id FROM t WHERE lower(s) IN (lower({text}), {=text}) OR i + j = {int4} ORDER BY id",
+    "SELECT id, o.total FROM t, totals o WHERE upper(c) = upper({text}) ORDER BY 1, 2",
 ]
 
 
@@ -153,12 +172,22 @@ class Statement:
     sql: str = ""
     zone: str = "UTC"
     parameters: list[str] = field(default_factory=list)
+    types: list[str] = field(default_factory=list)  # declared types; empty for an inferred one
     parts: list[str] = field(default_factory=list)  # its subexpressions, innermost first
     check: str = ""  # a query for the effect of a write
 
     def inline(self, sql: str) -> str:
         """Replaces the parameters by their values."""
-        return re.sub(r"\$(\d+)", lambda m: quote(self.parameters[int(m[1]) - 1]), sql)
+
+        def constant(match: re.Match[str]) -> str:
+            index = int(match[1]) - 1
+            value, key = quote(self.parameters[index]), self.types[index]
+            return f"({value}::{TYPES[key].name})" if key else value
+
+        return re.sub(r"\$(\d+)", constant, sql)
+
+    def oids(self) -> tuple[int, ...]:
+        return tuple(OIDS.get(key, 0) for key in self.types)
 
 
 def setup(seed: int) -> list[str]:
@@ -166,10 +195,17 @@ def setup(seed: int) -> list[str]:
     rng = random.Random(f"{seed} tables")
     declarations = [f"{c} {d}" for each in TYPES.values() for c, d in each.columns.items()]
     statements = [
+        f"CREATE TYPE mood AS ENUM ({', '.join(map(quote, TYPES['enum'].constants))})",
         f"CREATE TABLE t (id bigint PRIMARY KEY, {', '.join(declarations)})",
         "CREATE TABLE u (k bigint PRIMARY KEY, v integer, w numeric(8,3))",
         "INSERT INTO u VALUES (1, 1, 0.1), (2, NULL, 2.5), (3, 42, NULL), (5, -7, 10), (8, 1, 9)",
         *(f"CREATE INDEX t_{column} ON t ({column})" for column in ["i", "n", "s", "tz"]),
+        *(f"CREATE INDEX ON t (({key}))" for key in INDEXED),
+        "CREATE VIEW copied AS SELECT * FROM t",
+        "CREATE VIEW computed AS SELECT id, n / 3 AS part, upper(s), s LIKE 'a%' AS is_a,"
+        " d < tz AS early, 'n: ' || i + 1 AS label FROM t",
+        "CREATE VIEW totals (mood, total) AS SELECT e, sum(m) FROM copied"
+        " WHERE s ILIKE '%N%' OR d > '2024-02-01'::date GROUP BY e",
     ]
     for row in range(1, ROWS + 1):
         # The last constant of an integer type is extreme, and would make most arithmetic overflow.
@@ -189,6 +225,7 @@ class Generator:
         self._rng = random.Random(f"{seed} {number}")
         self._statement = Statement(zone=ZONES[number // STATEMENTS_PER_ZONE % len(ZONES)])
         self._has_parameters = self._rng.random() < 0.3
+        self._declares_types = self._has_parameters and self._rng.random() < 0.5
 
     def statement(self) -> Statement:
         depth = self._rng.choice([1, 1, 2, 2, 3])
@@ -223,16 +260,19 @@ class Generator:
         return PLACEHOLDER.sub(replace, chosen)
 
     def _untyped(self, key: str) -> str:
+        """Returns a constant or parameter, which has a type only if the client declares one."""
         constant = self._rng.choice(TYPES[key].constants)
         if not self._has_parameters:
             return quote(constant)
         self._statement.parameters.append(constant)
+        self._statement.types.append(key if self._declares_types and key in OIDS else "")
         return f"${len(self._statement.parameters)}"
 
     def _expression(self, key: str, depth: int) -> str:
         if depth <= 0 or self._rng.random() < 0.1:
             return self._leaf(key)
-        section = "any" if self._rng.random() < 0.15 else key
+        # A choice between a char(n) and a constant loses the padding, which the manual lists.
+        section = "any" if self._rng.random() < 0.15 and key != "char" else key
         sql = f"({self._fill(self._rng.choice(TEMPLATES[section]), key, depth - 1)})"
         self._statement.parts.append(sql)
         return sql

@@ -29,14 +29,15 @@ class Connection:
         self._socket.sendall(_message(b"", struct.pack("!i", 196608) + startup))
         self._receive()
 
-    def run(self, sql: str, parameters: tuple[str, ...] = ()) -> Result:
+    def run(self, sql: str, parameters: tuple[str, ...] = (), oids: tuple[int, ...] = ()) -> Result:
         """Runs a statement, with the extended protocol if it has parameters."""
         if not parameters:
             self._socket.sendall(_message(b"Q", sql.encode() + b"\0"))
             return self._receive()
         values = b"".join(struct.pack("!i", len(v.encode())) + v.encode() for v in parameters)
+        types = struct.pack(f"!h{len(oids)}i", len(oids), *oids)
         self._socket.sendall(
-            _message(b"P", b"\0" + sql.encode() + b"\0\0\0")
+            _message(b"P", b"\0" + sql.encode() + b"\0" + types)
             + _message(b"B", b"\0\0\0\0" + struct.pack("!h", len(parameters)) + values + b"\0\0")
             + _message(b"D", b"P\0")
             + _message(b"E", b"\0" * 5)

@@ -113,8 +113,7 @@ class PublishedSchemasTest {
                 + "/verdigris",
             "app",
             "")) {
-      // The files are these applications' SQLite schemas, with integers for booleans.
-      connection.createStatement().execute("SET verdigris.dialect = 'sqlite'");
+      
       connection.setAutoCommit(false);
       for (String statement : statements) {
         connection.createStatement().execute(statement);

@@ -178,12 +178,14 @@ final class Commands {
 
   private Execution run(Script script, boolean isOnlyStatement) throws IOException {
     List<PostgresCommand> steps = script.planner().plan(executor::evaluate);
-    for (PostgresCommand step : steps) {
-      try (var portal = new Portal(step, List.of(), Formats.TEXT, null)) {
-        portal.start(start(portal, isOnlyStatement && steps.size() == 1));
-      }
-    }
-    return Execution.done(script.tag());
+    String tag = script.tag();
+for (PostgresCommand step : steps) { try (var portal = new Portal(step, List.of(), Formats.TEXT, null)) {
+ Execution execution = start(portal, isOnlyStatement && steps.size() == 1);
+ portal.start(execution);
+ if (script.tag().equals("SELECT") && execution.tag().startsWith("INSERT")) { // CREATE TABLE AS
+   tag = execution.tag().replace("INSERT 0", "SELECT");
+ }
+} } return Execution.done(tag);
   }
 
   private void rejectIfTransactionFailed(@Nullable PostgresCommand command) {
@@ -206,7 +208,7 @@ final class Commands {
     if (!transaction.begin()) {
       session.sendWarning("there is already a transaction in progress");
     }
-    setModes("", begin.readOnly(), begin.isolation());
+    setModes("", begin.readOnly(), begin.isolation()); executor.transactionStart();
     return Execution.done("BEGIN");
   }
 
@@ -333,8 +335,7 @@ final class Commands {
     }
     prepared.put(
         prepare.name(),
-        session.prepare(
-            prepare.statement(), prepare.types().stream().map(Commands::type).toList()));
+        session.prepareNamed(prepare, prepare.types().stream().map(Commands::type).toList()));
     return Execution.done("PREPARE");
   }
 
@@ -368,8 +369,9 @@ final class Commands {
           Parameters.converted(
               values, arguments.outputs(), statement.parameters(), variables.timeZone());
     }
-    return start(
-        new Portal(statement.command(), values, outerPortal.formats(), null), isOnlyStatement);
+    var current = new Portal(statement, values, outerPortal.formats());
+ session.retranslate(current);
+ return start(new Portal(current.command(), values, outerPortal.formats(), null), isOnlyStatement);
   }
 
   private Execution deallocate(@Nullable String name) {

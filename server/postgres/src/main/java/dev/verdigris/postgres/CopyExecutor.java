@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.functions.IsoIntervals;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.copy.CopyColumn;
 import dev.verdigris.postgres.copy.CopyOptions;
@@ -66,7 +67,10 @@ final class CopyExecutor {
             query,
             false,
             columns -> {
-              writers.add(
+ if (variables.hasIsoIntervals() && options.format() != CopyOptions.Format.BINARY && columns.stream().map(Column::type).anyMatch(IsoIntervals::appliesTo)) {
+   throw new PgException(SqlStates.NOT_SUPPORTED, "COPY does not support IntervalStyle iso_8601; set it to postgres");
+ }
+ writers.add(
                   new CopyWriter(
                       options,
                       columns.stream()

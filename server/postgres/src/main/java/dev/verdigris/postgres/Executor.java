@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.functions.TimeZones;
@@ -64,7 +65,7 @@ final class Executor {
   Execution start(Run run, Portal portal, boolean isOnlyStatement) {
     ZoneId zone = timeZone();
     return start(
-        run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone));
+        run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone, variables.hasIsoIntervals()));
   }
 
   /// Starts a statement whose rows need a custom encoding.
@@ -83,7 +84,10 @@ final class Executor {
         || !run.usesCatalogs() && (transaction.hasWritten() || needsSnapshot && mayWrite())) {
       return write(run, portal, reads, isOnlyStatement, encoderFactory);
     }
-    if (needsSnapshot) {
+    if (transaction.hasWritten() && variables.dialect() == Dialect.POSTGRES) {
+  CommittedReads.requireNoUserTables(run.sql(), tables);
+}
+if (needsSnapshot) {
       holdSnapshot();
     }
     return read(run, portal, encoderFactory);
@@ -118,8 +122,8 @@ final class Executor {
     return TimeZones.ofSetting(variables.timeZone());
   }
 
-  /// Returns when the transaction ran its first statement.
-  private Instant transactionStart() {
+  /// Returns the time of the transaction's `BEGIN` or first statement, which the first call records.
+  Instant transactionStart() {
     if (transactionStart == null) {
       transactionStart = Instant.now();
     }

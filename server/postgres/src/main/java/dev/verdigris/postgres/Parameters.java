@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.functions.InputFormats;
 import dev.verdigris.postgres.functions.Assignments;
 import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.types.PgType;
@@ -47,8 +48,11 @@ final class Parameters {
       int length = in.int32();
       int at = in.position();
       in.skip(Math.max(0, length));
-      Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i));
       boolean isTyped = settings.dialect() == Dialect.POSTGRES && length >= 0;
+if (isTyped && !formats.isBinary(i) && InputFormats.restricts(types.get(i))) {
+  InputFormats.requireSupported(new String(in.array(), at, length, StandardCharsets.UTF_8), types.get(i));
+}
+Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i));
       values.add(
           isTyped
               ? exact(
@@ -68,7 +72,7 @@ final class Parameters {
   /// @param bytes the parameter as the client sent it, which is valid for its type
   private static Value exact(
       Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
-    if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
+    InputFormats.requireSupported(stored, type); if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
       BigDecimal number =
           isBinary
               ? TextValues.decimal(stored.toString())

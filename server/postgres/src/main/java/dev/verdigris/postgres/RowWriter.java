@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import java.nio.charset.StandardCharsets;
+import dev.verdigris.postgres.functions.IsoIntervals;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;
@@ -13,11 +15,10 @@ final class RowWriter implements RowEncoder {
   private final PgType[] types;
   private final boolean[] binary;
 
-  private final ZoneId zone;
+  private final ZoneId zone; private final boolean hasIsoIntervals;
 
   /// @param zone the zone in which `timestamptz` values are shown
-  RowWriter(List<Column> columns, Formats formats, ZoneId zone) {
-    this.zone = zone;
+  RowWriter(List<Column> columns, Formats formats, ZoneId zone, boolean hasIsoIntervals) { this.zone = zone; this.hasIsoIntervals = hasIsoIntervals;
     types = new PgType[columns.size()];
     binary = new boolean[columns.size()];
     for (int i = 0; i < types.length; i++) {
@@ -34,7 +35,10 @@ final class RowWriter implements RowEncoder {
       for (int i = 0; i < types.length; i++) {
         if (binary[i]) {
           ValueWriter.write(out, row, i, types[i], true);
-        } else {
+        } else if (hasIsoIntervals && IsoIntervals.appliesTo(types[i]) && row.columnText(i) instanceof String stored) {
+ byte[] text = IsoIntervals.format(stored, types[i]).getBytes(StandardCharsets.UTF_8);
+ out.int32(text.length).put(text);
+} else {
           ValueWriter.writeText(out, row, i, types[i], zone);
         }
       }

@@ -335,6 +335,16 @@ final class Session implements SessionState {
   }
 
   @Override
+  public Prepared prepareNamed(PostgresCommand.Prepare prepare, List<PgType> clientTypes) {
+    return preparer.withSource(prepare(prepare.statement(), clientTypes), prepare.text());
+  }
+
+  @Override
+  public void retranslate(Portal portal) {
+    portal.retranslate(preparer);
+  }
+
+  @Override
   public Prepared prepare(PostgresCommand command, List<PgType> clientTypes) {
     return switch (command) {
       case Run run -> preparer.prepare(run, clientTypes);

@@ -18,6 +18,12 @@ interface SessionState {
   /// Sends a message of severity `NOTICE`. Clients can suppress these; dumps request only warnings.
   void sendInfoNotice(String message);
 
+  /// Prepares the statement of `PREPARE`, so that it follows later changes of the schema and settings.
+  Prepared prepareNamed(PostgresCommand.Prepare prepare, List<PgType> clientTypes);
+
+  /// Translates a portal's statement again if the schema or a setting has changed.
+  void retranslate(Portal portal);
+
   /// Determines a statement's parameter and result types.
   ///
   /// @param clientTypes the parameter types that the client specified

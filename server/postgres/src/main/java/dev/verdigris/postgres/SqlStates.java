@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import java.util.Map;
+import dev.verdigris.sql.postgres.MissingFunctions;
 import dev.verdigris.postgres.copy.CopyException;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.schema.SchemaException;
@@ -34,6 +36,8 @@ final class SqlStates {
   static final String TOO_LARGE = "54000";
   static final String INTERNAL = "XX000";
 
+  private static final String NO_FUNCTION = "no such function: ";
+
   private static final int CONSTRAINT_CHECK = ResultCode.CONSTRAINT | 1 << 8;
   private static final int CONSTRAINT_FOREIGN_KEY = ResultCode.CONSTRAINT | 3 << 8;
   private static final int CONSTRAINT_NOT_NULL = ResultCode.CONSTRAINT | 5 << 8;
@@ -67,13 +71,22 @@ final class SqlStates {
           MessageRule.of("integer overflow.*", "22003"),
           MessageRule.of("invalid regular expression.*", "2201B"),
           MessageRule.of("the regular expression takes too long.*", "54001"),
-          MessageRule.of("malformed JSON.*", "22P02"),
+          MessageRule.of("malformed (JSON|array literal).*", "22P02"),
+ MessageRule.of("the (resulting string would be longer|series has more) than .*", TOO_LARGE),
+ MessageRule.of("invalid value \".*\" for \".*", "22007"),
+ MessageRule.of("timestamp out of range.*", "22008"),
           MessageRule.of(
               "\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*", SYNTAX_ERROR),
           MessageRule.of("no such savepoint.*", "3B001"),
           MessageRule.of("interrupted: another session holds.*", CANCELED),
           MessageRule.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),
           MessageRule.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
+
+  /// The errors with which SQLite rejects valid PostgreSQL, and the messages that replace them.
+  private static final Map<String, String> ADVICE =
+      Map.of(
+          "row value misused", "a row is supported only in a comparison; list its values instead",
+          "HAVING clause on a non-aggregate query", "HAVING is not supported without GROUP BY or an aggregate; use WHERE");
 
   private SqlStates() {}
 
@@ -101,7 +114,13 @@ final class SqlStates {
               + (LocalSession.ROW_BYTES_MAX >> 20)
               + " MiB in total");
     }
-    return new PgException(code(failure, message), message);
+    if (message.startsWith(NO_FUNCTION) && MissingFunctions.contains(message.substring(NO_FUNCTION.length()))) {
+  return new PgException(NOT_SUPPORTED, MissingFunctions.message(message.substring(NO_FUNCTION.length())));
+}
+if (ADVICE.get(message) instanceof String advice) { return new PgException(NOT_SUPPORTED, advice); }
+String code = code(failure, message);
+// PostgreSQL's functions reject an argument with this exception.
+return new PgException(code.equals(INTERNAL) && cause instanceof IllegalArgumentException ? BAD_PARAMETER : code, message);
   }
 
   static PgException tooDeep() {

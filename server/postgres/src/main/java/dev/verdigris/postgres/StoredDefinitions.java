@@ -1,5 +1,8 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
@@ -24,12 +27,15 @@ final class StoredDefinitions {
   private final Supplier<Connection> connection;
   private final Map<String, Optional<CreateTable>> tables = new HashMap<>();
 
+  private final Map<String, List<Expression>> indexedExpressions = new HashMap<>();
+  private final Map<String, List<String>> views = new HashMap<>();
+
   StoredDefinitions(Supplier<Connection> connection) {
     this.connection = connection;
   }
 
   void clear() {
-    tables.clear();
+    tables.clear(); indexedExpressions.clear(); views.clear();
   }
 
   /// See [Schema#definition].
@@ -46,6 +52,23 @@ final class StoredDefinitions {
               .findFirst());
     }
     return Objects.requireNonNull(tables.get(folded)).orElse(null);
+  }
+
+  /// See [Schema#indexedExpressions].
+  List<Expression> indexedExpressions(String table) {
+    return indexedExpressions.computeIfAbsent(
+        Name.folded(table),
+        _ -> query("sql", "type = 'index' AND sql NOTNULL AND tbl_name = ?1 COLLATE NOCASE", table).stream()
+                .flatMap(sql -> ((Command.CreateIndex) Sql.parse(sql)).columns().stream())
+                .map(OrderTerm::expression)
+                .filter(key -> !(key instanceof Expression.Column))
+                .toList());
+  }
+
+  /// See [Schema#view].
+  @Nullable String view(String name) {
+    List<String> found = views.computeIfAbsent(Name.folded(name), _ -> query("sql", "type = 'view' AND name = ?1 COLLATE NOCASE", name));
+    return found.isEmpty() ? null : found.getFirst();
   }
 
   /// See [Schema#tables].

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.Expression;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
 import dev.verdigris.postgres.types.PgType;
@@ -44,6 +45,16 @@ final class TableColumnCache implements Schema {
   @Override
   public @Nullable CreateTable definition(String table) {
     return definitions.definition(table);
+  }
+
+  @Override
+  public List<Expression> indexedExpressions(String table) {
+    return definitions.indexedExpressions(table);
+  }
+
+  @Override
+  public @Nullable String view(String name) {
+    return definitions.view(name);
   }
 
   @Override

@@ -26,6 +26,22 @@ final class Variables {
 
   private static final String DIALECT = "verdigris.dialect";
   private static final String TIME_ZONE = "TimeZone";
+  private static final String INTERVAL_STYLE = "IntervalStyle";
+
+  /// The parameters that change how PostgreSQL reads or writes values, with the values that the
+  /// `postgres` dialect implements. It accepts only ISO dates, so their field order has no effect.
+  private static final Map<String, Supported> SUPPORTED =
+      Map.of(
+          "datestyle", new Supported("(?!.*(SQL|Postgres|German)).*", "ISO"),
+          "intervalstyle", new Supported("postgres|iso_8601", "postgres or iso_8601"),
+          "bytea_output", new Supported("hex", "hex"),
+          "extra_float_digits", new Supported("[123]", "1"),
+          "standard_conforming_strings", new Supported("on|t|true|yes|1", "on"),
+          "array_nulls", new Supported("on|t|true|yes|1", "on"),
+          "transform_null_equals", new Supported("off|f|false|no|0", "off"));
+
+  private record Supported(String regex, String advice) {}
+
   private static final String LOCK_TIMEOUT = "lock_timeout";
   private static final String STATEMENT_TIMEOUT = "statement_timeout";
   private static final Pattern TIME = Pattern.compile("(\\d{1,15})\\s*(us|ms|s|min|h|d)?");
@@ -77,7 +93,7 @@ final class Variables {
   private boolean isReadOnly;
   private boolean needsSnapshot;
   private Dialect dialect = Dialect.SQLITE;
-  private String timeZone = "UTC";
+  private String timeZone = "UTC"; private boolean hasIsoIntervals;
 
   /// @param parameters the parameters of the StartupMessage
   Variables(
@@ -141,7 +157,7 @@ final class Variables {
                 setStartupValue(
                     option.group(1).replace('-', '_'),
                     ESCAPED.matcher(option.group(2)).replaceAll("$1")));
-    updateDerivedFields();
+    updateDerivedFields(); startupValues.forEach(this::requireSupported);
   }
 
   private void setStartupValue(String name, String value) {
@@ -206,7 +222,8 @@ final class Variables {
             .matches("UTF8|UNICODE|SQLASCII")) {
       throw new PgException(SqlStates.BAD_PARAMETER, "client_encoding can only be UTF8");
     }
-    if (fixed.containsKey(name)) {
+    if (value != null) { requireSupported(name, value); }
+if (fixed.containsKey(name)) {
       return; // read-only; most clients set it to its current value anyway
     }
     boolean isZone = dialect == Dialect.POSTGRES && name.equalsIgnoreCase(TIME_ZONE);
@@ -224,6 +241,13 @@ final class Variables {
       }
     }
     updateDerivedFields();
+  }
+
+  private void requireSupported(String name, String value) {
+    Supported supported = SUPPORTED.get(name.toLowerCase(Locale.ROOT));
+    if (dialect == Dialect.POSTGRES && supported != null && !value.strip().matches("(?i)" + supported.regex)) {
+      throw new PgException(SqlStates.NOT_SUPPORTED, name + " \"" + value + "\" is not supported; set it to " + supported.advice);
+    }
   }
 
   private String startupValue(String name) {
@@ -244,7 +268,7 @@ final class Variables {
     isReadOnly = "on".equals(get(READ_ONLY));
     needsSnapshot = LEVELS.indexOf(get(ISOLATION)) >= FIRST_SNAPSHOT_LEVEL;
     dialect = "postgres".equals(get(DIALECT)) ? Dialect.POSTGRES : Dialect.SQLITE;
-    timeZone = String.valueOf(get(TIME_ZONE));
+    timeZone = String.valueOf(get(TIME_ZONE)); hasIsoIntervals = dialect == Dialect.POSTGRES && "iso_8601".equalsIgnoreCase(get(INTERVAL_STYLE));
   }
 
   private static String normalize(String name, String value) {
@@ -322,6 +346,11 @@ final class Variables {
   /// Returns the time zone in which values are read and written. The `sqlite` dialect uses UTC.
   String timeZone() {
     return dialect == Dialect.POSTGRES ? timeZone : "UTC";
+  }
+
+  /// Returns whether intervals are written as ISO 8601 durations.
+  boolean hasIsoIntervals() {
+    return hasIsoIntervals;
   }
 
   /// Returns the statement timeout; zero means no limit.

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,7 +25,7 @@ class DialectTest {
           "CREATE TABLE invoice(id INTEGER PRIMARY KEY NOT NULL, name TEXT, total NUMERIC(12,2),"
               + " sent TIMESTAMPTZ, took INTERVAL, doc JSONB)",
           "CREATE INDEX by_total ON invoice(total)",
-          "CREATE INDEX by_name ON invoice(name)",
+          "CREATE INDEX by_name ON invoice(name)", "CREATE INDEX by_lower_name ON invoice(lower(name))", "CREATE INDEX by_length ON invoice(length(name))", "CREATE INDEX by_member ON invoice(doc ->> 'n')",
           "CREATE INDEX by_sent ON invoice(sent, id)");
 
   private final WireClient client = WireClient.logIn(NODE.port(), "admin");
@@ -78,8 +79,7 @@ class DialectTest {
   @ParameterizedTest
   @MethodSource("statements")
   void statementHasItsResultOrError(String line) {
-    String[] parts = line.split(" => ", -1);
-    assertThat(result(parts[0])).isEqualTo(parts[1].replace("|", ", "));
+    int arrow = line.lastIndexOf(" =>"); assertThat(result(line.substring(0, arrow))).isEqualTo(line.substring(arrow + 3).strip().replace("|", ", "));
   }
 
   @ParameterizedTest
@@ -100,6 +100,30 @@ class DialectTest {
     assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice WHERE " + condition))
         .contains("SEARCH invoice USING")
         .doesNotContain("SCAN invoice");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+      lower(name) = lower('Ida')              | by_lower_name
+      total > 1 AND lower(name::text) = 'ida' | by_lower_name
+      lower(name) IN ('a', 'b')               | by_lower_name
+      lower(name) = ANY ('{a,b}')             | by_lower_name
+      doc ->> 'n' = '5'                       | by_member
+      char_length(name) = 3                   | by_length
+      """)
+  void conditionUsesIndexOnExpression(String condition, String index) {
+    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice WHERE " + condition)).contains("SEARCH invoice USING INDEX " + index).doesNotContain("SCAN invoice");
+  }
+
+  @Test
+  void varcharParameterIsConvertedToTypeOfColumn() {
+    assertThat(result("PREPARE p (varchar, varchar) AS UPDATE invoice SET sent = $2 WHERE id = $1 RETURNING sent; EXECUTE p ('2', '2024-01-02T03:04Z')")).isEqualTo("2024-01-02 03:04:00+00");
+  }
+
+  @Test
+  void parameterWithUnsortableYearIsRejected() {
+    client.parse("", "SELECT id FROM invoice WHERE sent < $1");
+    assertThat(summary(client.bind("", "10000-01-01").execute(0).syncAndRead())).isEqualTo("0A000");
   }
 
   @ParameterizedTest

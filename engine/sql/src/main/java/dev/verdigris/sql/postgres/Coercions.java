@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 final class Coercions {
   private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
 
+  final MixedTypes mixed = new MixedTypes(this);
   private final Translator translator;
   private final Types types;
   private final TranslationContext context;
@@ -94,6 +95,8 @@ final class Coercions {
   /// @param construct the SQL construct, for the error message
   SqlType common(List<Expression> values, String construct) {
     SqlType common = TypeRules.common(typesOf(values));
+ if (common == null && !construct.equals("ARRAY")) {
+   common = mixed.common(values); } else if (common != null && common.isNumber() && !construct.equals("ARRAY") && values.stream().anyMatch(MixedTypes::isWord)) { common = SqlType.DYNAMIC; }
     if (common == null) {
       throw new UnsupportedSqlException(
           "42804", construct + " types " + names(values, " and ") + " cannot be matched");
@@ -124,11 +127,23 @@ final class Coercions {
       SqlType result) {
     List<SqlType> known =
         valueTypes.stream().map(type -> type.is(Kind.UNKNOWN) ? SqlType.TEXT : type).toList();
-    var arguments = new ArrayList<Expression>();
+    if (context.hasIsoIntervals() && !name.equals("to_char") && printsInterval(known, result)) {
+ throw new UnsupportedSqlException("converting an interval to text or JSON is not supported with IntervalStyle iso_8601; use to_char or extract, or set IntervalStyle to postgres");
+}
+var arguments = new ArrayList<Expression>();
     arguments.add(
         Literal.text(new CallSpec(name, overload, known, result, context.timeZone()).toString()));
     arguments.addAll(values);
     return typed(new Expression.Call(Name.of(sqlFunction), arguments), result);
+  }
+
+  private static boolean printsInterval(List<SqlType> arguments, SqlType result) {
+    return (scalar(result).isString() || scalar(result).isJson())
+        && arguments.stream().anyMatch(type -> scalar(type).is(Kind.INTERVAL));
+  }
+
+  private static SqlType scalar(SqlType type) {
+    return type.is(Kind.ARRAY) ? type.requireElement() : type;
   }
 
   /// Calls a resolved overload.
@@ -236,7 +251,7 @@ final class Coercions {
             || to.is(Kind.UUID)
             || to.isDateTime()
                 && !(to.is(Kind.TIMESTAMPTZ) && !context.timeZone().equals("UTC"))
-                && text.matches("(?!0000)\\d{4}-.*");
+                && text.matches("(?!0000)\\d{4}-[\\d:.TZ +-]*");
     if (isFoldable
         && new Literals(translator).coerce(Literal.text(text), hint(to))
             instanceof Literal folded) {
@@ -256,8 +271,11 @@ final class Coercions {
   /// Translates an explicit cast.
   Expression cast(Expression value, SqlType to) {
     SqlType from = typeOf(value);
-    if (!TypeRules.isCastable(from, to)) {
-      boolean existsInPostgres = from.is(Kind.TIMETZ) || to.is(Kind.TIMETZ) || from.is(Kind.INET);
+    if (from.is(Kind.BOOL) && to.isNumber() && !to.is(Kind.INT4)) {
+ return cast(mixed.asNumber(value), to); // only SQLite accepts this cast
+}
+if (!TypeRules.isCastable(from, to)) {
+      boolean existsInPostgres = value instanceof Literal bits && bits.kind() == Literal.Kind.BLOB || from.is(Kind.TIMETZ) || to.is(Kind.TIMETZ) || from.is(Kind.INET);
       throw new UnsupportedSqlException(
           existsInPostgres ? UnsupportedSqlException.NOT_SUPPORTED : "42846",
           "cannot cast type " + from.sqlName() + " to " + to.sqlName());
@@ -286,7 +304,10 @@ final class Coercions {
     }
     Expression value = typeOf(written).is(Kind.UNKNOWN) ? coerce(written, to) : written;
     SqlType from = typeOf(value);
-    if (!TypeRules.isAssignable(from, to)) {
+    if (from.isInteger() && to.isDateTime()) {
+  return value; // a Unix time, which only SQLite accepts
+}
+if (!TypeRules.isAssignable(from, to) && !MixedTypes.isAssignable(from, to)) {
       String name =
           column instanceof TypeHint.OfColumn of ? "column \"" + of.column() + '"' : "the target";
       throw new UnsupportedSqlException(
@@ -313,8 +334,7 @@ final class Coercions {
     }
     if (!hasSameForm(from, to)
         || to.is(Kind.NUMERIC)
-        || to.is(Kind.JSONB)
-        || to.is(Kind.ARRAY)
+        || to.isJson() || to.is(Kind.ARRAY)
         || to.is(Kind.BPCHAR)) {
       return false;
     }
@@ -363,10 +383,13 @@ final class Coercions {
     return types.of(value) instanceof TypeHint.OfColumn;
   }
 
-  /// Requires a boolean, as in `WHERE`.
+  /// Requires a boolean or a number, as in `WHERE`.
   Expression condition(Expression value, String construct) {
     SqlType type = typeOf(value);
-    if (!TypeRules.isImplicit(type, SqlType.BOOL)) {
+    if (type.isNumber()) {
+  return forSqlite(value); // only SQLite accepts a number
+}
+if (!TypeRules.isImplicit(type, SqlType.BOOL)) {
       throw new UnsupportedSqlException(
           "42804",
           "argument of " + construct + " must be type boolean, not type " + type.sqlName());

@@ -1,5 +1,6 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.CloseCursor;
 import dev.verdigris.sql.postgres.PostgresCommand.Declare;
@@ -55,12 +56,10 @@ final class CursorReader {
       script.expect(")");
     }
     script.expect("AS");
-    Run statement =
-        PostgresSql.run(
-            script.embeddedCommand(),
+    Command command = script.embeddedCommand(); Run statement = PostgresSql.run(command,
             script.usedPostgresOnlySyntax(),
             context.withParameterTypes(types));
-    return new Prepare(name, types, statement);
+    return new Prepare(name, types, statement, command.span().text());
   }
 
   private PostgresCommand execute() {

@@ -118,7 +118,7 @@ public sealed interface PostgresCommand {
   record Discard(String target) implements PostgresCommand {}
 
   /// @param types the parameter types as written; empty if unspecified
-  record Prepare(String name, List<String> types, PostgresCommand statement)
+  record Prepare(String name, List<String> types, PostgresCommand statement, String text)
       implements PostgresCommand {
     public Prepare {
       types = List.copyOf(types);

@@ -53,19 +53,44 @@ public final class PostgresSql {
       String text, Supplier<TranslationContext> contexts) {
     var script = new PostgresScript(text);
     return new Iterator<>() {
+ /// Whether a statement could not be parsed, so that its end is unknown.
+ private boolean isAbandoned;
+
+
       @Override
       public boolean hasNext() {
-        return script.hasNext();
+        return !isAbandoned && script.hasNext();
       }
 
       @Override
       public PostgresCommand next() {
         TranslationContext context = contexts.get();
         script.usePostgresPrecedence(context.dialect() == Dialect.POSTGRES);
-        PostgresCommand command = withoutTree(script, context);
+        int start = script.offset();
+try {
+PostgresCommand command = withoutTree(script, context);
         return command == null ? withTree(script, context) : command;
+} catch (MalformedSqlException e) {
+  String message = context.dialect() == Dialect.POSTGRES && e.code() == MalformedSqlException.Code.SYNTAX ? MissingSyntax.message(text, start, e.offset()) : null;
+  if (message == null) { throw e; }
+  isAbandoned = true;
+  return new Unsupported(message);
+}
       }
     };
+  }
+
+  /// Returns the columns of a view that was defined in the `postgres` dialect, or none for other views.
+  ///
+  /// @param definition the stored `CREATE VIEW` statement
+  public static List<Output> viewColumns(String definition, Schema schema, FunctionCatalog functions) {
+    try {
+      Select query = QueryDefinitions.query(definition);
+      var context = new TranslationContext(schema, Dialect.POSTGRES, "UTC", List.of(), functions, false);
+      return query == null ? List.of() : run(query, true, context).outputs();
+    } catch (UnsupportedSqlException _) {
+      return List.of(); // a query of the view reports the problem
+    }
   }
 
   /// @return null, without consuming any token, if the next statement is one that SQLite executes
@@ -109,7 +134,10 @@ public final class PostgresSql {
           context.dialect() == Dialect.POSTGRES
               ? TypedDefinitions.of(command, postgresOnly, context)
               : null;
-      return definition != null ? definition : run(command, postgresOnly, context);
+      if (definition == null && context.dialect() == Dialect.POSTGRES) {
+ definition = QueryDefinitions.of(command, postgresOnly, context);
+}
+return definition != null ? definition : run(command, postgresOnly, context);
     } catch (UnsupportedSqlException e) {
       return new Unsupported(String.valueOf(e.getMessage()), e.sqlState());
     }
@@ -154,7 +182,7 @@ public final class PostgresSql {
     boolean isTyped =
         isQueryOrDml
             && context.dialect() == Dialect.POSTGRES
-            && !TypedTranslator.readsCatalogs(command, context.schema());
+            && !TypedTranslator.readsOnlyCatalogs(command, context.schema());
     Translator translator =
         isTyped
             ? new TypedTranslator(context, () -> columns(command))

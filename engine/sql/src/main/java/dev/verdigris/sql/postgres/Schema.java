@@ -1,5 +1,6 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.CreateTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,16 @@ public interface Schema {
   ///
   /// @param table the case-insensitive name
   default @Nullable CreateTable definition(String table) {
+    return null;
+  }
+
+  /// Returns the keys of a table's indexes that are expressions rather than columns.
+  default List<Expression> indexedExpressions(String table) {
+    return List.of();
+  }
+
+  /// Returns the stored `CREATE VIEW` statement, or null if there is no such view.
+  default @Nullable String view(String name) {
     return null;
   }
 

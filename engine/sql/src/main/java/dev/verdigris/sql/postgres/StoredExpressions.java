@@ -1,5 +1,6 @@
 package dev.verdigris.sql.postgres;
 
+import java.util.regex.Pattern;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Binary;
 import dev.verdigris.sql.Expression.BinaryOperator;
@@ -31,6 +32,9 @@ final class StoredExpressions extends Rewriter {
           Kind.INET,
           Kind.CIDR,
           Kind.ARRAY);
+
+  /// Matches a string constant that `->>` may return for a JSON value other than a string.
+  private static final Pattern JSON_TEXT = Pattern.compile("(?s)'(?:true'|false'|[-\\d\\[{].*)");
 
   /// The number of significant digits that a double represents exactly.
   private static final int EXACT_DIGITS = 15;
@@ -81,7 +85,10 @@ final class StoredExpressions extends Rewriter {
         && (typeOf(operand).isString() || typeOf(operand).is(Kind.ENUM))) {
       return expression(operand); // dumps cast every varchar column
     }
-    return switch (node) {
+    if (operand != null && !StoredValues.isConstant(operand)) {
+  requireExactCast(typeOf(operand), typeOf(node));
+}
+return switch (node) {
       case Expression.Column column ->
           new Expression.Column(null, null, column.name(), column.span());
       case Binary binary -> binary(binary);
@@ -101,8 +108,74 @@ final class StoredExpressions extends Rewriter {
               && withoutCast(call.arguments().getLast()) instanceof Call array
               && array.function().is("array[]") ->
           in(call.arguments().getFirst(), call.function().is("<> all"), array.arguments());
-      default -> super.expression(node);
-    };
+      case Call call when operand == null -> call(call);
+      default -> super.expression(node); }; }
+
+  private static void requireExactCast(SqlType from, SqlType to) {
+    boolean isExact =
+        to.is(Kind.DYNAMIC)
+            || from.is(Kind.DYNAMIC)
+            || from.kind() == to.kind() && to.precision() == SqlType.NONE
+            || from.isNumber() && (to.is(Kind.FLOAT8) || to.equals(SqlType.NUMERIC))
+            || (from.isInteger() || from.is(Kind.BOOL)) && to.isInteger()
+            || (from.isInteger() || from.is(Kind.UUID)) && to.isString() && to.precision() == SqlType.NONE;
+    if (!isExact) {
+      throw unsupported("a cast from " + from.sqlName() + " to " + to.sqlName());
+    }
+  }
+
+  private Expression call(Call call) {
+    String name = call.function().folded();
+    for (Expression argument : call.arguments()) {
+      SqlType type = typeOf(argument);
+      boolean differs =
+          name.startsWith("concat")
+              ? !type.is(Kind.DYNAMIC) && !type.isString() && !type.isInteger() && !type.is(Kind.UUID) && !type.is(Kind.ENUM)
+              : type.is(Kind.BYTEA) && name.contains("trim")
+                  || name.equals("round") && type.isFloat() && call.arguments().size() == 1;
+      if (differs) {
+        throw unsupported(name + " of " + type.sqlName());
+      }
+    }
+    boolean hasInexactPosition =
+        name.startsWith("substr")
+            && call.arguments().stream().skip(1).anyMatch(position -> position instanceof Expression.Unary || position.equals(Literal.integer(0)));
+    if (hasInexactPosition) {
+      throw unsupported(name + " with a position below 1");
+    }
+    return super.expression(call);
+  }
+
+  /// Returns whether an expression is PostgreSQL's `->>`, rather than SQLite's with a path.
+  private boolean isJsonText(Expression value) {
+    return value instanceof Binary member
+        && member.operator() == BinaryOperator.JSON_VALUE
+        && isJsonMember(member);
+  }
+
+  private boolean isJsonMember(Binary member) {
+    return typeOf(member.left()).isJson() && !withoutCast(member.right()).sql().startsWith("'$");
+  }
+
+  /// SQLite's `->>` returns a number for JSON numbers and booleans, so they are taken from `->`.
+  private Expression jsonText(Binary member) {
+    Expression value = super.expression(member);
+    var json = new Expression.Cast(new Binary(expression(member.left()), BinaryOperator.JSON, expression(member.right())), "text", Span.SYNTHETIC);
+    var isStringOrNull =
+        new Expression.InList(
+            Casts.call("substr", json, Literal.integer(1), Literal.integer(1)), false, List.of(Literal.text("\""), Literal.text("n")), Span.SYNTHETIC);
+    return new Expression.Case(null, List.of(new Expression.When(isStringOrNull, value, Span.SYNTHETIC)), json, Span.SYNTHETIC);
+  }
+
+  /// Translates a value that is tested for equality with constants. `->>` is kept as written if
+  /// only a JSON string can be equal to them.
+  private Expression tested(Expression value, List<Expression> constants) {
+    boolean isExact =
+        isJsonText(value)
+            && constants.stream()
+                .map(StoredExpressions::withoutCast)
+                .allMatch(other -> other instanceof Literal literal && !JSON_TEXT.matcher(literal.text()).matches());
+    return isExact ? super.expression(value) : expression(value);
   }
 
   private static Expression withoutCast(Expression value) {
@@ -110,9 +183,7 @@ final class StoredExpressions extends Rewriter {
   }
 
   private Expression in(Expression left, boolean not, List<Expression> items) {
-    return new Expression.InList(
-        expression(left),
-        not,
+    return new Expression.InList(tested(left, items), not,
         items.stream().map(item -> compared(item, left)).toList(),
         Span.SYNTHETIC);
   }
@@ -121,8 +192,8 @@ final class StoredExpressions extends Rewriter {
     Expression left = binary.left();
     Expression right = binary.right();
     return switch (binary.operator()) {
-      case EQUAL, NOT_EQUAL, IS, IS_NOT ->
-          new Binary(compared(left, right), binary.operator(), compared(right, left));
+      case EQUAL, NOT_EQUAL, IS, IS_NOT -> new Binary(isJsonText(left) ? tested(left, List.of(right)) : compared(left, right), binary.operator(), compared(right, left));
+      case JSON_VALUE -> isJsonText(binary) ? jsonText(binary) : super.expression(binary);
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> {
         requireOrdered(left);
         requireOrdered(right);
@@ -179,6 +250,9 @@ final class StoredExpressions extends Rewriter {
     Expression left = expression(binary.left());
     Expression right = expression(binary.right());
     SqlType type = typeOf(binary);
+ if ((binary.operator() == BinaryOperator.DIVIDE || binary.operator() == BinaryOperator.REMAINDER) && !type.is(Kind.DYNAMIC) && mayBeZero(binary.right())) {
+   throw new UnsupportedSqlException("in a CHECK constraint, generated column or index, a division by zero gives NULL instead of an error; write nullif(" + binary.right().span().text() + ", 0) as the divisor");
+ }
     if (!type.is(Kind.NUMERIC)) {
       return new Binary(left, binary.operator(), right);
     }
@@ -193,6 +267,15 @@ final class StoredExpressions extends Rewriter {
           "%, or arithmetic on a quotient or on a numeric column without a declared scale,");
     }
     return round(new Binary(left, binary.operator(), right), type.scale());
+  }
+
+  private static boolean mayBeZero(Expression divisor) {
+    return switch (withoutCast(divisor)) {
+      case Literal number -> !number.text().matches(".*[1-9].*");
+      case Expression.Unary signed -> mayBeZero(signed.operand());
+      case Call call when call.function().is("nullif") -> !withoutCast(call.arguments().getLast()).sql().matches("0(\\.0*)?");
+      default -> true;
+    };
   }
 
   private static Expression round(Expression value, int scale) {
@@ -225,6 +308,11 @@ final class StoredExpressions extends Rewriter {
         Literal.text(glob.toString()),
         null,
         like.span());
+  }
+
+  /// Returns whether the positions in a call of `substr` are constants that both dialects read alike.
+  static boolean hasPositivePositions(Call call) {
+    return call.arguments().stream().skip(1).allMatch(position -> position instanceof Literal number && number.text().matches("[1-9]\\d*"));
   }
 
   /// Returns the type that a cast specifies, as written.
@@ -264,7 +352,9 @@ final class StoredExpressions extends Rewriter {
           switch (binary.operator()) {
             case PLUS, MINUS, TIMES, DIVIDE, REMAINDER ->
                 numberType(typeOf(binary.left()), binary.operator(), typeOf(binary.right()));
-            default -> SqlType.DYNAMIC;
+ case JSON -> isJsonMember(binary) ? typeOf(binary.left()) : SqlType.DYNAMIC;
+ case JSON_VALUE -> isJsonMember(binary) ? SqlType.TEXT : SqlType.DYNAMIC;
+ default -> SqlType.DYNAMIC;
           };
       default -> SqlType.DYNAMIC;
     };

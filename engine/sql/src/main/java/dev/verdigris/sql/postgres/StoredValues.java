@@ -65,10 +65,8 @@ final class StoredValues {
     all.add(new Schema.Column(TARGET.text(), declaration));
     Update update = update(table, TARGET, written, null);
     Schema schema =
-        new Overlay(context.schema() == null ? Schema.EMPTY : context.schema(), table, all);
-    var changed =
-        new TranslationContext(
-            schema, context.dialect(), context.timeZone(), List.of(), context.functions());
+        new SchemaOverlay(context.schema() == null ? Schema.EMPTY : context.schema(), table, all);
+    TranslationContext changed = context.withSchema(schema).withParameterTypes(List.of());
     return ((Update) Sql.parse(PostgresSql.run(update, true, changed).sql()))
         .assignments()
         .getFirst()
@@ -87,24 +85,6 @@ final class StoredValues {
         List.of(),
         null,
         Span.SYNTHETIC);
-  }
-
-  /// A schema in which one table has other columns.
-  private record Overlay(Schema base, Name table, List<Schema.Column> replaced) implements Schema {
-    @Override
-    public @Nullable List<Schema.Column> columns(String name) {
-      return table.is(name) ? replaced : base.columns(name);
-    }
-
-    @Override
-    public List<String> uniqueColumns(String name, String constraint) {
-      return base.uniqueColumns(name, constraint);
-    }
-
-    @Override
-    public @Nullable CreateTable definition(String name) {
-      return base.definition(name);
-    }
   }
 
   /// Evaluates a [constant][#isConstant], and returns the literal that a column would store.
@@ -168,8 +148,7 @@ final class StoredValues {
     }
     var modifiers = new ArrayList<>(List.of("'now'"));
     if (!(type.isDateTime() || type.is(Kind.TIME)) || !isCurrentTime(written, modifiers)) {
-      requireNoIntervals(written);
-      return written;
+      requireNoIntervals(written); requireNoRandomFraction(written, type); return written;
     }
     String now = String.join(", ", modifiers);
     String function = type.is(Kind.DATE) ? "date" : type.is(Kind.TIME) ? "time" : "datetime";
@@ -246,5 +225,26 @@ final class StoredValues {
           }
           return true;
         });
+  }
+
+
+  /// Rejects PostgreSQL's use of `random()`, which in SQLite returns a 64-bit integer.
+  private static void requireNoRandomFraction(Expression written, SqlType type) {
+    written.walk(
+        node -> {
+          boolean isFraction =
+              type.isNumber() && !type.isInteger() && isRandom(node)
+                  || node instanceof Binary operation
+                      && (operation.operator() == BinaryOperator.TIMES || operation.operator().precedence == BinaryOperator.LESS.precedence)
+                      && (isRandom(operation.left()) || isRandom(operation.right()));
+          if (isFraction) {
+            throw new UnsupportedSqlException("random() is not supported as a fraction in a default; pass the value in the INSERT");
+          }
+          return true;
+        });
+  }
+
+  private static boolean isRandom(Node node) {
+    return node instanceof Call call && call.function().is("random");
   }
 }

@@ -24,6 +24,10 @@ final class TypedCalls {
           "abs round sum avg sign ceil ceiling floor trunc sqrt exp ln log log10 pow power mod"
               + " length octet_length substr substring jsonb_set json_array_length");
 
+  /// SQLite's functions that accept arguments for which PostgreSQL has no overload.
+  private static final Set<String> LENIENT_IN_SQLITE =
+      words("round sum avg string_agg length substr substring lower upper trim ltrim rtrim replace");
+
   /// SQLite's functions whose result has no fixed PostgreSQL type.
   private static final Set<String> UNTYPED = words("date time datetime strftime ifnull min max");
 
@@ -31,16 +35,6 @@ final class TypedCalls {
       words(
           "sum avg total group_concat json_group_array json_group_object jsonb_group_array"
               + " jsonb_group_object median percentile");
-
-  /// PostgreSQL's functions that have no implementation, or that SQLite evaluates differently.
-  private static final Set<String> UNSUPPORTED =
-      words(
-          """
-          rollup cube grouping percentile_cont percentile_disc mode corr covar_pop covar_samp width_bucket setseed factorial lcm normalize
-          array_fill array_dims trim_array jsonb_insert jsonb_path_query jsonb_path_exists jsonb_path_match jsonb_path_query_first json_strip_nulls
-          json_populate_record jsonb_populate_record json_populate_recordset jsonb_populate_recordset to_tsvector to_tsquery plainto_tsquery
-          websearch_to_tsquery ts_rank similarity unaccent crypt digest xmlagg timeofday regexp_instr sha224 sha384 sha512 host network\
-          """);
 
   private static final Set<String> ROW_CONSUMERS =
       words(
@@ -69,13 +63,8 @@ final class TypedCalls {
     if (name.equals("default")) {
       throw new UnsupportedSqlException("DEFAULT is not supported here; omit the column instead");
     }
-    if (UNSUPPORTED.contains(name)) {
-      throw new UnsupportedSqlException(
-          name
-              + " is not supported; "
-              + (name.equals("rollup") || name.equals("cube")
-                  ? "combine one query per grouping with UNION ALL"
-                  : "compute the value in the application"));
+    if (name.equals("rollup") || name.equals("cube")) {
+      throw new UnsupportedSqlException(name + " is not supported; combine one query per grouping with UNION ALL");
     }
     var arguments = new ArrayList<Expression>();
     for (Expression argument : written.arguments()) {
@@ -108,10 +97,19 @@ final class TypedCalls {
                 && arguments.get(1) instanceof Literal path
                 && path.text().startsWith("'$")
             || name.equals("json_array_length") && types.size() == 1 && types.getFirst().isString();
-    if (overloads.isEmpty() || isSqliteCall) {
+    boolean hasArrays = !arguments.isEmpty() && arguments.stream().allMatch(value -> coercions.typeOf(value).is(Kind.ARRAY) || value instanceof Literal text && text.text().startsWith("'{"));
+if (MissingFunctions.differsInSqlite(name, arguments.size(), hasArrays)) {
+  throw missing(name, arguments);
+}
+if (overloads.isEmpty() || isSqliteCall) {
       return inSqlite(name, written, arguments);
     }
-    Overloads.Match match = match(name, arguments);
+    if (LENIENT_IN_SQLITE.contains(name) && !MissingFunctions.mayLackOverload(name, types) && Overloads.resolve(overloads, types, false) == null) {
+  return name.equals("string_agg") || SQLITE_AGGREGATES.contains(name)
+      ? inSqlite(name.replace("string_agg", "group_concat"), written, arguments)
+      : translator.callInSqlite(new Expression.Call(Name.of(name), arguments.stream().map(coercions::forSqlite).toList()));
+}
+Overloads.Match match = match(name, arguments);
     return switch (match.signature().form()) {
       case SCALAR -> coercions.call(match, arguments, CallSpec.SCALAR);
       case SET -> translator.addSet(coercions.call(match, arguments, CallSpec.SCALAR), name);
@@ -135,7 +133,12 @@ final class TypedCalls {
     return match;
   }
 
+  private UnsupportedSqlException missing(String name, List<Expression> arguments) {
+    return new UnsupportedSqlException(MissingFunctions.message(name.replace("$", "") + '(' + coercions.names(arguments, ", ") + ')'));
+  }
+
   private UnsupportedSqlException noFunction(String name, List<Expression> arguments) {
+  if (MissingFunctions.mayLackOverload(name, coercions.typesOf(arguments))) { return missing(name, arguments); }
     return new UnsupportedSqlException(
         "42883",
         "function "

@@ -58,6 +58,11 @@ final class TypedComparisons {
     if (isNullSafe && right.isNull()) {
       return bool(new Expression.Binary(left, operator, right));
     }
+    return compareValues(coercions.mixed.comparable(left, right), operator, coercions.mixed.comparable(right, left));
+  }
+
+  private Expression compareValues(Expression left, BinaryOperator operator, Expression right) {
+    boolean isNullSafe = operator == BinaryOperator.IS || operator == BinaryOperator.IS_NOT;
     SqlType type = comparedType(left, operator.sql, coercions.typeOf(right));
     if (!TypeRules.needsCollation(type)) {
       boolean isOrdering = operator.precedence == BinaryOperator.LESS.precedence;
@@ -239,8 +244,7 @@ final class TypedComparisons {
     all.addFirst(value);
     SqlType common =
         value instanceof Expression.Row ? null : TypeRules.common(coercions.typesOf(all));
-    if (common == null
-        || items.size() == 1
+    if (common == null || common.is(Kind.JSON) || items.size() == 1
         || common.is(Kind.NUMERIC) && items.size() <= DISJUNCTS_MAX) {
       return negated(anyEqual(value, items, common), not);
     }
@@ -272,13 +276,12 @@ final class TypedComparisons {
     var left = new ArrayList<Expression>();
     var right = new ArrayList<Expression>();
     for (int i = 0; i < values.size(); i++) {
-      SqlType type = comparedType(values.get(i), "=", coercions.typeOf(columns.get(i)));
-      boolean isNative =
-          nativeNumber(values.get(i)) != null
-              && nativeNumber(columns.get(i)) != null
-              && !(values.get(i) instanceof Literal);
-      left.add(isNative ? values.get(i) : coercions.computed(values.get(i), type));
-      right.add(isNative ? columns.get(i) : equalityKey(columns.get(i), type));
+      Expression one = coercions.mixed.comparable(values.get(i), columns.get(i));
+Expression other = coercions.mixed.comparable(columns.get(i), values.get(i));
+SqlType type = comparedType(one, "=", coercions.typeOf(other));
+boolean isNative = nativeNumber(one) != null && nativeNumber(other) != null && !(one instanceof Literal);
+left.add(isNative ? one : coercions.computed(one, type));
+right.add(isNative ? other : equalityKey(other, type));
     }
     Select keys = right.equals(columns) ? query : TypedQueries.over(query, right);
     return bool(
@@ -361,12 +364,6 @@ final class TypedComparisons {
 
   /// Converts a value to a type, in a form that `DISTINCT` and `UNION` compare correctly.
   Expression equalityKey(Expression value, SqlType type) {
-    if (type.is(Kind.JSON)) {
-      throw new UnsupportedSqlException(
-          "42883",
-          "could not identify an equality or ordering operator for type json; cast the value to"
-              + " jsonb");
-    }
     Expression computed = coercions.computed(value, type);
     if (!TypeRules.needsCollation(type)) {
       return bytewise(computed, type);

@@ -1,5 +1,7 @@
 package dev.verdigris.sql.postgres;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
@@ -107,11 +109,11 @@ final class TypedQueries {
     current.isAggregated = true;
   }
 
-  /// Returns whether a name is an alias in the current select list.
-  boolean isAlias(Name name) {
-    return current.written.stream()
-        .anyMatch(
-            column -> column instanceof ResultColumn.Single single && name.is(single.alias()));
+  /// Returns the value that has an alias in the current select list, or null. Only SQLite lets
+  /// expressions use an alias.
+  @Nullable Expression aliased(Name name) {
+    boolean isAlias = current.written.stream().anyMatch(column -> column instanceof ResultColumn.Single single && name.is(single.alias()));
+    return isAlias ? current.values().get(position(new Column(null, null, name), current, "alias")) : null;
   }
 
   // The uses of a query.
@@ -158,10 +160,18 @@ final class TypedQueries {
     if (query.columns.isEmpty()) {
       return new Expression.Subquery(query.select);
     }
-    Expression column = query.columns.getFirst();
-    Select select =
-        query.hasOneRowAtMost
-            ? query.select
+    return value(query, query.columns.getFirst());
+  }
+
+  /// Translates a subquery that is compared with a row.
+  Expression row(Select written) {
+    Operand query = operand(written);
+    return new Expression.Row(query.columns.stream().map(column -> value(query, column)).toList());
+  }
+
+  /// Returns one column of a query that must not have more than one row.
+  private Expression value(Operand query, Expression column) {
+    Select select = query.hasOneRowAtMost && query.columns.size() == 1 ? query.select
             : over(
                 query.select,
                 List.of(
@@ -493,7 +503,7 @@ final class TypedQueries {
     Select.Plain clauses = Objects.requireNonNull(core.clauses);
     List<Expression> sorted =
         written.orderBy().stream().map(term -> term(term.expression(), core, "ORDER BY")).toList();
-    checkGrouping(core, sorted);
+    checkGrouping(core, sorted); requireSortedByKeys(core.distinctOn, sorted);
     var orderBy = new ArrayList<OrderTerm>();
     for (Expression value : sorted) {
       if (clauses.distinct()
@@ -540,6 +550,19 @@ final class TypedQueries {
         !core.returnsSets
             && (clauses.from() == null || core.isAggregated && clauses.groupBy().isEmpty());
     return described(select, described, hasOneRow);
+  }
+
+  /// `ORDER BY` must list all keys of `DISTINCT ON` before any other value.
+  private void requireSortedByKeys(List<Expression> keys, List<Expression> sorted) {
+    Set<String> missing = keys.stream().map(this::canonical).collect(Collectors.toCollection(HashSet::new));
+    Set<String> all = Set.copyOf(missing);
+    for (int i = 0; i < sorted.size() && !missing.isEmpty(); i++) {
+      String value = canonical(sorted.get(i));
+      if (!all.contains(value)) {
+        throw new UnsupportedSqlException("42P10", "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
+      }
+      missing.remove(value);
+    }
   }
 
   private Operand unexpanded(Select select, Core core) {
@@ -684,7 +707,9 @@ final class TypedQueries {
     }
     var orderBy = new ArrayList<OrderTerm>();
     for (OrderTerm term : written.orderBy()) {
-      int position = position(term.expression(), first, "ORDER BY");
+      // Only SQLite accepts a qualified name.
+ Expression key = term.expression() instanceof Column column ? new Column(null, null, column.name()) : term.expression();
+ int position = position(key, first, "ORDER BY");
       if (position < 0) {
         throw new UnsupportedSqlException(
             "ORDER BY of a set operation can use only the names and positions of result columns");

@@ -42,12 +42,22 @@ final class TypedTranslator extends Translator {
   /// The columns that only SQLite's `json_each` has.
   private static final List<String> SQLITE_EACH_COLUMNS = List.of("atom", "fullkey");
 
+  private static final Pattern JSON_RECORDS = Pattern.compile("(jsonb?)_to_record(set)?");
   private static final Pattern JSON_EACH = Pattern.compile("(jsonb?)_each(_text)?");
+
+  /// The number of views that a statement may read, directly or through other views.
+  private static final int VIEWS_MAX = 100;
 
   final TypedQueries queries;
   private final Coercions coercions;
   private final TypedCalls calls;
   private final TypedExpressions expressions;
+  private final IndexedExpressions indexes;
+  private int views;
+
+  /// The relations that an outer join may fill with NULLs.
+  private final Set<Relation> nullable = Collections.newSetFromMap(new IdentityHashMap<>());
+
 
   /// The relation of each column reference, by the identity of its name.
   private final IdentityHashMap<Name, Relation> owners = new IdentityHashMap<>();
@@ -69,12 +79,12 @@ final class TypedTranslator extends Translator {
     var comparisons = new TypedComparisons(coercions);
     this.calls = new TypedCalls(this, coercions, comparisons);
     this.expressions = new TypedExpressions(this, coercions, comparisons, calls);
-    this.queries = new TypedQueries(this, coercions, comparisons, calls);
+    this.queries = new TypedQueries(this, coercions, comparisons, calls); this.indexes = new IndexedExpressions(this, coercions);
   }
 
-  /// Returns whether a statement reads a catalog table. Tools depend on many types and functions
-  /// there that have no typed rules, so [Translator] translates such a statement.
-  static boolean readsCatalogs(Command command, @Nullable Schema schema) {
+  /// Returns whether a statement reads catalog tables and no others. Tools depend on many types and
+  /// functions there that have no typed rules, so [Translator] translates such a statement.
+  static boolean readsOnlyCatalogs(Command command, @Nullable Schema schema) {
     var tables = new ArrayList<Source.Table>();
     var ctes = new HashSet<String>();
     command.walk(
@@ -86,17 +96,20 @@ final class TypedTranslator extends Translator {
           }
           return true;
         });
-    return tables.stream()
-        .anyMatch(
-            table -> {
-              Name qualifier = table.schema();
-              String name = table.name().folded();
-              return qualifier != null
-                      && (qualifier.is("pg_catalog") || qualifier.is("information_schema"))
-                  || name.startsWith("pg_")
-                      && !ctes.contains(name)
-                      && (schema == null || schema.columns(name) == null);
-            });
+    boolean readsCatalog = false;
+    for (Source.Table table : tables) {
+      Name qualifier = table.schema();
+      String name = table.name().folded();
+      if (qualifier != null && (qualifier.is("pg_catalog") || qualifier.is("information_schema"))) {
+        readsCatalog = true;
+      } else if (!ctes.contains(name)) {
+        if (schema != null && schema.columns(name) != null) {
+          return false;
+        }
+        readsCatalog |= name.startsWith("pg_");
+      }
+    }
+    return readsCatalog;
   }
 
   // The entry points of the statement's clauses.
@@ -128,7 +141,7 @@ final class TypedTranslator extends Translator {
 
   @Override
   Expression condition(Expression written) {
-    return coercions.condition(expression(written), "WHERE");
+    return indexes.condition(written, "WHERE");
   }
 
   @Override
@@ -242,12 +255,9 @@ final class TypedTranslator extends Translator {
           "a whole row is supported only as an argument of JSON functions; list the columns of "
               + name.text());
     }
-    if (known == null && written.table() == null && queries.isAlias(name)) {
-      throw new UnsupportedSqlException(
-          "42703",
-          "column \""
-              + name.text()
-              + "\" does not exist; repeat the expression instead of its alias");
+    Expression aliased = known == null && written.table() == null ? queries.aliased(name) : null;
+    if (aliased != null) {
+      return aliased;
     }
     // SQLite reads a name in double quotes as a string if there is no such column.
     var strict =
@@ -274,17 +284,11 @@ final class TypedTranslator extends Translator {
   }
 
   private Expression replacement(KnownColumn known) {
-    Expression value = Objects.requireNonNull(known.replacement());
-    SqlType type = coercions.typeOf(known.type());
-    // The members of a JSON record have SQLite's types.
-    return value instanceof Expression.Binary member
-            && member.right() instanceof Literal key
-            && key.kind() == Literal.Kind.TEXT
-        ? coercions.coerce(new Expression.Binary(member.left(), member.operator(), key), type)
-        : types.record(value, known.type());
+    return types.record(Objects.requireNonNull(known.replacement()), known.type());
   }
 
-  private @Nullable Relation owner(Column column) {
+  /// Returns the relation of a column reference as written, or null if it is unknown.
+  @Nullable Relation owner(Column column) {
     for (Scope level = scope(); ; level = level.enclosing()) {
       for (Relation relation : level.relations()) {
         if ((column.table() == null || column.table().is(relation.addCte()))
@@ -339,7 +343,7 @@ final class TypedTranslator extends Translator {
         }
         Expression row =
             coercions.internal("$row", SqlType.JSON, members.toArray(Expression[]::new));
-        return !hasOuterJoin || allNull == null
+        return !nullable.contains(relation) || allNull == null
             ? row
             : coercions.typed(
                 new Expression.Case(
@@ -418,7 +422,7 @@ final class TypedTranslator extends Translator {
 
   @Override
   public From from(From from) {
-    Source first = source(from.first());
+    int leftStart = scope().relations().size(); Source first = joinedSource(from.first());
     List<NamedValue> columns = sourceColumns;
     var joins = new ArrayList<Join>();
     boolean followsComma = false;
@@ -429,17 +433,58 @@ final class TypedTranslator extends Translator {
       }
       followsComma |= join.kind() == Join.Kind.INNER && join.condition() == null && !join.natural();
       hasOuterJoin |= join.kind() != Join.Kind.INNER && join.kind() != Join.Kind.CROSS;
-      Source source = source(join.source());
+      int rightStart = scope().relations().size();
+ Source source = joinedSource(join.source());
+ List<Relation> relations = scope().relations();
+ if (join.kind() == Join.Kind.LEFT || join.kind() == Join.Kind.FULL) {
+   nullable.addAll(relations.subList(rightStart, relations.size()));
+ }
+ if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
+   nullable.addAll(relations.subList(leftStart, rightStart));
+ }
       columns =
           columns == null || sourceColumns == null ? null : joined(columns, join, sourceColumns);
       Join.Condition condition =
           join.condition() instanceof Join.On on
-              ? new Join.On(coercions.condition(expression(on.expression()), "JOIN/ON"))
+              ? new Join.On(indexes.condition(on.expression(), "JOIN/ON"))
               : join.condition();
       joins.add(join.withSource(source).withCondition(condition));
     }
     sourceColumns = columns;
     return new From(first, joins, from.span());
+  }
+
+  /// Translates a source in `FROM`, and replaces a view of this dialect with its query.
+  private Source joinedSource(Source written) {
+    Schema schema = schema();
+    if (schema == null
+        || !(written instanceof Source.Table table)
+        || (table.schema() == null ? scope().findCte(table.name()) != null : !table.schema().is("public"))) {
+      return source(written);
+    }
+    String definition = schema.view(table.name().text());
+    Select query = definition == null ? null : QueryDefinitions.query(definition);
+    if (query == null) {
+      return source(written);
+    }
+    if (++views > VIEWS_MAX) {
+      throw new UnsupportedSqlException("54001", "the statement reads more than " + VIEWS_MAX + " views, or a view that reads itself");
+    }
+    Scope outer = enter(new Scope(null));
+    query.walk(
+        node -> {
+          if (node instanceof Source.Table read && !read.name().is("pg_view") && outer.findCte(read.name()) != null) {
+            throw new UnsupportedSqlException(
+                "the WITH query \"" + read.name().text() + "\" has the name of a table that the view \"" + table.name().text() + "\" reads; rename the WITH query");
+          }
+          return true;
+        });
+    Select translated = select(query);
+    enter(outer);
+    var relation = new Relation(table.exposedName(), null, Scope.columns(outputs(translated), List.of()));
+    outer.add(relation);
+    sourceColumns = columnsOf(relation);
+    return new Source.Subselect(translated, table.exposedName());
   }
 
   /// Returns the columns of a join. Those that it merges come first.
@@ -516,7 +561,7 @@ final class TypedTranslator extends Translator {
                   : written);
     }
     if (!(written instanceof Source.Group)) {
-      sourceColumns = columnsOf(scope().relations().getLast());
+      sourceColumns = columnsOf(scope().relations().getLast()); indexes.add(scope().relations().getLast());
     }
     return source;
   }
@@ -524,7 +569,11 @@ final class TypedTranslator extends Translator {
   /// Translates a typed set-returning function. Returns null for other functions.
   private @Nullable Source setSource(Source.Function function) {
     String name = function.name().folded();
-    var each = JSON_EACH.matcher(name);
+    var records = JSON_RECORDS.matcher(name);
+ if (records.matches()) {
+   return records(function, records.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB, records.group(2) != null);
+ }
+ var each = JSON_EACH.matcher(name);
     if (!each.matches() && !calls.returnsSet(name)) {
       return null;
     }
@@ -612,5 +661,43 @@ final class TypedTranslator extends Translator {
     scope().add(new Relation(alias, null, columns));
     return new Source.Function(
         null, Name.of(SetReturningFunctions.FUNCTION), arrays, alias, Span.SYNTHETIC);
+  }
+
+
+  /// Translates `json_to_recordset(x) AS t (a int, b text)` and its variants.
+  private Source records(Source.Function function, SqlType json, boolean isSet) {
+    List<Expression> written = function.arguments();
+    if (written.size() != 2
+        || !(written.getLast() instanceof Expression.Call definitions && definitions.function().is("as"))
+        || !definitions.arguments().stream().allMatch(Expression.Cast.class::isInstance)) {
+      throw new UnsupportedSqlException("42601", function.name().text() + " requires one argument and column definitions, such as AS t (a int)");
+    }
+    Expression document = coercions.cast(expression(written.getFirst()), json);
+    Expression array =
+        isSet
+            ? calls.resolved(json.name() + "_array_elements", List.of(document))
+            : coercions.internal("$array", json.array(), document);
+    Name alias = function.alias() == null ? function.name() : function.alias();
+    Expression row = element(SetReturningFunctions.column(alias, 0), array);
+    var columns = new ArrayList<KnownColumn>();
+    for (Expression each : definitions.arguments()) {
+      var definition = (Expression.Cast) each;
+      Name name = ((Column) definition.operand()).name();
+      SqlType type = ColumnTypes.named(definition.type(), schema());
+      if (type == null) {
+        throw new UnsupportedSqlException("type \"" + definition.type() + "\" does not exist or is not supported; use text instead");
+      }
+      List<Expression> member = List.of(row, coercions.typed(Literal.text(TableConstraints.text(name)), SqlType.TEXT));
+      Expression text = calls.resolved("->>", member);
+      // A cast from a value without a type also reads an array from JSON.
+      Expression value =
+          type.isJson()
+              ? coercions.typed(Casts.call("nullif", calls.resolved("->", member), Literal.text("null")), json)
+              : type.is(Kind.ARRAY) ? Casts.call("coalesce", text, Literal.NULL) : text;
+      value = coercions.cast(value, type);
+      columns.add(new KnownColumn(TableConstraints.text(name), types.of(value), value));
+    }
+    scope().add(new Relation(alias, null, columns));
+    return new Source.Function(null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), alias, Span.SYNTHETIC);
   }
 }

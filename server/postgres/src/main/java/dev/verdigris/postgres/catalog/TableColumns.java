@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.postgres.functions.TypedFunctions;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.postgres.PostgresCommand;
@@ -70,7 +71,9 @@ public final class TableColumns {
 
   private static List<Output> outputs(String view, Schema schema) {
     try {
-      return TableDefinition.parsed(view) instanceof Command.CreateView created
+ List<Output> typed = PostgresSql.viewColumns(view, schema, TypedFunctions.catalog());
+ if (!typed.isEmpty()) { return typed; }
+ return TableDefinition.parsed(view) instanceof Command.CreateView created
               && PostgresSql.read(created.select().sql(), schema).getFirst()
                   instanceof PostgresCommand.Run query
           ? query.outputs()

@@ -103,19 +103,7 @@ final class Arithmetic {
       table.strict(name + "(numeric,numeric) numeric", a -> power(a.decimal(0), a.decimal(1)));
       table.strict(name + "(float8,float8) float8", a -> power(a.real(0), a.real(1)));
     }
-    for (String declaration :
-        List.of(
-            "exp(numeric)",
-            "ln(numeric)",
-            "log(numeric)",
-            "log10(numeric)",
-            "log(numeric,numeric)")) {
-      table.strict(
-          declaration + " numeric",
-          _ -> {
-            throw inexact(declaration);
-          });
-    }
+    Logarithms.addTo(table);
   }
 
   private static void addFloats(FunctionTable table) {
@@ -220,9 +208,9 @@ final class Arithmetic {
     boolean isFractional = trimmed(exponent).scale() > 0;
     requireDefinedPower(
         base.signum() == 0 && exponent.signum() < 0, base.signum() < 0 && isFractional);
-    if (isFractional
-        || exponent.abs().doubleValue() * (base.precision() + base.scale()) > POWER_DIGITS_MAX) {
-      throw inexact("power(numeric,numeric) with a fractional or large exponent");
+    if (isFractional) { return Logarithms.power(base, exponent); }
+ if (exponent.abs().doubleValue() * (base.precision() + base.scale()) > POWER_DIGITS_MAX) {
+      throw inexact("power(numeric,numeric) with a large exponent");
     }
     int scale = Math.clamp(base.scale(), SIGNIFICANT_DIGITS_MIN, RESULT_SCALE_MAX);
     BigDecimal power = base.pow(Math.abs(exponent.intValue()));

@@ -25,8 +25,9 @@ final class Comparisons {
     table.nonStrict("num_nulls(any...) int4", a -> Collections.frequency(a.values(), null));
     table.nonStrict(
         "num_nonnulls(any...) int4", a -> a.count() - Collections.frequency(a.values(), null));
-    table.nonStrict("$limit(int8) int8", a -> rowCount(a, "LIMIT", "2201W", -1));
-    table.nonStrict("$offset(int8) int8", a -> rowCount(a, "OFFSET", "2201X", 0));
+    // Only SQLite accepts a negative limit, which means none.
+ table.nonStrict("$limit(int8) int8", a -> a.nullable(0) == null ? -1L : a.get(0));
+    table.nonStrict("$offset(int8) int8", Comparisons::offset);
   }
 
   /// Returns the integer or real that is closest to a number. It bounds an index scan.
@@ -79,12 +80,9 @@ final class Comparisons {
     return operator.contains(order < 0 ? "<" : order > 0 ? ">" : "=");
   }
 
-  private static long rowCount(Operands a, String clause, String sqlState, long ifNull) {
-    if (a.hasNull()) {
-      return ifNull;
-    }
+  private static long offset(Operands a) { if (a.hasNull()) { return 0; }
     if (a.integer(0) < 0) {
-      throw TextValues.error(sqlState, clause + " must not be negative");
+      throw TextValues.error("2201X", "OFFSET must not be negative");
     }
     return a.integer(0);
   }

@@ -57,8 +57,10 @@ final class Conversions {
       label(fitted.toString(), to.name(), to.labels());
     }
     if (!to.is(Kind.NUMERIC)) {
-      return TypedValues.encode(fitted, to);
-    }
+ Value encoded = TypedValues.encode(fitted, to);
+ if (to.isJson()) { requireStorableJson(encoded.toString()); }
+ return encoded;
+}
     Value stored = TextValues.stored((BigDecimal) fitted);
     if (stored instanceof Value.Text) {
       throw TextValues.error(
@@ -69,6 +71,18 @@ final class Conversions {
               + " text column");
     }
     return stored;
+  }
+
+  /// SQLite stores a JSON document that consists of one number as that number.
+  private static void requireStorableJson(String json) {
+    String number = json.strip();
+    if (number.isEmpty() || number.charAt(0) != '-' && !Character.isDigit(number.charAt(0))) {
+      return;
+    }
+    BigDecimal value = TextValues.decimal(number);
+    if (TextValues.stored(value) instanceof Value.Text || !value.stripTrailingZeros().toPlainString().equals(json)) {
+      throw TextValues.error("0A000", "the JSON number " + number + " cannot be stored as written; write it with at most 15 digits and without trailing zeros, or put it in an array or object");
+    }
   }
 
   /// Converts a value to a type, ignoring the type's modifier.
@@ -130,8 +144,7 @@ final class Conversions {
     if (to.is(Kind.NUMERIC)) {
       return TextValues.decimal(text);
     }
-    if (to.is(Kind.ARRAY)) {
-      SqlType strings = SqlType.TEXT.array();
+    if (to.is(Kind.ARRAY)) { InputFormats.requireSupported(text, TypedValues.wireType(to)); SqlType strings = SqlType.TEXT.array();
       Value elements = TextValues.parse(text, TypedValues.wireType(strings), zone);
       return convert(
           Objects.requireNonNull(TypedValues.decode(elements, strings)), strings, to, zone);
@@ -141,7 +154,7 @@ final class Conversions {
       if (special != null) {
         return convert(special, SqlType.TIMESTAMP, to, zone);
       }
-    }
+    } InputFormats.requireSupported(text, TypedValues.wireType(to));
     return Objects.requireNonNull(
         TypedValues.decode(TextValues.parse(text, TypedValues.wireType(to), zone), to.base()));
   }

@@ -71,7 +71,7 @@ public final class TypedFunctions {
     TypedArrays.addTo(table);
     JsonOperators.addTo(table);
     JsonBuilders.addTo(table);
-    Aggregates.addTo(table);
+    Aggregates.addTo(table); IndexKeys.addTo(table);
     return table;
   }
 
