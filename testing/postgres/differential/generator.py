@@ -37,7 +37,9 @@ TYPES = {
     "char": _type("char(5)", {"ch": "char(5)"}, "|a|a  |Ann|é b|10"),
     "enum": _type("mood", {"e": "mood"}, "sad|ok|happy|Very happy"),
     "json": _type(
-        "json", {"js": "json"}, '{}|{"n": 5.0, "a":{"b":[1, 2.50]}}|{"s":"007","n":1}|[1, "a"]|"a"|7'
+        "json",
+        {"js": "json"},
+        '{}|{"n": 5.0, "a":{"b":[1, 2.50]}}|{"s":"007","n":1}|[1, "a"]|"a"|7',
     ),
     "date": _type("date", {"d": "date"}, "2024-01-31|2024-02-29|2024-03-10|1999-12-31|2024-11-03"),
     "time": _type("time", {"tm": "time"}, "00:00|12:30:00|23:59:59.5|04:05:06.789"),
@@ -76,10 +78,26 @@ TYPES = {
 }
 # The types as which a client may declare a parameter. An enum's OID differs between the servers.
 OIDS = {
-    **{"bool": 16, "bytea": 17, "int8": 20, "int2": 21, "int4": 23, "text": 25, "json": 114},
-    **{"float4": 700, "float8": 701, "ints": 1007, "texts": 1009, "char": 1042, "date": 1082},
-    **{"time": 1083, "timestamp": 1114, "timestamptz": 1184, "interval": 1186, "numeric": 1700},
-    **{"uuid": 2950, "jsonb": 3802},
+    "bool": 16,
+    "bytea": 17,
+    "int8": 20,
+    "int2": 21,
+    "int4": 23,
+    "text": 25,
+    "json": 114,
+    "float4": 700,
+    "float8": 701,
+    "ints": 1007,
+    "texts": 1009,
+    "char": 1042,
+    "date": 1082,
+    "time": 1083,
+    "timestamp": 1114,
+    "timestamptz": 1184,
+    "interval": 1186,
+    "numeric": 1700,
+    "uuid": 2950,
+    "jsonb": 3802,
 }
 FAMILIES = {
     "number": ["int2", "int4", "int8", "numeric", "numeric", "float4", "float8"],

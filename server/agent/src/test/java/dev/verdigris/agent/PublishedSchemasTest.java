@@ -113,7 +113,7 @@ class PublishedSchemasTest {
                 + "/verdigris",
             "app",
             "")) {
-      
+
       connection.setAutoCommit(false);
       for (String statement : statements) {
         connection.createStatement().execute(statement);

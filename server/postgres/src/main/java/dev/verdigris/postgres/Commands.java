@@ -179,13 +179,17 @@ final class Commands {
   private Execution run(Script script, boolean isOnlyStatement) throws IOException {
     List<PostgresCommand> steps = script.planner().plan(executor::evaluate);
     String tag = script.tag();
-for (PostgresCommand step : steps) { try (var portal = new Portal(step, List.of(), Formats.TEXT, null)) {
- Execution execution = start(portal, isOnlyStatement && steps.size() == 1);
- portal.start(execution);
- if (script.tag().equals("SELECT") && execution.tag().startsWith("INSERT")) { // CREATE TABLE AS
-   tag = execution.tag().replace("INSERT 0", "SELECT");
- }
-} } return Execution.done(tag);
+    for (PostgresCommand step : steps) {
+      try (var portal = new Portal(step, List.of(), Formats.TEXT, null)) {
+        Execution execution = start(portal, isOnlyStatement && steps.size() == 1);
+        portal.start(execution);
+        if (script.tag().equals("SELECT")
+            && execution.tag().startsWith("INSERT")) { // CREATE TABLE AS
+          tag = execution.tag().replace("INSERT 0", "SELECT");
+        }
+      }
+    }
+    return Execution.done(tag);
   }
 
   private void rejectIfTransactionFailed(@Nullable PostgresCommand command) {
@@ -208,7 +212,8 @@ for (PostgresCommand step : steps) { try (var portal = new Portal(step, List.of(
     if (!transaction.begin()) {
       session.sendWarning("there is already a transaction in progress");
     }
-    setModes("", begin.readOnly(), begin.isolation()); executor.transactionStart();
+    setModes("", begin.readOnly(), begin.isolation());
+    executor.transactionStart();
     return Execution.done("BEGIN");
   }
 
@@ -370,8 +375,9 @@ for (PostgresCommand step : steps) { try (var portal = new Portal(step, List.of(
               values, arguments.outputs(), statement.parameters(), variables.timeZone());
     }
     var current = new Portal(statement, values, outerPortal.formats());
- session.retranslate(current);
- return start(new Portal(current.command(), values, outerPortal.formats(), null), isOnlyStatement);
+    session.retranslate(current);
+    return start(
+        new Portal(current.command(), values, outerPortal.formats(), null), isOnlyStatement);
   }
 
   private Execution deallocate(@Nullable String name) {

@@ -23,7 +23,8 @@ final class CommittedReads {
         .walk(
             node -> {
               switch (node) {
-                case Source.Table table when table.schema() == null -> tables.add(table.name().folded());
+                case Source.Table table when table.schema() == null ->
+                    tables.add(table.name().folded());
                 case With.Table cte -> ctes.add(cte.name().folded());
                 case Expression.Call call -> functions.add(call.function().folded());
                 default -> {}
@@ -34,7 +35,9 @@ final class CommittedReads {
       if (!functions.contains("setval") && !ctes.contains(table) && schema.columns(table) != null) {
         throw new PgException(
             SqlStates.NOT_SUPPORTED,
-            "after a write in the same transaction, a query cannot read both the table \"" + table + "\" and catalogs or session functions such as current_setting; use two queries");
+            "after a write in the same transaction, a query cannot read both the table \""
+                + table
+                + "\" and catalogs or session functions such as current_setting; use two queries");
       }
     }
   }

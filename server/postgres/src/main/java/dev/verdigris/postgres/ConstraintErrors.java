@@ -242,10 +242,11 @@ final class ConstraintErrors {
                           ? column.name()
                           : Name.of(term.sql()))
               .toList();
-      if (subject.equals("index '" + index.name().text().replace("'", "''") + "'")) { // on an expression
-  return duplicate(table, index, TableConstraints.text(index.name()), columns, null);
-}
-if (index.unique() && isSubject(table, columns)) {
+      if (subject.equals(
+          "index '" + index.name().text().replace("'", "''") + "'")) { // on an expression
+        return duplicate(table, index, TableConstraints.text(index.name()), columns, null);
+      }
+      if (index.unique() && isSubject(table, columns)) {
         return duplicate(
             table, command, TableConstraints.text(index.name()), columns, index.where());
       }

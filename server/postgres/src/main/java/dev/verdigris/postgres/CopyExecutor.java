@@ -1,11 +1,11 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.functions.IsoIntervals;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.copy.CopyColumn;
 import dev.verdigris.postgres.copy.CopyOptions;
 import dev.verdigris.postgres.copy.CopyReader;
 import dev.verdigris.postgres.copy.CopyWriter;
+import dev.verdigris.postgres.functions.IsoIntervals;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.postgres.wire.MessageWriter;
@@ -67,10 +67,14 @@ final class CopyExecutor {
             query,
             false,
             columns -> {
- if (variables.hasIsoIntervals() && options.format() != CopyOptions.Format.BINARY && columns.stream().map(Column::type).anyMatch(IsoIntervals::appliesTo)) {
-   throw new PgException(SqlStates.NOT_SUPPORTED, "COPY does not support IntervalStyle iso_8601; set it to postgres");
- }
- writers.add(
+              if (variables.hasIsoIntervals()
+                  && options.format() != CopyOptions.Format.BINARY
+                  && columns.stream().map(Column::type).anyMatch(IsoIntervals::appliesTo)) {
+                throw new PgException(
+                    SqlStates.NOT_SUPPORTED,
+                    "COPY does not support IntervalStyle iso_8601; set it to postgres");
+              }
+              writers.add(
                   new CopyWriter(
                       options,
                       columns.stream()

@@ -1,11 +1,11 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
+import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.sql.postgres.Locking;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
@@ -65,7 +65,10 @@ final class Executor {
   Execution start(Run run, Portal portal, boolean isOnlyStatement) {
     ZoneId zone = timeZone();
     return start(
-        run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats(), zone, variables.hasIsoIntervals()));
+        run,
+        portal,
+        isOnlyStatement,
+        columns -> new RowWriter(columns, portal.formats(), zone, variables.hasIsoIntervals()));
   }
 
   /// Starts a statement whose rows need a custom encoding.
@@ -85,9 +88,9 @@ final class Executor {
       return write(run, portal, reads, isOnlyStatement, encoderFactory);
     }
     if (transaction.hasWritten() && variables.dialect() == Dialect.POSTGRES) {
-  CommittedReads.requireNoUserTables(run.sql(), tables);
-}
-if (needsSnapshot) {
+      CommittedReads.requireNoUserTables(run.sql(), tables);
+    }
+    if (needsSnapshot) {
       holdSnapshot();
     }
     return read(run, portal, encoderFactory);

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.functions.InputFormats;
 import dev.verdigris.postgres.functions.Assignments;
+import dev.verdigris.postgres.functions.InputFormats;
 import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
@@ -49,10 +49,11 @@ final class Parameters {
       int at = in.position();
       in.skip(Math.max(0, length));
       boolean isTyped = settings.dialect() == Dialect.POSTGRES && length >= 0;
-if (isTyped && !formats.isBinary(i) && InputFormats.restricts(types.get(i))) {
-  InputFormats.requireSupported(new String(in.array(), at, length, StandardCharsets.UTF_8), types.get(i));
-}
-Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i));
+      if (isTyped && !formats.isBinary(i) && InputFormats.restricts(types.get(i))) {
+        InputFormats.requireSupported(
+            new String(in.array(), at, length, StandardCharsets.UTF_8), types.get(i));
+      }
+      Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i));
       values.add(
           isTyped
               ? exact(
@@ -72,7 +73,8 @@ Value value = ValueReader.read(types.get(i), in.array(), at, length, formats.isB
   /// @param bytes the parameter as the client sent it, which is valid for its type
   private static Value exact(
       Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
-    InputFormats.requireSupported(stored, type); if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
+    InputFormats.requireSupported(stored, type);
+    if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
       BigDecimal number =
           isBinary
               ? TextValues.decimal(stored.toString())

@@ -36,7 +36,8 @@ final class Preparer {
   private final Map<Text, List<PostgresCommand>> commands = newLruCache();
   private final Map<Description, Prepared> descriptions = newLruCache();
   private Dialect dialect;
-  private String timeZone; private boolean hasIsoIntervals;
+  private String timeZone;
+  private boolean hasIsoIntervals;
 
   /// Counts how often the caches were cleared.
   private long generation;
@@ -92,7 +93,10 @@ final class Preparer {
 
   /// Clears the caches if a setting that affects the translation has changed.
   private void refreshSettings() {
-    if (dialect != variables.dialect() || !timeZone.equals(variables.timeZone()) || hasIsoIntervals != variables.hasIsoIntervals()) { hasIsoIntervals = variables.hasIsoIntervals();
+    if (dialect != variables.dialect()
+        || !timeZone.equals(variables.timeZone())
+        || hasIsoIntervals != variables.hasIsoIntervals()) {
+      hasIsoIntervals = variables.hasIsoIntervals();
       dialect = variables.dialect();
       timeZone = variables.timeZone();
       invalidate();
@@ -109,7 +113,12 @@ final class Preparer {
                         : type == PgType.BPCHAR ? type.name() : type.sqlName())
             .toList();
     return new TranslationContext(
-        tables, variables.dialect(), variables.timeZone(), types, TypedFunctions.catalog(), variables.hasIsoIntervals());
+        tables,
+        variables.dialect(),
+        variables.timeZone(),
+        types,
+        TypedFunctions.catalog(),
+        variables.hasIsoIntervals());
   }
 
   /// Parses SQL text into its statements.

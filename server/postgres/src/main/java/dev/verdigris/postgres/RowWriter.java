@@ -1,12 +1,12 @@
 package dev.verdigris.postgres;
 
-import java.nio.charset.StandardCharsets;
 import dev.verdigris.postgres.functions.IsoIntervals;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
 
@@ -15,10 +15,13 @@ final class RowWriter implements RowEncoder {
   private final PgType[] types;
   private final boolean[] binary;
 
-  private final ZoneId zone; private final boolean hasIsoIntervals;
+  private final ZoneId zone;
+  private final boolean hasIsoIntervals;
 
   /// @param zone the zone in which `timestamptz` values are shown
-  RowWriter(List<Column> columns, Formats formats, ZoneId zone, boolean hasIsoIntervals) { this.zone = zone; this.hasIsoIntervals = hasIsoIntervals;
+  RowWriter(List<Column> columns, Formats formats, ZoneId zone, boolean hasIsoIntervals) {
+    this.zone = zone;
+    this.hasIsoIntervals = hasIsoIntervals;
     types = new PgType[columns.size()];
     binary = new boolean[columns.size()];
     for (int i = 0; i < types.length; i++) {
@@ -35,10 +38,12 @@ final class RowWriter implements RowEncoder {
       for (int i = 0; i < types.length; i++) {
         if (binary[i]) {
           ValueWriter.write(out, row, i, types[i], true);
-        } else if (hasIsoIntervals && IsoIntervals.appliesTo(types[i]) && row.columnText(i) instanceof String stored) {
- byte[] text = IsoIntervals.format(stored, types[i]).getBytes(StandardCharsets.UTF_8);
- out.int32(text.length).put(text);
-} else {
+        } else if (hasIsoIntervals
+            && IsoIntervals.appliesTo(types[i])
+            && row.columnText(i) instanceof String stored) {
+          byte[] text = IsoIntervals.format(stored, types[i]).getBytes(StandardCharsets.UTF_8);
+          out.int32(text.length).put(text);
+        } else {
           ValueWriter.writeText(out, row, i, types[i], zone);
         }
       }

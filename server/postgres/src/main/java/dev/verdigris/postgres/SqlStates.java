@@ -1,11 +1,10 @@
 package dev.verdigris.postgres;
 
-import java.util.Map;
-import dev.verdigris.sql.postgres.MissingFunctions;
 import dev.verdigris.postgres.copy.CopyException;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.postgres.MissingFunctions;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
@@ -15,6 +14,7 @@ import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TransactionRolledBackException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -72,9 +72,10 @@ final class SqlStates {
           MessageRule.of("invalid regular expression.*", "2201B"),
           MessageRule.of("the regular expression takes too long.*", "54001"),
           MessageRule.of("malformed (JSON|array literal).*", "22P02"),
- MessageRule.of("the (resulting string would be longer|series has more) than .*", TOO_LARGE),
- MessageRule.of("invalid value \".*\" for \".*", "22007"),
- MessageRule.of("timestamp out of range.*", "22008"),
+          MessageRule.of(
+              "the (resulting string would be longer|series has more) than .*", TOO_LARGE),
+          MessageRule.of("invalid value \".*\" for \".*", "22007"),
+          MessageRule.of("timestamp out of range.*", "22008"),
           MessageRule.of(
               "\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*", SYNTAX_ERROR),
           MessageRule.of("no such savepoint.*", "3B001"),
@@ -86,7 +87,8 @@ final class SqlStates {
   private static final Map<String, String> ADVICE =
       Map.of(
           "row value misused", "a row is supported only in a comparison; list its values instead",
-          "HAVING clause on a non-aggregate query", "HAVING is not supported without GROUP BY or an aggregate; use WHERE");
+          "HAVING clause on a non-aggregate query",
+              "HAVING is not supported without GROUP BY or an aggregate; use WHERE");
 
   private SqlStates() {}
 
@@ -114,13 +116,19 @@ final class SqlStates {
               + (LocalSession.ROW_BYTES_MAX >> 20)
               + " MiB in total");
     }
-    if (message.startsWith(NO_FUNCTION) && MissingFunctions.contains(message.substring(NO_FUNCTION.length()))) {
-  return new PgException(NOT_SUPPORTED, MissingFunctions.message(message.substring(NO_FUNCTION.length())));
-}
-if (ADVICE.get(message) instanceof String advice) { return new PgException(NOT_SUPPORTED, advice); }
-String code = code(failure, message);
-// PostgreSQL's functions reject an argument with this exception.
-return new PgException(code.equals(INTERNAL) && cause instanceof IllegalArgumentException ? BAD_PARAMETER : code, message);
+    if (message.startsWith(NO_FUNCTION)
+        && MissingFunctions.contains(message.substring(NO_FUNCTION.length()))) {
+      return new PgException(
+          NOT_SUPPORTED, MissingFunctions.message(message.substring(NO_FUNCTION.length())));
+    }
+    if (ADVICE.get(message) instanceof String advice) {
+      return new PgException(NOT_SUPPORTED, advice);
+    }
+    String code = code(failure, message);
+    // PostgreSQL's functions reject an argument with this exception.
+    return new PgException(
+        code.equals(INTERNAL) && cause instanceof IllegalArgumentException ? BAD_PARAMETER : code,
+        message);
   }
 
   static PgException tooDeep() {

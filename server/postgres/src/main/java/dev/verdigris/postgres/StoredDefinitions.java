@@ -1,12 +1,12 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.Command;
-import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.Schema;
@@ -35,7 +35,9 @@ final class StoredDefinitions {
   }
 
   void clear() {
-    tables.clear(); indexedExpressions.clear(); views.clear();
+    tables.clear();
+    indexedExpressions.clear();
+    views.clear();
   }
 
   /// See [Schema#definition].
@@ -58,7 +60,9 @@ final class StoredDefinitions {
   List<Expression> indexedExpressions(String table) {
     return indexedExpressions.computeIfAbsent(
         Name.folded(table),
-        _ -> query("sql", "type = 'index' AND sql NOTNULL AND tbl_name = ?1 COLLATE NOCASE", table).stream()
+        _ ->
+            query("sql", "type = 'index' AND sql NOTNULL AND tbl_name = ?1 COLLATE NOCASE", table)
+                .stream()
                 .flatMap(sql -> ((Command.CreateIndex) Sql.parse(sql)).columns().stream())
                 .map(OrderTerm::expression)
                 .filter(key -> !(key instanceof Expression.Column))
@@ -67,7 +71,10 @@ final class StoredDefinitions {
 
   /// See [Schema#view].
   @Nullable String view(String name) {
-    List<String> found = views.computeIfAbsent(Name.folded(name), _ -> query("sql", "type = 'view' AND name = ?1 COLLATE NOCASE", name));
+    List<String> found =
+        views.computeIfAbsent(
+            Name.folded(name),
+            _ -> query("sql", "type = 'view' AND name = ?1 COLLATE NOCASE", name));
     return found.isEmpty() ? null : found.getFirst();
   }
 

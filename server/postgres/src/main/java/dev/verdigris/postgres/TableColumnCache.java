@@ -1,10 +1,10 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.Expression;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;

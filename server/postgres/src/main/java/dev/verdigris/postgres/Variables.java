@@ -93,7 +93,8 @@ final class Variables {
   private boolean isReadOnly;
   private boolean needsSnapshot;
   private Dialect dialect = Dialect.SQLITE;
-  private String timeZone = "UTC"; private boolean hasIsoIntervals;
+  private String timeZone = "UTC";
+  private boolean hasIsoIntervals;
 
   /// @param parameters the parameters of the StartupMessage
   Variables(
@@ -157,7 +158,8 @@ final class Variables {
                 setStartupValue(
                     option.group(1).replace('-', '_'),
                     ESCAPED.matcher(option.group(2)).replaceAll("$1")));
-    updateDerivedFields(); startupValues.forEach(this::requireSupported);
+    updateDerivedFields();
+    startupValues.forEach(this::requireSupported);
   }
 
   private void setStartupValue(String name, String value) {
@@ -222,8 +224,10 @@ final class Variables {
             .matches("UTF8|UNICODE|SQLASCII")) {
       throw new PgException(SqlStates.BAD_PARAMETER, "client_encoding can only be UTF8");
     }
-    if (value != null) { requireSupported(name, value); }
-if (fixed.containsKey(name)) {
+    if (value != null) {
+      requireSupported(name, value);
+    }
+    if (fixed.containsKey(name)) {
       return; // read-only; most clients set it to its current value anyway
     }
     boolean isZone = dialect == Dialect.POSTGRES && name.equalsIgnoreCase(TIME_ZONE);
@@ -245,8 +249,12 @@ if (fixed.containsKey(name)) {
 
   private void requireSupported(String name, String value) {
     Supported supported = SUPPORTED.get(name.toLowerCase(Locale.ROOT));
-    if (dialect == Dialect.POSTGRES && supported != null && !value.strip().matches("(?i)" + supported.regex)) {
-      throw new PgException(SqlStates.NOT_SUPPORTED, name + " \"" + value + "\" is not supported; set it to " + supported.advice);
+    if (dialect == Dialect.POSTGRES
+        && supported != null
+        && !value.strip().matches("(?i)" + supported.regex)) {
+      throw new PgException(
+          SqlStates.NOT_SUPPORTED,
+          name + " \"" + value + "\" is not supported; set it to " + supported.advice);
     }
   }
 
@@ -268,7 +276,9 @@ if (fixed.containsKey(name)) {
     isReadOnly = "on".equals(get(READ_ONLY));
     needsSnapshot = LEVELS.indexOf(get(ISOLATION)) >= FIRST_SNAPSHOT_LEVEL;
     dialect = "postgres".equals(get(DIALECT)) ? Dialect.POSTGRES : Dialect.SQLITE;
-    timeZone = String.valueOf(get(TIME_ZONE)); hasIsoIntervals = dialect == Dialect.POSTGRES && "iso_8601".equalsIgnoreCase(get(INTERVAL_STYLE));
+    timeZone = String.valueOf(get(TIME_ZONE));
+    hasIsoIntervals =
+        dialect == Dialect.POSTGRES && "iso_8601".equalsIgnoreCase(get(INTERVAL_STYLE));
   }
 
   private static String normalize(String name, String value) {

@@ -1,6 +1,5 @@
 package dev.verdigris.postgres;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,7 +25,10 @@ class DialectTest {
           "CREATE TABLE invoice(id INTEGER PRIMARY KEY NOT NULL, name TEXT, total NUMERIC(12,2),"
               + " sent TIMESTAMPTZ, took INTERVAL, doc JSONB)",
           "CREATE INDEX by_total ON invoice(total)",
-          "CREATE INDEX by_name ON invoice(name)", "CREATE INDEX by_lower_name ON invoice(lower(name))", "CREATE INDEX by_length ON invoice(length(name))", "CREATE INDEX by_member ON invoice(doc ->> 'n')",
+          "CREATE INDEX by_name ON invoice(name)",
+          "CREATE INDEX by_lower_name ON invoice(lower(name))",
+          "CREATE INDEX by_length ON invoice(length(name))",
+          "CREATE INDEX by_member ON invoice(doc ->> 'n')",
           "CREATE INDEX by_sent ON invoice(sent, id)");
 
   private final WireClient client = WireClient.logIn(NODE.port(), "admin");
@@ -79,7 +82,9 @@ class DialectTest {
   @ParameterizedTest
   @MethodSource("statements")
   void statementHasItsResultOrError(String line) {
-    int arrow = line.lastIndexOf(" =>"); assertThat(result(line.substring(0, arrow))).isEqualTo(line.substring(arrow + 3).strip().replace("|", ", "));
+    int arrow = line.lastIndexOf(" =>");
+    assertThat(result(line.substring(0, arrow)))
+        .isEqualTo(line.substring(arrow + 3).strip().replace("|", ", "));
   }
 
   @ParameterizedTest
@@ -103,21 +108,31 @@ class DialectTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-      lower(name) = lower('Ida')              | by_lower_name
-      total > 1 AND lower(name::text) = 'ida' | by_lower_name
-      lower(name) IN ('a', 'b')               | by_lower_name
-      lower(name) = ANY ('{a,b}')             | by_lower_name
-      doc ->> 'n' = '5'                       | by_member
-      char_length(name) = 3                   | by_length
-      """)
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          lower(name) = lower('Ida')              | by_lower_name
+          total > 1 AND lower(name::text) = 'ida' | by_lower_name
+          lower(name) IN ('a', 'b')               | by_lower_name
+          lower(name) = ANY ('{a,b}')             | by_lower_name
+          doc ->> 'n' = '5'                       | by_member
+          char_length(name) = 3                   | by_length
+          """)
   void conditionUsesIndexOnExpression(String condition, String index) {
-    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice WHERE " + condition)).contains("SEARCH invoice USING INDEX " + index).doesNotContain("SCAN invoice");
+    assertThat(result("EXPLAIN QUERY PLAN SELECT * FROM invoice WHERE " + condition))
+        .contains("SEARCH invoice USING INDEX " + index)
+        .doesNotContain("SCAN invoice");
   }
 
   @Test
   void varcharParameterIsConvertedToTypeOfColumn() {
-    assertThat(result("PREPARE p (varchar, varchar) AS UPDATE invoice SET sent = $2 WHERE id = $1 RETURNING sent; EXECUTE p ('2', '2024-01-02T03:04Z')")).isEqualTo("2024-01-02 03:04:00+00");
+    assertThat(
+            result(
+                "PREPARE p (varchar, varchar) AS UPDATE invoice SET sent = $2 WHERE id = $1"
+                    + " RETURNING sent; EXECUTE p ('2', '2024-01-02T03:04Z')"))
+        .isEqualTo("2024-01-02 03:04:00+00");
   }
 
   @Test

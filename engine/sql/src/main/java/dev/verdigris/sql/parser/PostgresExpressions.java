@@ -75,11 +75,11 @@ final class PostgresExpressions {
     }
     int start = tokens.start();
     if (tokens.hasPostgresPrecedence() && tokens.is(0, "b") && tokens.text(1).matches("'[01]+'")) {
-  tokens.markUnsupported("bit strings are not supported; use an integer or bytea");
-  tokens.consume();
-  return expressions.expression(Precedence.UNARY);
-}
-if (tokens.kind(1) == TokenKind.DOT && tokens.kind(3) == TokenKind.LEFT_PAREN) {
+      tokens.markUnsupported("bit strings are not supported; use an integer or bytea");
+      tokens.consume();
+      return expressions.expression(Precedence.UNARY);
+    }
+    if (tokens.kind(1) == TokenKind.DOT && tokens.kind(3) == TokenKind.LEFT_PAREN) {
       tokens.consume(); // Skip the schema qualifier, because functions have no schema here.
       tokens.consume();
       Expression special = specialForm(start);
@@ -336,10 +336,11 @@ if (tokens.kind(1) == TokenKind.DOT && tokens.kind(3) == TokenKind.LEFT_PAREN) {
   /// `a[1]`
   private Expression element(Expression array, int start) {
     tokens.consume();
- if (tokens.hasPostgresPrecedence() && tokens.text(0).startsWith(":")) { // a slice, not a parameter
-   throw tokens.unexpected();
- }
- Expression first = expressions.expression();
+    if (tokens.hasPostgresPrecedence()
+        && tokens.text(0).startsWith(":")) { // a slice, not a parameter
+      throw tokens.unexpected();
+    }
+    Expression first = expressions.expression();
     tokens.expect(TokenKind.RIGHT_BRACKET);
     return call("[]", start, array, first);
   }

@@ -95,8 +95,14 @@ final class Coercions {
   /// @param construct the SQL construct, for the error message
   SqlType common(List<Expression> values, String construct) {
     SqlType common = TypeRules.common(typesOf(values));
- if (common == null && !construct.equals("ARRAY")) {
-   common = mixed.common(values); } else if (common != null && common.isNumber() && !construct.equals("ARRAY") && values.stream().anyMatch(MixedTypes::isWord)) { common = SqlType.DYNAMIC; }
+    if (common == null && !construct.equals("ARRAY")) {
+      common = mixed.common(values);
+    } else if (common != null
+        && common.isNumber()
+        && !construct.equals("ARRAY")
+        && values.stream().anyMatch(MixedTypes::isWord)) {
+      common = SqlType.DYNAMIC;
+    }
     if (common == null) {
       throw new UnsupportedSqlException(
           "42804", construct + " types " + names(values, " and ") + " cannot be matched");
@@ -128,9 +134,11 @@ final class Coercions {
     List<SqlType> known =
         valueTypes.stream().map(type -> type.is(Kind.UNKNOWN) ? SqlType.TEXT : type).toList();
     if (context.hasIsoIntervals() && !name.equals("to_char") && printsInterval(known, result)) {
- throw new UnsupportedSqlException("converting an interval to text or JSON is not supported with IntervalStyle iso_8601; use to_char or extract, or set IntervalStyle to postgres");
-}
-var arguments = new ArrayList<Expression>();
+      throw new UnsupportedSqlException(
+          "converting an interval to text or JSON is not supported with IntervalStyle iso_8601; use"
+              + " to_char or extract, or set IntervalStyle to postgres");
+    }
+    var arguments = new ArrayList<Expression>();
     arguments.add(
         Literal.text(new CallSpec(name, overload, known, result, context.timeZone()).toString()));
     arguments.addAll(values);
@@ -272,10 +280,14 @@ var arguments = new ArrayList<Expression>();
   Expression cast(Expression value, SqlType to) {
     SqlType from = typeOf(value);
     if (from.is(Kind.BOOL) && to.isNumber() && !to.is(Kind.INT4)) {
- return cast(mixed.asNumber(value), to); // only SQLite accepts this cast
-}
-if (!TypeRules.isCastable(from, to)) {
-      boolean existsInPostgres = value instanceof Literal bits && bits.kind() == Literal.Kind.BLOB || from.is(Kind.TIMETZ) || to.is(Kind.TIMETZ) || from.is(Kind.INET);
+      return cast(mixed.asNumber(value), to); // only SQLite accepts this cast
+    }
+    if (!TypeRules.isCastable(from, to)) {
+      boolean existsInPostgres =
+          value instanceof Literal bits && bits.kind() == Literal.Kind.BLOB
+              || from.is(Kind.TIMETZ)
+              || to.is(Kind.TIMETZ)
+              || from.is(Kind.INET);
       throw new UnsupportedSqlException(
           existsInPostgres ? UnsupportedSqlException.NOT_SUPPORTED : "42846",
           "cannot cast type " + from.sqlName() + " to " + to.sqlName());
@@ -305,9 +317,9 @@ if (!TypeRules.isCastable(from, to)) {
     Expression value = typeOf(written).is(Kind.UNKNOWN) ? coerce(written, to) : written;
     SqlType from = typeOf(value);
     if (from.isInteger() && to.isDateTime()) {
-  return value; // a Unix time, which only SQLite accepts
-}
-if (!TypeRules.isAssignable(from, to) && !MixedTypes.isAssignable(from, to)) {
+      return value; // a Unix time, which only SQLite accepts
+    }
+    if (!TypeRules.isAssignable(from, to) && !MixedTypes.isAssignable(from, to)) {
       String name =
           column instanceof TypeHint.OfColumn of ? "column \"" + of.column() + '"' : "the target";
       throw new UnsupportedSqlException(
@@ -334,7 +346,8 @@ if (!TypeRules.isAssignable(from, to) && !MixedTypes.isAssignable(from, to)) {
     }
     if (!hasSameForm(from, to)
         || to.is(Kind.NUMERIC)
-        || to.isJson() || to.is(Kind.ARRAY)
+        || to.isJson()
+        || to.is(Kind.ARRAY)
         || to.is(Kind.BPCHAR)) {
       return false;
     }
@@ -387,9 +400,9 @@ if (!TypeRules.isAssignable(from, to) && !MixedTypes.isAssignable(from, to)) {
   Expression condition(Expression value, String construct) {
     SqlType type = typeOf(value);
     if (type.isNumber()) {
-  return forSqlite(value); // only SQLite accepts a number
-}
-if (!TypeRules.isImplicit(type, SqlType.BOOL)) {
+      return forSqlite(value); // only SQLite accepts a number
+    }
+    if (!TypeRules.isImplicit(type, SqlType.BOOL)) {
       throw new UnsupportedSqlException(
           "42804",
           "argument of " + construct + " must be type boolean, not type " + type.sqlName());

@@ -56,9 +56,10 @@ final class CursorReader {
       script.expect(")");
     }
     script.expect("AS");
-    Command command = script.embeddedCommand(); Run statement = PostgresSql.run(command,
-            script.usedPostgresOnlySyntax(),
-            context.withParameterTypes(types));
+    Command command = script.embeddedCommand();
+    Run statement =
+        PostgresSql.run(
+            command, script.usedPostgresOnlySyntax(), context.withParameterTypes(types));
     return new Prepare(name, types, statement, command.span().text());
   }
 

@@ -33,10 +33,23 @@ final class IndexedExpressions {
       Set.of("trim", "ltrim", "rtrim", "length", "abs", "replace", "coalesce", "substr");
 
   private static final Map<String, String> SQLITE_NAMES =
-      Map.of("btrim", "trim", "char_length", "length", "character_length", "length", "substring", "substr");
+      Map.of(
+          "btrim",
+          "trim",
+          "char_length",
+          "length",
+          "character_length",
+          "length",
+          "substring",
+          "substr");
 
   private static final Set<String> VOLATILE =
-      Set.of("random", "gen_random_uuid", "uuid_generate_v4", "clock_timestamp", GeneratedDefault.FUNCTION);
+      Set.of(
+          "random",
+          "gen_random_uuid",
+          "uuid_generate_v4",
+          "clock_timestamp",
+          GeneratedDefault.FUNCTION);
 
   /// The keys and positions that select the same member in both dialects.
   private static final Pattern MEMBER = Pattern.compile("\\d{1,9}|'[A-Za-z_][\\w -]*'");
@@ -72,7 +85,8 @@ final class IndexedExpressions {
     if (!keys.isEmpty()
         && written instanceof Binary both
         && (both.operator() == BinaryOperator.AND || both.operator() == BinaryOperator.OR)) {
-      return new Binary(condition(both.left(), clause), both.operator(), condition(both.right(), clause));
+      return new Binary(
+          condition(both.left(), clause), both.operator(), condition(both.right(), clause));
     }
     Expression restricted = coercions.condition(translator.expression(written), clause);
     for (Key key : List.copyOf(keys)) {
@@ -84,7 +98,8 @@ final class IndexedExpressions {
 
   private @Nullable Expression restriction(Key key, Expression written) {
     return switch (written) {
-      case Binary comparison when comparison.operator() == BinaryOperator.EQUAL
+      case Binary comparison
+          when comparison.operator() == BinaryOperator.EQUAL
               || comparison.operator().precedence == BinaryOperator.LESS.precedence -> {
         boolean isLeft = matches(key, comparison.left());
         Expression other = isLeft ? comparison.right() : comparison.left();
@@ -101,8 +116,10 @@ final class IndexedExpressions {
                 ? new Binary(ofRelation(key), comparison.operator(), bound.getFirst())
                 : new Binary(bound.getFirst(), comparison.operator(), ofRelation(key));
       }
-      case Expression.InList in when !in.not() && matches(key, in.left()) -> membership(key, in.items());
-      case Call any when any.function().is("= any")
+      case Expression.InList in when !in.not() && matches(key, in.left()) ->
+          membership(key, in.items());
+      case Call any
+          when any.function().is("= any")
               && matches(key, any.arguments().getFirst())
               && isRepeatable(any.arguments().getLast()) -> {
         Expression array = translator.expression(any.arguments().getLast());
@@ -125,7 +142,9 @@ final class IndexedExpressions {
     }
     return values.size() > VALUES_MAX
         ? null
-        : candidates(key, coercions.internal("$array", SqlType.TEXT.array(), values.toArray(Expression[]::new)));
+        : candidates(
+            key,
+            coercions.internal("$array", SqlType.TEXT.array(), values.toArray(Expression[]::new)));
   }
 
   /// Translates the values that a key is compared with. Returns null unless they have its type.
@@ -135,7 +154,8 @@ final class IndexedExpressions {
     for (Expression each : written) {
       Expression value = isRepeatable(each) ? translator.expression(each) : null;
       SqlType type = value == null ? SqlType.DYNAMIC : coercions.typeOf(value);
-      if (value == null || !(isInteger ? type.isInteger() : isText(type) || type.is(Kind.UNKNOWN))) {
+      if (value == null
+          || !(isInteger ? type.isInteger() : isText(type) || type.is(Kind.UNKNOWN))) {
         return null;
       }
       values.add(value);
@@ -203,7 +223,9 @@ final class IndexedExpressions {
     return new Rewriter() {
       @Override
       public Expression expression(Expression node) {
-        return node instanceof Column column ? new Column(null, table, column.name()) : super.expression(node);
+        return node instanceof Column column
+            ? new Column(null, table, column.name())
+            : super.expression(node);
       }
     }.expression(key);
   }
@@ -212,7 +234,8 @@ final class IndexedExpressions {
   private static boolean isRepeatable(Expression written) {
     var isRepeatable = new boolean[] {true};
     written.walk(
-        node -> isRepeatable[0] &=
+        node ->
+            isRepeatable[0] &=
                 !(node instanceof Select
                     || node instanceof Expression.Collate
                     || node instanceof Call call && VOLATILE.contains(call.function().folded())));
@@ -234,15 +257,19 @@ final class IndexedExpressions {
           && matches(key, stored, operand);
     }
     return switch (stored) {
-      case Column column -> written instanceof Column other
+      case Column column ->
+          written instanceof Column other
               && other.name().is(column.name())
               && translator.owner(other) == key.relation;
-      case Literal literal -> written instanceof Literal other && other.text().equals(literal.text());
-      case Binary binary -> written instanceof Binary other
+      case Literal literal ->
+          written instanceof Literal other && other.text().equals(literal.text());
+      case Binary binary ->
+          written instanceof Binary other
               && other.operator() == binary.operator()
               && matches(key, binary.left(), other.left())
               && matches(key, binary.right(), other.right());
-      case Call call -> written instanceof Call other
+      case Call call ->
+          written instanceof Call other
               && sqliteName(other).equals(sqliteName(call))
               && other.arguments().size() == call.arguments().size()
               && IntStream.range(0, call.arguments().size())
@@ -259,13 +286,17 @@ final class IndexedExpressions {
   private boolean isSame(Key key, Expression part) {
     return switch (part) {
       case Column _ -> isText(typeOf(key, part)) || typeOf(key, part).isInteger();
-      case Literal literal -> literal.kind() == Literal.Kind.TEXT || literal.kind() == Literal.Kind.INTEGER;
-      case Binary binary -> isSame(key, binary.left())
+      case Literal literal ->
+          literal.kind() == Literal.Kind.TEXT || literal.kind() == Literal.Kind.INTEGER;
+      case Binary binary ->
+          isSame(key, binary.left())
               && isSame(key, binary.right())
               && (binary.operator() == BinaryOperator.CONCAT || isInteger(key, binary));
-      case Call call -> SAME.contains(sqliteName(call))
+      case Call call ->
+          SAME.contains(sqliteName(call))
               && call.arguments().stream().allMatch(argument -> isSame(key, argument))
-              && (!sqliteName(call).equals("substr") || StoredExpressions.hasPositivePositions(call));
+              && (!sqliteName(call).equals("substr")
+                  || StoredExpressions.hasPositivePositions(call));
       default -> false;
     };
   }
@@ -274,11 +305,14 @@ final class IndexedExpressions {
     return switch (part) {
       case Column _ -> typeOf(key, part).isInteger();
       case Literal literal -> literal.kind() == Literal.Kind.INTEGER;
-      case Binary binary -> switch (binary.operator()) {
-            case PLUS, MINUS, TIMES, DIVIDE, REMAINDER -> isInteger(key, binary.left()) && isInteger(key, binary.right());
+      case Binary binary ->
+          switch (binary.operator()) {
+            case PLUS, MINUS, TIMES, DIVIDE, REMAINDER ->
+                isInteger(key, binary.left()) && isInteger(key, binary.right());
             default -> false;
           };
-      case Call call -> call.function().is("length")
+      case Call call ->
+          call.function().is("length")
               || (call.function().is("abs") || call.function().is("coalesce"))
                   && isInteger(key, call.arguments().getFirst());
       default -> false;
@@ -291,11 +325,13 @@ final class IndexedExpressions {
         && member.operator() == operator
         && member.right() instanceof Literal name
         && MEMBER.matcher(name.text()).matches()
-        && (typeOf(key, member.left()).isJson() || isMember(key, member.left(), BinaryOperator.JSON));
+        && (typeOf(key, member.left()).isJson()
+            || isMember(key, member.left(), BinaryOperator.JSON));
   }
 
   private SqlType typeOf(Key key, Expression part) {
-    Scope.KnownColumn known = part instanceof Column column ? key.relation.column(column.name()) : null;
+    Scope.KnownColumn known =
+        part instanceof Column column ? key.relation.column(column.name()) : null;
     return known == null ? SqlType.DYNAMIC : coercions.typeOf(known.type());
   }
 

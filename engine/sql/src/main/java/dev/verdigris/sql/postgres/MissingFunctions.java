@@ -1,8 +1,8 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.Name;
 import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.List;
-import dev.verdigris.sql.Name;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -31,14 +31,29 @@ public final class MissingFunctions {
           string_to_table strip tand timeofday to_ascii to_tsquery to_tsvector
           trim_array tsrange tstzrange unaccent upper_inc upper_inf websearch_to_tsquery
           width width_bucket xpath xpath_exists
-          """.strip().split("\\s+"));
+          """
+              .strip()
+              .split("\\s+"));
 
   /// The functions that have only some of PostgreSQL's overloads here.
   private static final Set<String> PARTIAL =
-      Set.of("array_position", "array_to_json", "bit_length", "btrim", "gcd", "generate_subscripts", "make_interval", "overlay", "regexp_count", "regexp_replace", "regexp_substr", "string_to_table");
+      Set.of(
+          "array_position",
+          "array_to_json",
+          "bit_length",
+          "btrim",
+          "gcd",
+          "generate_subscripts",
+          "make_interval",
+          "overlay",
+          "regexp_count",
+          "regexp_replace",
+          "regexp_substr",
+          "string_to_table");
 
   private static final Pattern FAMILIES =
-      Pattern.compile("(?:pg|lo|ts|regr|txid|brin|gin|jsonb_path|uuid_generate|pgp)_\\w+|xml\\w*|\\w+_to_xml\\w*|\\w*multirange|(?:int|float)[248]|bool|text|localtime(?:stamp)?|jsonb_(?:contain|exists)\\w+");
+      Pattern.compile(
+          "(?:pg|lo|ts|regr|txid|brin|gin|jsonb_path|uuid_generate|pgp)_\\w+|xml\\w*|\\w+_to_xml\\w*|\\w*multirange|(?:int|float)[248]|bool|text|localtime(?:stamp)?|jsonb_(?:contain|exists)\\w+");
 
   private MissingFunctions() {}
 
@@ -51,7 +66,13 @@ public final class MissingFunctions {
   /// Returns whether a call that matches no overload may have one in PostgreSQL.
   static boolean mayLackOverload(String name, List<SqlType> arguments) {
     return PARTIAL.contains(name)
-        || arguments.stream().anyMatch(type -> type.is(Kind.BYTEA) || type.is(Kind.INET) || type.is(Kind.CIDR) || type.is(Kind.TIMETZ))
+        || arguments.stream()
+            .anyMatch(
+                type ->
+                    type.is(Kind.BYTEA)
+                        || type.is(Kind.INET)
+                        || type.is(Kind.CIDR)
+                        || type.is(Kind.TIMETZ))
         || name.equals("substring") && arguments.size() == 3 && !arguments.get(1).isNumber();
   }
 
@@ -64,6 +85,8 @@ public final class MissingFunctions {
 
   /// @param function its name, optionally with the types of the arguments
   public static String message(String function) {
-    return "function " + function + " is not supported; compute the value with other functions or in the application";
+    return "function "
+        + function
+        + " is not supported; compute the value with other functions or in the application";
   }
 }

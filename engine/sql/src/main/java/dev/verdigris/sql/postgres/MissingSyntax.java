@@ -55,9 +55,17 @@ final class MissingSyntax {
   private record Construct(Pattern pattern, String name, String advice) {}
 
   private static final List<Construct> ALL =
-      CONSTRUCTS.lines()
+      CONSTRUCTS
+          .lines()
           .map(line -> line.split(" ¦ ", -1))
-          .map(fields -> new Construct(Pattern.compile(fields[0].replace(" ", "\\s*"), Pattern.CASE_INSENSITIVE | Pattern.DOTALL), fields[1], fields[2]))
+          .map(
+              fields ->
+                  new Construct(
+                      Pattern.compile(
+                          fields[0].replace(" ", "\\s*"),
+                          Pattern.CASE_INSENSITIVE | Pattern.DOTALL),
+                      fields[1],
+                      fields[2]))
           .toList();
 
   private MissingSyntax() {}
@@ -70,7 +78,11 @@ final class MissingSyntax {
     int from = Math.max(start, error - CONTEXT_CHARS);
     String context = text.substring(from, Math.min(text.length(), error + CONTEXT_CHARS));
     for (Construct construct : ALL) {
-      if (construct.pattern.matcher(context).results().anyMatch(match -> match.start() <= error - from && error - from < match.end())) {
+      if (construct
+          .pattern
+          .matcher(context)
+          .results()
+          .anyMatch(match -> match.start() <= error - from && error - from < match.end())) {
         return construct.name + " is not supported; " + construct.advice;
       }
     }

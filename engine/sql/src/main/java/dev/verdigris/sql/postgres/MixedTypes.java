@@ -35,15 +35,21 @@ final class MixedTypes {
     }
     if (own.isString() && !comparesAsText(value, other)) {
       boolean mayHaveFraction = theirs.isInteger() && !(value instanceof Expression.Parameter);
-      return coercions.cast(value, mayHaveFraction ? SqlType.NUMERIC : theirs.isInteger() ? SqlType.INT8 : theirs.base());
+      return coercions.cast(
+          value,
+          mayHaveFraction ? SqlType.NUMERIC : theirs.isInteger() ? SqlType.INT8 : theirs.base());
     }
-    return theirs.isString() && comparesAsText(other, value) ? coercions.cast(value, SqlType.TEXT) : value;
+    return theirs.isString() && comparesAsText(other, value)
+        ? coercions.cast(value, SqlType.TEXT)
+        : value;
   }
 
   /// As in SQLite, a column's type prevails over that of a computed value.
   private boolean comparesAsText(Expression string, Expression other) {
     SqlType type = coercions.typeOf(other);
-    return coercions.isStoredColumn(string) && !coercions.isStoredColumn(other) && (type.isNumber() || type.is(Kind.UUID));
+    return coercions.isStoredColumn(string)
+        && !coercions.isStoredColumn(other)
+        && (type.isNumber() || type.is(Kind.UUID));
   }
 
   /// Converts a boolean to 0 or 1, and returns other values unchanged.
@@ -62,26 +68,42 @@ final class MixedTypes {
 
   /// Returns whether a value is converted when it is stored, although PostgreSQL requires a cast.
   static boolean isAssignable(SqlType from, SqlType to) {
-    return from.isString() || from.isNumber() && to.is(Kind.BOOL) || from.is(Kind.BOOL) && to.isInteger();
+    return from.isString()
+        || from.isNumber() && to.is(Kind.BOOL)
+        || from.is(Kind.BOOL) && to.isInteger();
   }
 
   /// Returns whether a value is a string constant that cannot be read as a number.
   static boolean isWord(Expression value) {
-    return value instanceof Literal literal && literal.kind() == Literal.Kind.TEXT && literal.text().matches("(?is)(?!'\\s*[+-]?(nan|inf))\\D*");
+    return value instanceof Literal literal
+        && literal.kind() == Literal.Kind.TEXT
+        && literal.text().matches("(?is)(?!'\\s*[+-]?(nan|inf))\\D*");
   }
 
   /// Returns the type for values of `CASE`, `COALESCE` or `UNION` that have no common type in
   /// PostgreSQL, or null if there is none here either.
   @Nullable SqlType common(List<Expression> values) {
-    List<Expression> known = values.stream().filter(value -> !coercions.typeOf(value).is(Kind.UNKNOWN)).toList();
+    List<Expression> known =
+        values.stream().filter(value -> !coercions.typeOf(value).is(Kind.UNKNOWN)).toList();
     List<SqlType> types = coercions.typesOf(known);
     if (types.stream().allMatch(type -> type.is(Kind.BOOL) || type.isInteger())) {
       boolean areFlags =
-          known.stream().allMatch(value -> coercions.typeOf(value).is(Kind.BOOL) || value instanceof Literal flag && flag.text().matches("[01]"));
+          known.stream()
+              .allMatch(
+                  value ->
+                      coercions.typeOf(value).is(Kind.BOOL)
+                          || value instanceof Literal flag && flag.text().matches("[01]"));
       return areFlags ? SqlType.BOOL : SqlType.INT8;
     }
     return types.stream().anyMatch(SqlType::isString)
-            && types.stream().allMatch(type -> type.isString() || type.isNumber() || type.isDateTime() || type.is(Kind.UUID) || type.isJson())
+            && types.stream()
+                .allMatch(
+                    type ->
+                        type.isString()
+                            || type.isNumber()
+                            || type.isDateTime()
+                            || type.is(Kind.UUID)
+                            || type.isJson())
         ? SqlType.DYNAMIC
         : null;
   }

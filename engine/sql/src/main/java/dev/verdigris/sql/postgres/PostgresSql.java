@@ -53,9 +53,8 @@ public final class PostgresSql {
       String text, Supplier<TranslationContext> contexts) {
     var script = new PostgresScript(text);
     return new Iterator<>() {
- /// Whether a statement could not be parsed, so that its end is unknown.
- private boolean isAbandoned;
-
+      /// Whether a statement could not be parsed, so that its end is unknown.
+      private boolean isAbandoned;
 
       @Override
       public boolean hasNext() {
@@ -67,15 +66,20 @@ public final class PostgresSql {
         TranslationContext context = contexts.get();
         script.usePostgresPrecedence(context.dialect() == Dialect.POSTGRES);
         int start = script.offset();
-try {
-PostgresCommand command = withoutTree(script, context);
-        return command == null ? withTree(script, context) : command;
-} catch (MalformedSqlException e) {
-  String message = context.dialect() == Dialect.POSTGRES && e.code() == MalformedSqlException.Code.SYNTAX ? MissingSyntax.message(text, start, e.offset()) : null;
-  if (message == null) { throw e; }
-  isAbandoned = true;
-  return new Unsupported(message);
-}
+        try {
+          PostgresCommand command = withoutTree(script, context);
+          return command == null ? withTree(script, context) : command;
+        } catch (MalformedSqlException e) {
+          String message =
+              context.dialect() == Dialect.POSTGRES && e.code() == MalformedSqlException.Code.SYNTAX
+                  ? MissingSyntax.message(text, start, e.offset())
+                  : null;
+          if (message == null) {
+            throw e;
+          }
+          isAbandoned = true;
+          return new Unsupported(message);
+        }
       }
     };
   }
@@ -83,10 +87,12 @@ PostgresCommand command = withoutTree(script, context);
   /// Returns the columns of a view that was defined in the `postgres` dialect, or none for other views.
   ///
   /// @param definition the stored `CREATE VIEW` statement
-  public static List<Output> viewColumns(String definition, Schema schema, FunctionCatalog functions) {
+  public static List<Output> viewColumns(
+      String definition, Schema schema, FunctionCatalog functions) {
     try {
       Select query = QueryDefinitions.query(definition);
-      var context = new TranslationContext(schema, Dialect.POSTGRES, "UTC", List.of(), functions, false);
+      var context =
+          new TranslationContext(schema, Dialect.POSTGRES, "UTC", List.of(), functions, false);
       return query == null ? List.of() : run(query, true, context).outputs();
     } catch (UnsupportedSqlException _) {
       return List.of(); // a query of the view reports the problem
@@ -135,9 +141,9 @@ PostgresCommand command = withoutTree(script, context);
               ? TypedDefinitions.of(command, postgresOnly, context)
               : null;
       if (definition == null && context.dialect() == Dialect.POSTGRES) {
- definition = QueryDefinitions.of(command, postgresOnly, context);
-}
-return definition != null ? definition : run(command, postgresOnly, context);
+        definition = QueryDefinitions.of(command, postgresOnly, context);
+      }
+      return definition != null ? definition : run(command, postgresOnly, context);
     } catch (UnsupportedSqlException e) {
       return new Unsupported(String.valueOf(e.getMessage()), e.sqlState());
     }

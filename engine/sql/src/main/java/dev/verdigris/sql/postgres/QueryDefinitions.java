@@ -39,28 +39,45 @@ final class QueryDefinitions {
   /// Returns the script for a statement, or null if it defines nothing by a query.
   static @Nullable Script of(Command command, boolean postgresOnly, TranslationContext context) {
     return switch (command) {
-      case Command.CreateView view -> new Script(Tags.of(view), _ -> List.of(view(view, postgresOnly, context)));
+      case Command.CreateView view ->
+          new Script(Tags.of(view), _ -> List.of(view(view, postgresOnly, context)));
       case CreateTable table when table.select() != null && !table.temporary() ->
           new Script(Tags.of(table), _ -> table(table, context));
       default -> null;
     };
   }
 
-  private static Run view(Command.CreateView view, boolean postgresOnly, TranslationContext context) {
+  private static Run view(
+      Command.CreateView view, boolean postgresOnly, TranslationContext context) {
     List<Output> outputs = PostgresSql.run(view.select(), postgresOnly, context).outputs();
-    Select translated = ((Command.CreateView) Sql.parse(PostgresSql.run(view, true, context).sql())).select();
+    Select translated =
+        ((Command.CreateView) Sql.parse(PostgresSql.run(view, true, context).sql())).select();
     String original = view.select().span().text();
     boolean isShared = !postgresOnly && translated.sql().equals(view.select().sql());
     String body = isShared ? original : translated.sql();
-    String source = isShared ? "" : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
-    List<Name> columns = view.columns().isEmpty() ? computedNames(view.select(), outputs) : view.columns();
+    String source =
+        isShared
+            ? ""
+            : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
+    List<Name> columns =
+        view.columns().isEmpty() ? computedNames(view.select(), outputs) : view.columns();
     var head =
         new Command.CreateView(
-            view.temporary(), view.ifNotExists(), view.schema(), view.name(), columns, translated, Span.SYNTHETIC);
+            view.temporary(),
+            view.ifNotExists(),
+            view.schema(),
+            view.name(),
+            columns,
+            translated,
+            Span.SYNTHETIC);
     String sql = DdlTranslator.withoutSchema(head).sql();
     return Run.of(
         Tags.of(view),
-        sql.substring(0, sql.length() - translated.sql().length()) + MARKER + source + MARKER_END + body);
+        sql.substring(0, sql.length() - translated.sql().length())
+            + MARKER
+            + source
+            + MARKER_END
+            + body);
   }
 
   /// Returns PostgreSQL's names for the columns, or none if SQLite's need not or cannot be replaced.
@@ -70,9 +87,13 @@ final class QueryDefinitions {
             && plain.columns().stream().allMatch(ResultColumn.Single.class::isInstance)
             && plain.columns().stream()
                 .map(ResultColumn.Single.class::cast)
-                .anyMatch(column -> column.alias() == null && !(column.expression() instanceof Column));
-    List<Name> names = outputs.stream().map(output -> Name.of(String.valueOf(output.name()))).toList();
-    return needsNames && names.stream().map(Name::folded).distinct().count() == names.size() ? names : List.of();
+                .anyMatch(
+                    column -> column.alias() == null && !(column.expression() instanceof Column));
+    List<Name> names =
+        outputs.stream().map(output -> Name.of(String.valueOf(output.name()))).toList();
+    return needsNames && names.stream().map(Name::folded).distinct().count() == names.size()
+        ? names
+        : List.of();
   }
 
   private static String checksum(String body) {
@@ -83,7 +104,8 @@ final class QueryDefinitions {
   ///
   /// @param definition the stored `CREATE VIEW` statement
   static @Nullable Select query(String definition) {
-    if (!definition.contains(MARKER) || !(Sql.parse(definition) instanceof Command.CreateView view)) {
+    if (!definition.contains(MARKER)
+        || !(Sql.parse(definition) instanceof Command.CreateView view)) {
       return null;
     }
     String head = definition.substring(0, view.select().span().start());
@@ -91,13 +113,19 @@ final class QueryDefinitions {
     if (marker < 0 || !head.endsWith(MARKER_END)) {
       return null;
     }
-    String[] source = head.substring(marker + MARKER.length(), head.length() - MARKER_END.length()).split(" ", 2);
+    String[] source =
+        head.substring(marker + MARKER.length(), head.length() - MARKER_END.length()).split(" ", 2);
     String body = view.select().span().text();
     if (source.length == 2 && !source[0].equals(checksum(body))) {
       throw new UnsupportedSqlException(
-          "view \"" + view.name().text() + "\" uses PostgreSQL syntax and reads a table or column that was renamed; drop the view and create it again");
+          "view \""
+              + view.name().text()
+              + "\" uses PostgreSQL syntax and reads a table or column that was renamed; drop the"
+              + " view and create it again");
     }
-    var script = new PostgresScript(source.length < 2 ? body : source[1].replace("%2F", "/").replace("%25", "%"));
+    var script =
+        new PostgresScript(
+            source.length < 2 ? body : source[1].replace("%2F", "/").replace("%25", "%"));
     script.usePostgresPrecedence(true);
     if (!(script.command() instanceof Select query)) {
       return null;
@@ -106,8 +134,13 @@ final class QueryDefinitions {
       return query;
     }
     Name name = Name.of("pg_view");
-    var named = new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
-    var all = new Select.Plain(List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(new Source.Table(null, name, null)), null);
+    var named =
+        new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
+    var all =
+        new Select.Plain(
+            List.of(new ResultColumn.All(Span.SYNTHETIC)),
+            new From(new Source.Table(null, name, null)),
+            null);
     return new Select(all).withWith(new With(false, List.of(named), Span.SYNTHETIC));
   }
 
@@ -116,9 +149,12 @@ final class QueryDefinitions {
     Schema schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
     Select query = Objects.requireNonNull(table.select());
     Run rows = PostgresSql.run(query, true, context);
-    if (!rows.parameters().isEmpty() || rows.usesCatalogs() || !(rows.locking() instanceof Locking.None)) {
+    if (!rows.parameters().isEmpty()
+        || rows.usesCatalogs()
+        || !(rows.locking() instanceof Locking.None)) {
       throw new UnsupportedSqlException(
-          "CREATE TABLE AS is not supported with parameters, catalogs, locks or sequences; create the table first and use INSERT");
+          "CREATE TABLE AS is not supported with parameters, catalogs, locks or sequences; create"
+              + " the table first and use INSERT");
     }
     var coercions = new Coercions(new Translator(context, Set::of));
     var columns = new ArrayList<ColumnDefinition>();
@@ -128,19 +164,44 @@ final class QueryDefinitions {
       }
       SqlType type = coercions.typeOf(output.type());
       String declaration = type.is(Kind.DYNAMIC) ? "" : ColumnTypes.stored(type);
-      columns.add(new ColumnDefinition(Name.of(output.name()), declaration, List.of(), Span.SYNTHETIC));
+      columns.add(
+          new ColumnDefinition(Name.of(output.name()), declaration, List.of(), Span.SYNTHETIC));
     }
     Run create =
         PostgresSql.run(
-            new CreateTable(false, table.ifNotExists(), table.schema(), table.name(), columns, List.of(), false, false, null, table.span()),
+            new CreateTable(
+                false,
+                table.ifNotExists(),
+                table.schema(),
+                table.name(),
+                columns,
+                List.of(),
+                false,
+                false,
+                null,
+                table.span()),
             true,
             context);
     if (schema.hasObject(table.name().text())) {
       return List.of(create);
     }
     var insert =
-        new Insert(null, null, new Source.Table(null, table.name(), null), List.of(), query, List.of(), List.of(), table.span());
-    List<Schema.Column> created = columns.stream().map(column -> new Schema.Column(column.name().text(), column.type())).toList();
-    return List.of(create, PostgresSql.run(insert, true, context.withSchema(new SchemaOverlay(schema, table.name(), created))));
+        new Insert(
+            null,
+            null,
+            new Source.Table(null, table.name(), null),
+            List.of(),
+            query,
+            List.of(),
+            List.of(),
+            table.span());
+    List<Schema.Column> created =
+        columns.stream()
+            .map(column -> new Schema.Column(column.name().text(), column.type()))
+            .toList();
+    return List.of(
+        create,
+        PostgresSql.run(
+            insert, true, context.withSchema(new SchemaOverlay(schema, table.name(), created))));
   }
 }

@@ -1,7 +1,7 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

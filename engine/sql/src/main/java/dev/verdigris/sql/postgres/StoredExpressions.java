@@ -1,6 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.regex.Pattern;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Binary;
 import dev.verdigris.sql.Expression.BinaryOperator;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Rewrites the expressions of `CHECK` constraints, generated columns and partial indexes so that
 /// SQLite's own operators give PostgreSQL's result, and rejects those for which they cannot. These
@@ -86,9 +86,9 @@ final class StoredExpressions extends Rewriter {
       return expression(operand); // dumps cast every varchar column
     }
     if (operand != null && !StoredValues.isConstant(operand)) {
-  requireExactCast(typeOf(operand), typeOf(node));
-}
-return switch (node) {
+      requireExactCast(typeOf(operand), typeOf(node));
+    }
+    return switch (node) {
       case Expression.Column column ->
           new Expression.Column(null, null, column.name(), column.span());
       case Binary binary -> binary(binary);
@@ -109,7 +109,9 @@ return switch (node) {
               && array.function().is("array[]") ->
           in(call.arguments().getFirst(), call.function().is("<> all"), array.arguments());
       case Call call when operand == null -> call(call);
-      default -> super.expression(node); }; }
+      default -> super.expression(node);
+    };
+  }
 
   private static void requireExactCast(SqlType from, SqlType to) {
     boolean isExact =
@@ -118,7 +120,9 @@ return switch (node) {
             || from.kind() == to.kind() && to.precision() == SqlType.NONE
             || from.isNumber() && (to.is(Kind.FLOAT8) || to.equals(SqlType.NUMERIC))
             || (from.isInteger() || from.is(Kind.BOOL)) && to.isInteger()
-            || (from.isInteger() || from.is(Kind.UUID)) && to.isString() && to.precision() == SqlType.NONE;
+            || (from.isInteger() || from.is(Kind.UUID))
+                && to.isString()
+                && to.precision() == SqlType.NONE;
     if (!isExact) {
       throw unsupported("a cast from " + from.sqlName() + " to " + to.sqlName());
     }
@@ -130,7 +134,11 @@ return switch (node) {
       SqlType type = typeOf(argument);
       boolean differs =
           name.startsWith("concat")
-              ? !type.is(Kind.DYNAMIC) && !type.isString() && !type.isInteger() && !type.is(Kind.UUID) && !type.is(Kind.ENUM)
+              ? !type.is(Kind.DYNAMIC)
+                  && !type.isString()
+                  && !type.isInteger()
+                  && !type.is(Kind.UUID)
+                  && !type.is(Kind.ENUM)
               : type.is(Kind.BYTEA) && name.contains("trim")
                   || name.equals("round") && type.isFloat() && call.arguments().size() == 1;
       if (differs) {
@@ -139,7 +147,12 @@ return switch (node) {
     }
     boolean hasInexactPosition =
         name.startsWith("substr")
-            && call.arguments().stream().skip(1).anyMatch(position -> position instanceof Expression.Unary || position.equals(Literal.integer(0)));
+            && call.arguments().stream()
+                .skip(1)
+                .anyMatch(
+                    position ->
+                        position instanceof Expression.Unary
+                            || position.equals(Literal.integer(0)));
     if (hasInexactPosition) {
       throw unsupported(name + " with a position below 1");
     }
@@ -160,11 +173,22 @@ return switch (node) {
   /// SQLite's `->>` returns a number for JSON numbers and booleans, so they are taken from `->`.
   private Expression jsonText(Binary member) {
     Expression value = super.expression(member);
-    var json = new Expression.Cast(new Binary(expression(member.left()), BinaryOperator.JSON, expression(member.right())), "text", Span.SYNTHETIC);
+    var json =
+        new Expression.Cast(
+            new Binary(expression(member.left()), BinaryOperator.JSON, expression(member.right())),
+            "text",
+            Span.SYNTHETIC);
     var isStringOrNull =
         new Expression.InList(
-            Casts.call("substr", json, Literal.integer(1), Literal.integer(1)), false, List.of(Literal.text("\""), Literal.text("n")), Span.SYNTHETIC);
-    return new Expression.Case(null, List.of(new Expression.When(isStringOrNull, value, Span.SYNTHETIC)), json, Span.SYNTHETIC);
+            Casts.call("substr", json, Literal.integer(1), Literal.integer(1)),
+            false,
+            List.of(Literal.text("\""), Literal.text("n")),
+            Span.SYNTHETIC);
+    return new Expression.Case(
+        null,
+        List.of(new Expression.When(isStringOrNull, value, Span.SYNTHETIC)),
+        json,
+        Span.SYNTHETIC);
   }
 
   /// Translates a value that is tested for equality with constants. `->>` is kept as written if
@@ -174,7 +198,10 @@ return switch (node) {
         isJsonText(value)
             && constants.stream()
                 .map(StoredExpressions::withoutCast)
-                .allMatch(other -> other instanceof Literal literal && !JSON_TEXT.matcher(literal.text()).matches());
+                .allMatch(
+                    other ->
+                        other instanceof Literal literal
+                            && !JSON_TEXT.matcher(literal.text()).matches());
     return isExact ? super.expression(value) : expression(value);
   }
 
@@ -183,7 +210,9 @@ return switch (node) {
   }
 
   private Expression in(Expression left, boolean not, List<Expression> items) {
-    return new Expression.InList(tested(left, items), not,
+    return new Expression.InList(
+        tested(left, items),
+        not,
         items.stream().map(item -> compared(item, left)).toList(),
         Span.SYNTHETIC);
   }
@@ -192,7 +221,11 @@ return switch (node) {
     Expression left = binary.left();
     Expression right = binary.right();
     return switch (binary.operator()) {
-      case EQUAL, NOT_EQUAL, IS, IS_NOT -> new Binary(isJsonText(left) ? tested(left, List.of(right)) : compared(left, right), binary.operator(), compared(right, left));
+      case EQUAL, NOT_EQUAL, IS, IS_NOT ->
+          new Binary(
+              isJsonText(left) ? tested(left, List.of(right)) : compared(left, right),
+              binary.operator(),
+              compared(right, left));
       case JSON_VALUE -> isJsonText(binary) ? jsonText(binary) : super.expression(binary);
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> {
         requireOrdered(left);
@@ -250,9 +283,16 @@ return switch (node) {
     Expression left = expression(binary.left());
     Expression right = expression(binary.right());
     SqlType type = typeOf(binary);
- if ((binary.operator() == BinaryOperator.DIVIDE || binary.operator() == BinaryOperator.REMAINDER) && !type.is(Kind.DYNAMIC) && mayBeZero(binary.right())) {
-   throw new UnsupportedSqlException("in a CHECK constraint, generated column or index, a division by zero gives NULL instead of an error; write nullif(" + binary.right().span().text() + ", 0) as the divisor");
- }
+    if ((binary.operator() == BinaryOperator.DIVIDE
+            || binary.operator() == BinaryOperator.REMAINDER)
+        && !type.is(Kind.DYNAMIC)
+        && mayBeZero(binary.right())) {
+      throw new UnsupportedSqlException(
+          "in a CHECK constraint, generated column or index, a division by zero gives NULL instead"
+              + " of an error; write nullif("
+              + binary.right().span().text()
+              + ", 0) as the divisor");
+    }
     if (!type.is(Kind.NUMERIC)) {
       return new Binary(left, binary.operator(), right);
     }
@@ -273,7 +313,8 @@ return switch (node) {
     return switch (withoutCast(divisor)) {
       case Literal number -> !number.text().matches(".*[1-9].*");
       case Expression.Unary signed -> mayBeZero(signed.operand());
-      case Call call when call.function().is("nullif") -> !withoutCast(call.arguments().getLast()).sql().matches("0(\\.0*)?");
+      case Call call when call.function().is("nullif") ->
+          !withoutCast(call.arguments().getLast()).sql().matches("0(\\.0*)?");
       default -> true;
     };
   }
@@ -312,7 +353,10 @@ return switch (node) {
 
   /// Returns whether the positions in a call of `substr` are constants that both dialects read alike.
   static boolean hasPositivePositions(Call call) {
-    return call.arguments().stream().skip(1).allMatch(position -> position instanceof Literal number && number.text().matches("[1-9]\\d*"));
+    return call.arguments().stream()
+        .skip(1)
+        .allMatch(
+            position -> position instanceof Literal number && number.text().matches("[1-9]\\d*"));
   }
 
   /// Returns the type that a cast specifies, as written.
@@ -352,9 +396,9 @@ return switch (node) {
           switch (binary.operator()) {
             case PLUS, MINUS, TIMES, DIVIDE, REMAINDER ->
                 numberType(typeOf(binary.left()), binary.operator(), typeOf(binary.right()));
- case JSON -> isJsonMember(binary) ? typeOf(binary.left()) : SqlType.DYNAMIC;
- case JSON_VALUE -> isJsonMember(binary) ? SqlType.TEXT : SqlType.DYNAMIC;
- default -> SqlType.DYNAMIC;
+            case JSON -> isJsonMember(binary) ? typeOf(binary.left()) : SqlType.DYNAMIC;
+            case JSON_VALUE -> isJsonMember(binary) ? SqlType.TEXT : SqlType.DYNAMIC;
+            default -> SqlType.DYNAMIC;
           };
       default -> SqlType.DYNAMIC;
     };

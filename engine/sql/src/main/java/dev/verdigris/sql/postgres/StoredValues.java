@@ -1,6 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Binary;
 import dev.verdigris.sql.Expression.BinaryOperator;
@@ -135,6 +134,7 @@ final class StoredValues {
     SqlType type = ColumnTypes.of(declaration, context.schema());
     boolean isStoredForm =
         written.isNull()
+            || isEmptyValue(written, type)
             || type.is(Kind.DYNAMIC)
             || type.is(Kind.BOOL)
                 && (isBoolean(written)
@@ -148,7 +148,9 @@ final class StoredValues {
     }
     var modifiers = new ArrayList<>(List.of("'now'"));
     if (!(type.isDateTime() || type.is(Kind.TIME)) || !isCurrentTime(written, modifiers)) {
-      requireNoIntervals(written); requireNoRandomFraction(written, type); return written;
+      requireNoIntervals(written);
+      requireNoRandomFraction(written, type);
+      return written;
     }
     String now = String.join(", ", modifiers);
     String function = type.is(Kind.DATE) ? "date" : type.is(Kind.TIME) ? "time" : "datetime";
@@ -227,7 +229,6 @@ final class StoredValues {
         });
   }
 
-
   /// Rejects PostgreSQL's use of `random()`, which in SQLite returns a 64-bit integer.
   private static void requireNoRandomFraction(Expression written, SqlType type) {
     written.walk(
@@ -235,10 +236,13 @@ final class StoredValues {
           boolean isFraction =
               type.isNumber() && !type.isInteger() && isRandom(node)
                   || node instanceof Binary operation
-                      && (operation.operator() == BinaryOperator.TIMES || operation.operator().precedence == BinaryOperator.LESS.precedence)
+                      && (operation.operator() == BinaryOperator.TIMES
+                          || operation.operator().precedence == BinaryOperator.LESS.precedence)
                       && (isRandom(operation.left()) || isRandom(operation.right()));
           if (isFraction) {
-            throw new UnsupportedSqlException("random() is not supported as a fraction in a default; pass the value in the INSERT");
+            throw new UnsupportedSqlException(
+                "random() is not supported as a fraction in a default; pass the value in the"
+                    + " INSERT");
           }
           return true;
         });
@@ -246,5 +250,12 @@ final class StoredValues {
 
   private static boolean isRandom(Node node) {
     return node instanceof Call call && call.function().is("random");
+  }
+
+  /// Returns whether a default is `''` or the zero date, with which schemas for SQLite mean "no value".
+  private static boolean isEmptyValue(Expression written, SqlType type) {
+    return written instanceof Literal literal
+        && (type.isNumber() || type.isDateTime() || type.isJson())
+        && literal.text().matches("'(0000-00-00( 00:00:00)?)?'");
   }
 }

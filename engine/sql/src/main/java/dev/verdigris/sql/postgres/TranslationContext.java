@@ -16,7 +16,8 @@ public record TranslationContext(
     Dialect dialect,
     String timeZone,
     List<String> parameterTypes,
-    FunctionCatalog functions, boolean hasIsoIntervals) {
+    FunctionCatalog functions,
+    boolean hasIsoIntervals) {
   public TranslationContext {
     parameterTypes = List.copyOf(parameterTypes);
   }
@@ -27,9 +28,11 @@ public record TranslationContext(
   }
 
   TranslationContext withParameterTypes(List<String> types) {
-    return new TranslationContext(schema, dialect, timeZone, types, functions, hasIsoIntervals); }
+    return new TranslationContext(schema, dialect, timeZone, types, functions, hasIsoIntervals);
+  }
 
   TranslationContext withSchema(Schema other) {
-    return new TranslationContext(other, dialect, timeZone, parameterTypes, functions, hasIsoIntervals);
+    return new TranslationContext(
+        other, dialect, timeZone, parameterTypes, functions, hasIsoIntervals);
   }
 }

@@ -26,7 +26,8 @@ final class TypedCalls {
 
   /// SQLite's functions that accept arguments for which PostgreSQL has no overload.
   private static final Set<String> LENIENT_IN_SQLITE =
-      words("round sum avg string_agg length substr substring lower upper trim ltrim rtrim replace");
+      words(
+          "round sum avg string_agg length substr substring lower upper trim ltrim rtrim replace");
 
   /// SQLite's functions whose result has no fixed PostgreSQL type.
   private static final Set<String> UNTYPED = words("date time datetime strftime ifnull min max");
@@ -64,7 +65,8 @@ final class TypedCalls {
       throw new UnsupportedSqlException("DEFAULT is not supported here; omit the column instead");
     }
     if (name.equals("rollup") || name.equals("cube")) {
-      throw new UnsupportedSqlException(name + " is not supported; combine one query per grouping with UNION ALL");
+      throw new UnsupportedSqlException(
+          name + " is not supported; combine one query per grouping with UNION ALL");
     }
     var arguments = new ArrayList<Expression>();
     for (Expression argument : written.arguments()) {
@@ -97,19 +99,29 @@ final class TypedCalls {
                 && arguments.get(1) instanceof Literal path
                 && path.text().startsWith("'$")
             || name.equals("json_array_length") && types.size() == 1 && types.getFirst().isString();
-    boolean hasArrays = !arguments.isEmpty() && arguments.stream().allMatch(value -> coercions.typeOf(value).is(Kind.ARRAY) || value instanceof Literal text && text.text().startsWith("'{"));
-if (MissingFunctions.differsInSqlite(name, arguments.size(), hasArrays)) {
-  throw missing(name, arguments);
-}
-if (overloads.isEmpty() || isSqliteCall) {
+    boolean hasArrays =
+        !arguments.isEmpty()
+            && arguments.stream()
+                .allMatch(
+                    value ->
+                        coercions.typeOf(value).is(Kind.ARRAY)
+                            || value instanceof Literal text && text.text().startsWith("'{"));
+    if (MissingFunctions.differsInSqlite(name, arguments.size(), hasArrays)) {
+      throw missing(name, arguments);
+    }
+    if (overloads.isEmpty() || isSqliteCall) {
       return inSqlite(name, written, arguments);
     }
-    if (LENIENT_IN_SQLITE.contains(name) && !MissingFunctions.mayLackOverload(name, types) && Overloads.resolve(overloads, types, false) == null) {
-  return name.equals("string_agg") || SQLITE_AGGREGATES.contains(name)
-      ? inSqlite(name.replace("string_agg", "group_concat"), written, arguments)
-      : translator.callInSqlite(new Expression.Call(Name.of(name), arguments.stream().map(coercions::forSqlite).toList()));
-}
-Overloads.Match match = match(name, arguments);
+    if (LENIENT_IN_SQLITE.contains(name)
+        && !MissingFunctions.mayLackOverload(name, types)
+        && Overloads.resolve(overloads, types, false) == null) {
+      return name.equals("string_agg") || SQLITE_AGGREGATES.contains(name)
+          ? inSqlite(name.replace("string_agg", "group_concat"), written, arguments)
+          : translator.callInSqlite(
+              new Expression.Call(
+                  Name.of(name), arguments.stream().map(coercions::forSqlite).toList()));
+    }
+    Overloads.Match match = match(name, arguments);
     return switch (match.signature().form()) {
       case SCALAR -> coercions.call(match, arguments, CallSpec.SCALAR);
       case SET -> translator.addSet(coercions.call(match, arguments, CallSpec.SCALAR), name);
@@ -134,11 +146,15 @@ Overloads.Match match = match(name, arguments);
   }
 
   private UnsupportedSqlException missing(String name, List<Expression> arguments) {
-    return new UnsupportedSqlException(MissingFunctions.message(name.replace("$", "") + '(' + coercions.names(arguments, ", ") + ')'));
+    return new UnsupportedSqlException(
+        MissingFunctions.message(
+            name.replace("$", "") + '(' + coercions.names(arguments, ", ") + ')'));
   }
 
   private UnsupportedSqlException noFunction(String name, List<Expression> arguments) {
-  if (MissingFunctions.mayLackOverload(name, coercions.typesOf(arguments))) { return missing(name, arguments); }
+    if (MissingFunctions.mayLackOverload(name, coercions.typesOf(arguments))) {
+      return missing(name, arguments);
+    }
     return new UnsupportedSqlException(
         "42883",
         "function "

@@ -58,7 +58,8 @@ final class TypedComparisons {
     if (isNullSafe && right.isNull()) {
       return bool(new Expression.Binary(left, operator, right));
     }
-    return compareValues(coercions.mixed.comparable(left, right), operator, coercions.mixed.comparable(right, left));
+    return compareValues(
+        coercions.mixed.comparable(left, right), operator, coercions.mixed.comparable(right, left));
   }
 
   private Expression compareValues(Expression left, BinaryOperator operator, Expression right) {
@@ -244,7 +245,9 @@ final class TypedComparisons {
     all.addFirst(value);
     SqlType common =
         value instanceof Expression.Row ? null : TypeRules.common(coercions.typesOf(all));
-    if (common == null || common.is(Kind.JSON) || items.size() == 1
+    if (common == null
+        || common.is(Kind.JSON)
+        || items.size() == 1
         || common.is(Kind.NUMERIC) && items.size() <= DISJUNCTS_MAX) {
       return negated(anyEqual(value, items, common), not);
     }
@@ -277,11 +280,12 @@ final class TypedComparisons {
     var right = new ArrayList<Expression>();
     for (int i = 0; i < values.size(); i++) {
       Expression one = coercions.mixed.comparable(values.get(i), columns.get(i));
-Expression other = coercions.mixed.comparable(columns.get(i), values.get(i));
-SqlType type = comparedType(one, "=", coercions.typeOf(other));
-boolean isNative = nativeNumber(one) != null && nativeNumber(other) != null && !(one instanceof Literal);
-left.add(isNative ? one : coercions.computed(one, type));
-right.add(isNative ? other : equalityKey(other, type));
+      Expression other = coercions.mixed.comparable(columns.get(i), values.get(i));
+      SqlType type = comparedType(one, "=", coercions.typeOf(other));
+      boolean isNative =
+          nativeNumber(one) != null && nativeNumber(other) != null && !(one instanceof Literal);
+      left.add(isNative ? one : coercions.computed(one, type));
+      right.add(isNative ? other : equalityKey(other, type));
     }
     Select keys = right.equals(columns) ? query : TypedQueries.over(query, right);
     return bool(

@@ -30,7 +30,8 @@ final class TypedExpressions {
           "current_schema",
           "user");
 
-  private static final Set<String> SYSTEM_COLUMNS = Set.of("ctid", "xmin", "xmax", "cmin", "cmax", "tableoid");
+  private static final Set<String> SYSTEM_COLUMNS =
+      Set.of("ctid", "xmin", "xmax", "cmin", "cmax", "tableoid");
 
   /// The names of the collations that order by code point.
   private static final Set<String> BYTEWISE =
@@ -77,9 +78,12 @@ final class TypedExpressions {
       case Expression.CurrentTime now -> currentTime(now.part());
       case Column column -> column(column);
       case Expression.Unary unary -> unary(unary);
-      case Expression.Binary binary when binary.left() instanceof Expression.Row && binary.right() instanceof Expression.Subquery rows ->
- binary(translate(binary.left()), binary.operator(), translator.queries.row(rows.select()));
-case Expression.Binary binary ->
+      case Expression.Binary binary
+          when binary.left() instanceof Expression.Row
+              && binary.right() instanceof Expression.Subquery rows ->
+          binary(
+              translate(binary.left()), binary.operator(), translator.queries.row(rows.select()));
+      case Expression.Binary binary ->
           binary(translate(binary.left()), binary.operator(), translate(binary.right()));
       case Expression.Like like -> like(like);
       case Expression.Between between ->
@@ -189,10 +193,15 @@ case Expression.Binary binary ->
         return calls.call(new Expression.Call(Name.of(name.folded()), List.of()));
       }
     }
-    if (SYSTEM_COLUMNS.contains(name.folded()) && translator.scope().find(column) == null && translator.queries.aliased(name) == null) {
-  throw new UnsupportedSqlException("the system column " + name.text() + " is not supported; use the primary key, or a version column");
-}
-return translator.column(column);
+    if (SYSTEM_COLUMNS.contains(name.folded())
+        && translator.scope().find(column) == null
+        && translator.queries.aliased(name) == null) {
+      throw new UnsupportedSqlException(
+          "the system column "
+              + name.text()
+              + " is not supported; use the primary key, or a version column");
+    }
+    return translator.column(column);
   }
 
   // Operators.
@@ -240,9 +249,18 @@ return translator.column(column);
         List<SqlType> types = coercions.typesOf(List.of(left, right));
         boolean isDynamic =
             types.stream().anyMatch(type -> type.is(Kind.DYNAMIC) || type.isString())
- && types.stream().allMatch(type -> type.isNumber() || type.isString() || type.is(Kind.BOOL) || TypeRules.isUntyped(type));
+                && types.stream()
+                    .allMatch(
+                        type ->
+                            type.isNumber()
+                                || type.isString()
+                                || type.is(Kind.BOOL)
+                                || TypeRules.isUntyped(type));
         yield isDynamic
-            ? inSqlite(left, operator, right) : resolved(operator.sql, List.of(coercions.mixed.asNumber(left), coercions.mixed.asNumber(right)));
+            ? inSqlite(left, operator, right)
+            : resolved(
+                operator.sql,
+                List.of(coercions.mixed.asNumber(left), coercions.mixed.asNumber(right)));
       }
     };
   }
@@ -259,9 +277,14 @@ return translator.column(column);
     }
     Overloads.Match match = Overloads.resolve(overloads, coercions.typesOf(operands), true);
     if (match == null && MissingFunctions.mayLackOverload(symbol, coercions.typesOf(operands))) {
- throw new UnsupportedSqlException("the operator " + symbol + " is not supported for " + coercions.names(operands, " and ") + "; compute the value in the application");
-}
-if (match == null) {
+      throw new UnsupportedSqlException(
+          "the operator "
+              + symbol
+              + " is not supported for "
+              + coercions.names(operands, " and ")
+              + "; compute the value in the application");
+    }
+    if (match == null) {
       throw noOperator(
           (operands.size() == 1 ? symbol + ' ' : "")
               + coercions.names(operands, ' ' + symbol + ' '));
@@ -277,7 +300,8 @@ if (match == null) {
           "$bytes", common, coercions.coerce(left, common), coercions.coerce(right, common));
     }
     boolean hasText = types.stream().anyMatch(type -> type.isString() || TypeRules.isUntyped(type));
-    if (!hasText && !types.stream().allMatch(SqlType::isNumber) || types.stream().anyMatch(type -> type.is(Kind.ARRAY))
+    if (!hasText && !types.stream().allMatch(SqlType::isNumber)
+        || types.stream().anyMatch(type -> type.is(Kind.ARRAY))
         || common != null && common.is(Kind.JSONB)) {
       return resolved("||", List.of(left, right));
     }
@@ -389,10 +413,13 @@ if (match == null) {
   /// @param operands the string, the pattern and optionally the escape character
   private Expression like(List<Expression> operands, boolean ignoresCase) {
     if (coercions.typeOf(operands.getFirst()).is(Kind.BYTEA)) {
-  throw new UnsupportedSqlException("LIKE is not supported for bytea; match encode(value, 'escape') instead");
-}
-// Only SQLite matches values of other types, as text.
-if (!operands.stream().skip(1).allMatch(operand -> TypeRules.isImplicit(coercions.typeOf(operand), SqlType.TEXT))) {
+      throw new UnsupportedSqlException(
+          "LIKE is not supported for bytea; match encode(value, 'escape') instead");
+    }
+    // Only SQLite matches values of other types, as text.
+    if (!operands.stream()
+        .skip(1)
+        .allMatch(operand -> TypeRules.isImplicit(coercions.typeOf(operand), SqlType.TEXT))) {
       throw noOperator(coercions.names(operands.subList(0, 2), ignoresCase ? " ~~* " : " ~~ "));
     }
     Expression text = operands.getFirst();

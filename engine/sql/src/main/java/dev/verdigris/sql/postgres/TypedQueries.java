@@ -1,7 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
@@ -24,9 +22,11 @@ import dev.verdigris.sql.postgres.SqlType.Kind;
 import dev.verdigris.sql.postgres.TypedTranslator.NamedValue;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -112,8 +112,13 @@ final class TypedQueries {
   /// Returns the value that has an alias in the current select list, or null. Only SQLite lets
   /// expressions use an alias.
   @Nullable Expression aliased(Name name) {
-    boolean isAlias = current.written.stream().anyMatch(column -> column instanceof ResultColumn.Single single && name.is(single.alias()));
-    return isAlias ? current.values().get(position(new Column(null, null, name), current, "alias")) : null;
+    boolean isAlias =
+        current.written.stream()
+            .anyMatch(
+                column -> column instanceof ResultColumn.Single single && name.is(single.alias()));
+    return isAlias
+        ? current.values().get(position(new Column(null, null, name), current, "alias"))
+        : null;
   }
 
   // The uses of a query.
@@ -171,7 +176,9 @@ final class TypedQueries {
 
   /// Returns one column of a query that must not have more than one row.
   private Expression value(Operand query, Expression column) {
-    Select select = query.hasOneRowAtMost && query.columns.size() == 1 ? query.select
+    Select select =
+        query.hasOneRowAtMost && query.columns.size() == 1
+            ? query.select
             : over(
                 query.select,
                 List.of(
@@ -503,7 +510,8 @@ final class TypedQueries {
     Select.Plain clauses = Objects.requireNonNull(core.clauses);
     List<Expression> sorted =
         written.orderBy().stream().map(term -> term(term.expression(), core, "ORDER BY")).toList();
-    checkGrouping(core, sorted); requireSortedByKeys(core.distinctOn, sorted);
+    checkGrouping(core, sorted);
+    requireSortedByKeys(core.distinctOn, sorted);
     var orderBy = new ArrayList<OrderTerm>();
     for (Expression value : sorted) {
       if (clauses.distinct()
@@ -554,12 +562,14 @@ final class TypedQueries {
 
   /// `ORDER BY` must list all keys of `DISTINCT ON` before any other value.
   private void requireSortedByKeys(List<Expression> keys, List<Expression> sorted) {
-    Set<String> missing = keys.stream().map(this::canonical).collect(Collectors.toCollection(HashSet::new));
+    Set<String> missing =
+        keys.stream().map(this::canonical).collect(Collectors.toCollection(HashSet::new));
     Set<String> all = Set.copyOf(missing);
     for (int i = 0; i < sorted.size() && !missing.isEmpty(); i++) {
       String value = canonical(sorted.get(i));
       if (!all.contains(value)) {
-        throw new UnsupportedSqlException("42P10", "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
+        throw new UnsupportedSqlException(
+            "42P10", "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
       }
       missing.remove(value);
     }
@@ -708,8 +718,11 @@ final class TypedQueries {
     var orderBy = new ArrayList<OrderTerm>();
     for (OrderTerm term : written.orderBy()) {
       // Only SQLite accepts a qualified name.
- Expression key = term.expression() instanceof Column column ? new Column(null, null, column.name()) : term.expression();
- int position = position(key, first, "ORDER BY");
+      Expression key =
+          term.expression() instanceof Column column
+              ? new Column(null, null, column.name())
+              : term.expression();
+      int position = position(key, first, "ORDER BY");
       if (position < 0) {
         throw new UnsupportedSqlException(
             "ORDER BY of a set operation can use only the names and positions of result columns");

@@ -58,7 +58,6 @@ final class TypedTranslator extends Translator {
   /// The relations that an outer join may fill with NULLs.
   private final Set<Relation> nullable = Collections.newSetFromMap(new IdentityHashMap<>());
 
-
   /// The relation of each column reference, by the identity of its name.
   private final IdentityHashMap<Name, Relation> owners = new IdentityHashMap<>();
 
@@ -79,7 +78,8 @@ final class TypedTranslator extends Translator {
     var comparisons = new TypedComparisons(coercions);
     this.calls = new TypedCalls(this, coercions, comparisons);
     this.expressions = new TypedExpressions(this, coercions, comparisons, calls);
-    this.queries = new TypedQueries(this, coercions, comparisons, calls); this.indexes = new IndexedExpressions(this, coercions);
+    this.queries = new TypedQueries(this, coercions, comparisons, calls);
+    this.indexes = new IndexedExpressions(this, coercions);
   }
 
   /// Returns whether a statement reads catalog tables and no others. Tools depend on many types and
@@ -422,7 +422,8 @@ final class TypedTranslator extends Translator {
 
   @Override
   public From from(From from) {
-    int leftStart = scope().relations().size(); Source first = joinedSource(from.first());
+    int leftStart = scope().relations().size();
+    Source first = joinedSource(from.first());
     List<NamedValue> columns = sourceColumns;
     var joins = new ArrayList<Join>();
     boolean followsComma = false;
@@ -434,14 +435,14 @@ final class TypedTranslator extends Translator {
       followsComma |= join.kind() == Join.Kind.INNER && join.condition() == null && !join.natural();
       hasOuterJoin |= join.kind() != Join.Kind.INNER && join.kind() != Join.Kind.CROSS;
       int rightStart = scope().relations().size();
- Source source = joinedSource(join.source());
- List<Relation> relations = scope().relations();
- if (join.kind() == Join.Kind.LEFT || join.kind() == Join.Kind.FULL) {
-   nullable.addAll(relations.subList(rightStart, relations.size()));
- }
- if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
-   nullable.addAll(relations.subList(leftStart, rightStart));
- }
+      Source source = joinedSource(join.source());
+      List<Relation> relations = scope().relations();
+      if (join.kind() == Join.Kind.LEFT || join.kind() == Join.Kind.FULL) {
+        nullable.addAll(relations.subList(rightStart, relations.size()));
+      }
+      if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
+        nullable.addAll(relations.subList(leftStart, rightStart));
+      }
       columns =
           columns == null || sourceColumns == null ? null : joined(columns, join, sourceColumns);
       Join.Condition condition =
@@ -459,7 +460,9 @@ final class TypedTranslator extends Translator {
     Schema schema = schema();
     if (schema == null
         || !(written instanceof Source.Table table)
-        || (table.schema() == null ? scope().findCte(table.name()) != null : !table.schema().is("public"))) {
+        || (table.schema() == null
+            ? scope().findCte(table.name()) != null
+            : !table.schema().is("public"))) {
       return source(written);
     }
     String definition = schema.view(table.name().text());
@@ -468,20 +471,29 @@ final class TypedTranslator extends Translator {
       return source(written);
     }
     if (++views > VIEWS_MAX) {
-      throw new UnsupportedSqlException("54001", "the statement reads more than " + VIEWS_MAX + " views, or a view that reads itself");
+      throw new UnsupportedSqlException(
+          "54001",
+          "the statement reads more than " + VIEWS_MAX + " views, or a view that reads itself");
     }
     Scope outer = enter(new Scope(null));
     query.walk(
         node -> {
-          if (node instanceof Source.Table read && !read.name().is("pg_view") && outer.findCte(read.name()) != null) {
+          if (node instanceof Source.Table read
+              && !read.name().is("pg_view")
+              && outer.findCte(read.name()) != null) {
             throw new UnsupportedSqlException(
-                "the WITH query \"" + read.name().text() + "\" has the name of a table that the view \"" + table.name().text() + "\" reads; rename the WITH query");
+                "the WITH query \""
+                    + read.name().text()
+                    + "\" has the name of a table that the view \""
+                    + table.name().text()
+                    + "\" reads; rename the WITH query");
           }
           return true;
         });
     Select translated = select(query);
     enter(outer);
-    var relation = new Relation(table.exposedName(), null, Scope.columns(outputs(translated), List.of()));
+    var relation =
+        new Relation(table.exposedName(), null, Scope.columns(outputs(translated), List.of()));
     outer.add(relation);
     sourceColumns = columnsOf(relation);
     return new Source.Subselect(translated, table.exposedName());
@@ -561,7 +573,8 @@ final class TypedTranslator extends Translator {
                   : written);
     }
     if (!(written instanceof Source.Group)) {
-      sourceColumns = columnsOf(scope().relations().getLast()); indexes.add(scope().relations().getLast());
+      sourceColumns = columnsOf(scope().relations().getLast());
+      indexes.add(scope().relations().getLast());
     }
     return source;
   }
@@ -570,10 +583,13 @@ final class TypedTranslator extends Translator {
   private @Nullable Source setSource(Source.Function function) {
     String name = function.name().folded();
     var records = JSON_RECORDS.matcher(name);
- if (records.matches()) {
-   return records(function, records.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB, records.group(2) != null);
- }
- var each = JSON_EACH.matcher(name);
+    if (records.matches()) {
+      return records(
+          function,
+          records.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB,
+          records.group(2) != null);
+    }
+    var each = JSON_EACH.matcher(name);
     if (!each.matches() && !calls.returnsSet(name)) {
       return null;
     }
@@ -663,14 +679,17 @@ final class TypedTranslator extends Translator {
         null, Name.of(SetReturningFunctions.FUNCTION), arrays, alias, Span.SYNTHETIC);
   }
 
-
   /// Translates `json_to_recordset(x) AS t (a int, b text)` and its variants.
   private Source records(Source.Function function, SqlType json, boolean isSet) {
     List<Expression> written = function.arguments();
     if (written.size() != 2
-        || !(written.getLast() instanceof Expression.Call definitions && definitions.function().is("as"))
+        || !(written.getLast() instanceof Expression.Call definitions
+            && definitions.function().is("as"))
         || !definitions.arguments().stream().allMatch(Expression.Cast.class::isInstance)) {
-      throw new UnsupportedSqlException("42601", function.name().text() + " requires one argument and column definitions, such as AS t (a int)");
+      throw new UnsupportedSqlException(
+          "42601",
+          function.name().text()
+              + " requires one argument and column definitions, such as AS t (a int)");
     }
     Expression document = coercions.cast(expression(written.getFirst()), json);
     Expression array =
@@ -685,19 +704,25 @@ final class TypedTranslator extends Translator {
       Name name = ((Column) definition.operand()).name();
       SqlType type = ColumnTypes.named(definition.type(), schema());
       if (type == null) {
-        throw new UnsupportedSqlException("type \"" + definition.type() + "\" does not exist or is not supported; use text instead");
+        throw new UnsupportedSqlException(
+            "type \""
+                + definition.type()
+                + "\" does not exist or is not supported; use text instead");
       }
-      List<Expression> member = List.of(row, coercions.typed(Literal.text(TableConstraints.text(name)), SqlType.TEXT));
+      List<Expression> member =
+          List.of(row, coercions.typed(Literal.text(TableConstraints.text(name)), SqlType.TEXT));
       Expression text = calls.resolved("->>", member);
       // A cast from a value without a type also reads an array from JSON.
       Expression value =
           type.isJson()
-              ? coercions.typed(Casts.call("nullif", calls.resolved("->", member), Literal.text("null")), json)
+              ? coercions.typed(
+                  Casts.call("nullif", calls.resolved("->", member), Literal.text("null")), json)
               : type.is(Kind.ARRAY) ? Casts.call("coalesce", text, Literal.NULL) : text;
       value = coercions.cast(value, type);
       columns.add(new KnownColumn(TableConstraints.text(name), types.of(value), value));
     }
     scope().add(new Relation(alias, null, columns));
-    return new Source.Function(null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), alias, Span.SYNTHETIC);
+    return new Source.Function(
+        null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), alias, Span.SYNTHETIC);
   }
 }

@@ -71,9 +71,11 @@ public final class TableColumns {
 
   private static List<Output> outputs(String view, Schema schema) {
     try {
- List<Output> typed = PostgresSql.viewColumns(view, schema, TypedFunctions.catalog());
- if (!typed.isEmpty()) { return typed; }
- return TableDefinition.parsed(view) instanceof Command.CreateView created
+      List<Output> typed = PostgresSql.viewColumns(view, schema, TypedFunctions.catalog());
+      if (!typed.isEmpty()) {
+        return typed;
+      }
+      return TableDefinition.parsed(view) instanceof Command.CreateView created
               && PostgresSql.read(created.select().sql(), schema).getFirst()
                   instanceof PostgresCommand.Run query
           ? query.outputs()

@@ -208,8 +208,10 @@ final class Arithmetic {
     boolean isFractional = trimmed(exponent).scale() > 0;
     requireDefinedPower(
         base.signum() == 0 && exponent.signum() < 0, base.signum() < 0 && isFractional);
-    if (isFractional) { return Logarithms.power(base, exponent); }
- if (exponent.abs().doubleValue() * (base.precision() + base.scale()) > POWER_DIGITS_MAX) {
+    if (isFractional) {
+      return Logarithms.power(base, exponent);
+    }
+    if (exponent.abs().doubleValue() * (base.precision() + base.scale()) > POWER_DIGITS_MAX) {
       throw inexact("power(numeric,numeric) with a large exponent");
     }
     int scale = Math.clamp(base.scale(), SIGNIFICANT_DIGITS_MIN, RESULT_SCALE_MAX);

@@ -26,7 +26,7 @@ final class Comparisons {
     table.nonStrict(
         "num_nonnulls(any...) int4", a -> a.count() - Collections.frequency(a.values(), null));
     // Only SQLite accepts a negative limit, which means none.
- table.nonStrict("$limit(int8) int8", a -> a.nullable(0) == null ? -1L : a.get(0));
+    table.nonStrict("$limit(int8) int8", a -> a.nullable(0) == null ? -1L : a.get(0));
     table.nonStrict("$offset(int8) int8", Comparisons::offset);
   }
 
@@ -80,7 +80,10 @@ final class Comparisons {
     return operator.contains(order < 0 ? "<" : order > 0 ? ">" : "=");
   }
 
-  private static long offset(Operands a) { if (a.hasNull()) { return 0; }
+  private static long offset(Operands a) {
+    if (a.hasNull()) {
+      return 0;
+    }
     if (a.integer(0) < 0) {
       throw TextValues.error("2201X", "OFFSET must not be negative");
     }

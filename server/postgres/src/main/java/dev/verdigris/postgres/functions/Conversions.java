@@ -57,10 +57,12 @@ final class Conversions {
       label(fitted.toString(), to.name(), to.labels());
     }
     if (!to.is(Kind.NUMERIC)) {
- Value encoded = TypedValues.encode(fitted, to);
- if (to.isJson()) { requireStorableJson(encoded.toString()); }
- return encoded;
-}
+      Value encoded = TypedValues.encode(fitted, to);
+      if (to.isJson()) {
+        requireStorableJson(encoded.toString());
+      }
+      return encoded;
+    }
     Value stored = TextValues.stored((BigDecimal) fitted);
     if (stored instanceof Value.Text) {
       throw TextValues.error(
@@ -80,8 +82,14 @@ final class Conversions {
       return;
     }
     BigDecimal value = TextValues.decimal(number);
-    if (TextValues.stored(value) instanceof Value.Text || !value.stripTrailingZeros().toPlainString().equals(json)) {
-      throw TextValues.error("0A000", "the JSON number " + number + " cannot be stored as written; write it with at most 15 digits and without trailing zeros, or put it in an array or object");
+    if (TextValues.stored(value) instanceof Value.Text
+        || !value.stripTrailingZeros().toPlainString().equals(json)) {
+      throw TextValues.error(
+          "0A000",
+          "the JSON number "
+              + number
+              + " cannot be stored as written; write it with at most 15 digits and without trailing"
+              + " zeros, or put it in an array or object");
     }
   }
 
@@ -144,7 +152,9 @@ final class Conversions {
     if (to.is(Kind.NUMERIC)) {
       return TextValues.decimal(text);
     }
-    if (to.is(Kind.ARRAY)) { InputFormats.requireSupported(text, TypedValues.wireType(to)); SqlType strings = SqlType.TEXT.array();
+    if (to.is(Kind.ARRAY)) {
+      InputFormats.requireSupported(text, TypedValues.wireType(to));
+      SqlType strings = SqlType.TEXT.array();
       Value elements = TextValues.parse(text, TypedValues.wireType(strings), zone);
       return convert(
           Objects.requireNonNull(TypedValues.decode(elements, strings)), strings, to, zone);
@@ -154,7 +164,8 @@ final class Conversions {
       if (special != null) {
         return convert(special, SqlType.TIMESTAMP, to, zone);
       }
-    } InputFormats.requireSupported(text, TypedValues.wireType(to));
+    }
+    InputFormats.requireSupported(text, TypedValues.wireType(to));
     return Objects.requireNonNull(
         TypedValues.decode(TextValues.parse(text, TypedValues.wireType(to), zone), to.base()));
   }

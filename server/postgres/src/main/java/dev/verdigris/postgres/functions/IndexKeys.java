@@ -40,15 +40,19 @@ final class IndexKeys {
   /// @param bounds the first and last keys of the results whose keys are not listed
   private record Keys(List<String> listed, List<String> bounds) {
     Stream<String> sortedBounds() {
-      return bounds.stream().sorted(Comparator.comparing(key -> key.codePoints().toArray(), Arrays::compare));
+      return bounds.stream()
+          .sorted(Comparator.comparing(key -> key.codePoints().toArray(), Arrays::compare));
     }
   }
 
   /// The functions receive the results, and `lower`, `upper` or `json`.
   static void addTo(FunctionTable table) {
     table.strict("$index_keys(text[],text) text[]", a -> keys(a).listed);
-    table.strict("$index_from(text[],text) text", a -> keys(a).sortedBounds().findFirst().orElse(null));
-    table.strict("$index_to(text[],text) text", a -> keys(a).sortedBounds().reduce((_, later) -> later).orElse(null));
+    table.strict(
+        "$index_from(text[],text) text", a -> keys(a).sortedBounds().findFirst().orElse(null));
+    table.strict(
+        "$index_to(text[],text) text",
+        a -> keys(a).sortedBounds().reduce((_, later) -> later).orElse(null));
   }
 
   private static Keys keys(Operands a) {

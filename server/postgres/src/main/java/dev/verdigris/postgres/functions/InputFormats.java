@@ -1,11 +1,11 @@
 package dev.verdigris.postgres.functions;
 
-import java.time.ZoneOffset;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.SqlType;
+import java.time.ZoneOffset;
 import java.util.regex.Pattern;
 
 /// Rejects the input that PostgreSQL accepts but that the `postgres` dialect cannot read or keep.
@@ -17,9 +17,12 @@ public final class InputFormats {
 
   /// Matches a time that ends with a zone name other than UTC, or with AM or PM.
   private static final Pattern NAMED_ZONE =
-      Pattern.compile("(?i)\\s*[\\d:.T -]{4,32}(?<=\\d|\\s)(?!(?:UTC|GMT|BC|AD)\\b)[a-z]{2}[\\w/+-]*(?:\\s.*)?");
+      Pattern.compile(
+          "(?i)\\s*[\\d:.T"
+              + " -]{4,32}(?<=\\d|\\s)(?!(?:UTC|GMT|BC|AD)\\b)[a-z]{2}[\\w/+-]*(?:\\s.*)?");
 
-  private static final Pattern OTHER_BOUNDS = Pattern.compile("\\s*(?:\\[1:\\d+])*\\[(?!1:)[+-]?\\d+:");
+  private static final Pattern OTHER_BOUNDS =
+      Pattern.compile("\\s*(?:\\[1:\\d+])*\\[(?!1:)[+-]?\\d+:");
 
   private InputFormats() {}
 
@@ -28,11 +31,19 @@ public final class InputFormats {
   /// @throws InvalidValueException if its format is not supported
   public static void requireSupported(String text, PgType type) {
     if (type.elementType() != null && OTHER_BOUNDS.matcher(text).lookingAt()) {
-      throw TextValues.error("0A000", "arrays whose first subscript is not 1 are not supported; omit the bounds");
+      throw TextValues.error(
+          "0A000", "arrays whose first subscript is not 1 are not supported; omit the bounds");
     }
-    boolean isOtherFormat = isDateTime(type) && OTHER_DATE.matcher(text).lookingAt() || (isDateTime(type) || type == PgType.TIME) && NAMED_ZONE.matcher(text).matches();
- if (isOtherFormat && !isReadable(text, type)) {
-      throw TextValues.error("0A000", "the format of \"" + text + "\" is not supported; write it as 2024-01-02 15:04:05+01, or use to_timestamp or AT TIME ZONE");
+    boolean isOtherFormat =
+        isDateTime(type) && OTHER_DATE.matcher(text).lookingAt()
+            || (isDateTime(type) || type == PgType.TIME) && NAMED_ZONE.matcher(text).matches();
+    if (isOtherFormat && !isReadable(text, type)) {
+      throw TextValues.error(
+          "0A000",
+          "the format of \""
+              + text
+              + "\" is not supported; write it as 2024-01-02 15:04:05+01, or use to_timestamp or AT"
+              + " TIME ZONE");
     }
   }
 

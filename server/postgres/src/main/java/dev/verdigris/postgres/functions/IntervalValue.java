@@ -19,14 +19,18 @@ record IntervalValue(long months, long days, long micros) {
 
   /// Matches the stored forms that need no normalization.
   private static final Pattern STORED =
-      Pattern.compile("(?=.)(?:-?\\d{1,6} years? ?)?(?:[+-]?\\d\\d? mons? ?)?(?:[+-]?\\d{1,8} days? ?)?(?:[+-]?\\d{2,6}:[0-5]\\d:[0-5]\\d(?:\\.\\d{1,6})?)?");
+      Pattern.compile(
+          "(?=.)(?:-?\\d{1,6} years? ?)?(?:[+-]?\\d\\d? mons? ?)?(?:[+-]?\\d{1,8} days?"
+              + " ?)?(?:[+-]?\\d{2,6}:[0-5]\\d:[0-5]\\d(?:\\.\\d{1,6})?)?");
 
   /// @param text an interval in any supported input format
   static IntervalValue of(String text) {
     long months = 0;
     long days = 0;
     long micros = 0;
-    Matcher part = PART.matcher(STORED.matcher(text).matches() ? text : Casts.read(PgType.INTERVAL, text).toString());
+    Matcher part =
+        PART.matcher(
+            STORED.matcher(text).matches() ? text : Casts.read(PgType.INTERVAL, text).toString());
     while (part.find()) {
       if (part.group(2) == null) {
         long seconds =

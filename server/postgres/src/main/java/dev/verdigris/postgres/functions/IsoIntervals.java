@@ -21,7 +21,10 @@ public final class IsoIntervals {
 
   /// Formats a stored value of a type to which the style [applies][#appliesTo].
   public static String format(String stored, PgType type) {
-    return text(TypedValues.decode(TextValues.text(stored), type == PgType.INTERVAL ? SqlType.INTERVAL : SqlType.INTERVAL.array()));
+    return text(
+        TypedValues.decode(
+            TextValues.text(stored),
+            type == PgType.INTERVAL ? SqlType.INTERVAL : SqlType.INTERVAL.array()));
   }
 
   private static String text(@Nullable Object value) {
@@ -34,7 +37,10 @@ public final class IsoIntervals {
     String date = field(months / 12, "Y") + field(months % 12, "M") + field(days, "D");
     long minutes = micros / MINUTE_MICROS;
     BigDecimal seconds = BigDecimal.valueOf(micros % MINUTE_MICROS, 6).stripTrailingZeros();
-    String time = field(minutes / 60, "H") + field(minutes % 60, "M") + (seconds.signum() == 0 ? "" : seconds.toPlainString() + 'S');
+    String time =
+        field(minutes / 60, "H")
+            + field(minutes % 60, "M")
+            + (seconds.signum() == 0 ? "" : seconds.toPlainString() + 'S');
     return time.isEmpty() ? date.isEmpty() ? "PT0S" : 'P' + date : 'P' + date + 'T' + time;
   }
 

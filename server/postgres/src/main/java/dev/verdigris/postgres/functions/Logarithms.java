@@ -35,7 +35,9 @@ final class Logarithms {
   static BigDecimal power(BigDecimal base, BigDecimal exponent) {
     return base.signum() == 0
         ? BigDecimal.ZERO.setScale(SIGNIFICANT_DIGITS_MIN)
-        : exp(digits -> ln(base, digits).multiply(exponent, digits), Math.max(base.scale(), exponent.scale()));
+        : exp(
+            digits -> ln(base, digits).multiply(exponent, digits),
+            Math.max(base.scale(), exponent.scale()));
   }
 
   private static BigDecimal ln(BigDecimal number) {
@@ -57,7 +59,13 @@ final class Logarithms {
   private static BigDecimal exp(Function<MathContext, BigDecimal> exponent, int argumentScale) {
     double estimate = exponent.apply(ESTIMATE).doubleValue();
     if (Math.abs(estimate) > EXPONENT_MAX) {
-      throw TextValues.error("0A000", "numeric powers beyond e^" + EXPONENT_MAX + " or e^-" + EXPONENT_MAX + " are not supported; compute with logarithms");
+      throw TextValues.error(
+          "0A000",
+          "numeric powers beyond e^"
+              + EXPONENT_MAX
+              + " or e^-"
+              + EXPONENT_MAX
+              + " are not supported; compute with logarithms");
     }
     int magnitude = (int) (estimate / Math.log(10));
     int scale = scale(magnitude, argumentScale);
@@ -94,7 +102,9 @@ final class Logarithms {
   /// Estimates the power of ten of a number's natural logarithm.
   private static int magnitudeOfLn(BigDecimal number) {
     if (number.signum() <= 0) {
-      throw TextValues.error("2201E", "cannot take logarithm of " + (number.signum() == 0 ? "zero" : "a negative number"));
+      throw TextValues.error(
+          "2201E",
+          "cannot take logarithm of " + (number.signum() == 0 ? "zero" : "a negative number"));
     }
     if (!isCloseToOne(number)) {
       return (int) Math.log10(Math.abs(ln(number, ESTIMATE).doubleValue()));
@@ -116,6 +126,7 @@ final class Logarithms {
   }
 
   private static int scale(int resultMagnitude, int argumentScale) {
-    return Math.clamp(Math.max(SIGNIFICANT_DIGITS_MIN - resultMagnitude, argumentScale), 0, SCALE_MAX);
+    return Math.clamp(
+        Math.max(SIGNIFICANT_DIGITS_MIN - resultMagnitude, argumentScale), 0, SCALE_MAX);
   }
 }

@@ -71,7 +71,8 @@ public final class TypedFunctions {
     TypedArrays.addTo(table);
     JsonOperators.addTo(table);
     JsonBuilders.addTo(table);
-    Aggregates.addTo(table); IndexKeys.addTo(table);
+    Aggregates.addTo(table);
+    IndexKeys.addTo(table);
     return table;
   }
 
