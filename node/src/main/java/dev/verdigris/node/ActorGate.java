@@ -59,10 +59,14 @@ final class ActorGate implements NodeHooks {
     return closed;
   }
 
+  Deadline newDeadline() {
+    return Deadline.after(timeout).orWhen(this::isClosed);
+  }
+
   /// Runs `operation` on the current actor, after waiting for a restart that is in progress.
   <T extends @Nullable Object> T call(Operation<T> operation) {
     requireOutsideCallback();
-    Deadline deadline = Deadline.after(timeout).orWhen(this::isClosed);
+    Deadline deadline = newDeadline();
     try {
       NodeContext current = enter(deadline);
       try {

@@ -3,6 +3,7 @@ package dev.verdigris.node;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.node.VerdigrisException.Code;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.runtime.WaitFailedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TransactionRolledBackException;
@@ -27,6 +28,9 @@ final class Failures {
       case StoreException e -> new VerdigrisException(codeOf(e), e.getMessage(), e);
       case SubscriptionRejectedException e -> new VerdigrisException(codeOf(e), e.getMessage(), e);
       case TransactionRolledBackException e -> new VerdigrisException(Code.SQL, e.getMessage(), e);
+      case WaitFailedException e ->
+          new VerdigrisException(
+              e.isTimeout() ? Code.TIMEOUT : Code.UNAVAILABLE, e.getMessage(), e);
       case NodeStoppingException e -> new VerdigrisException(Code.UNAVAILABLE, e.getMessage(), e);
       default -> failure;
     };

@@ -1,10 +1,14 @@
 package dev.verdigris.node;
 
 import dev.verdigris.hash.SeaHash;
+import dev.verdigris.model.Position;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.node.runtime.Positions;
+import dev.verdigris.node.runtime.WaitFailedException;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.swim.MemberView;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A Verdigris node that runs inside the application. It stores all data of its cluster in a local
@@ -44,6 +50,7 @@ public final class VerdigrisNode implements AutoCloseable {
   private static final long RESTART_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ActorGate gate;
+  private final WrittenPositions written = new WrittenPositions();
 
   VerdigrisNode(ActorGate gate) {
     this.gate = gate;
@@ -63,12 +70,13 @@ public final class VerdigrisNode implements AutoCloseable {
     List<SqlValue> values = Statements.toSqlValues(parameters);
     return gate.call(
         (actor, deadline) ->
-            actor
-                .store()
-                .transact(
-                    deadline,
-                    session -> new Transaction(session, deadline).executeValues(sql, values))
-                .value());
+            written.record(
+                actor,
+                actor
+                    .store()
+                    .transact(
+                        deadline,
+                        session -> new Transaction(session, deadline).executeValues(sql, values))));
   }
 
   /// Runs `work` as one transaction, and returns its result once it is committed locally. Peers
@@ -81,21 +89,22 @@ public final class VerdigrisNode implements AutoCloseable {
   public <T extends @Nullable Object> T transaction(Function<Transaction, T> work) {
     return gate.call(
         (actor, deadline) ->
-            actor
-                .store()
-                .transactUngrouped(
-                    deadline,
-                    session -> {
-                      var transaction = new Transaction(session, deadline);
-                      try {
-                        T result = gate.runCallback(() -> work.apply(transaction));
-                        transaction.requireTimeLeft();
-                        return result;
-                      } finally {
-                        transaction.invalidate();
-                      }
-                    })
-                .value());
+            written.record(
+                actor,
+                actor
+                    .store()
+                    .transactUngrouped(
+                        deadline,
+                        session -> {
+                          var transaction = new Transaction(session, deadline);
+                          try {
+                            T result = gate.runCallback(() -> work.apply(transaction));
+                            transaction.requireTimeLeft();
+                            return result;
+                          } finally {
+                            transaction.invalidate();
+                          }
+                        })));
   }
 
   /// Runs a read-only statement on the local database and returns all of its rows.
@@ -134,6 +143,61 @@ public final class VerdigrisNode implements AutoCloseable {
   /// subscription.
   public LiveQuery subscribe(String sql, @Nullable Object... parameters) {
     return new LiveQuery(gate, sql, Statements.toSqlValues(parameters));
+  }
+
+  /// Returns the position tokens that cover all writes made through this object so far, separated by commas. The text is empty before the first write. Pass it to [#awaitPosition] on another node, or to the HTTP or PostgreSQL API.
+  public String position() {
+    return written.all().stream().map(Position::toToken).collect(Collectors.joining(","));
+  }
+
+  /// Waits, for at most the node's timeout, until later queries on this node see the writes of some position tokens.
+  ///
+  /// @param tokens separated by commas
+  /// @throws IllegalArgumentException if a token is malformed
+  public void awaitPosition(String tokens) {
+    List<Position> positions = Position.parseAll(tokens);
+    await((waits, deadline) -> waits.awaitApplied(positions, deadline));
+  }
+
+  /// Waits, for at most the node's timeout, until `count` other nodes have stored all writes made through this object so far. The writes remain committed if this fails.
+  public void awaitReplicas(int count) {
+    if (count < 0) {
+      throw new IllegalArgumentException("count must not be negative, but is " + count);
+    }
+    awaitReplicated(count);
+  }
+
+  /// Like [#awaitReplicas], for all other nodes that are live.
+  public void awaitAllReplicas() {
+    awaitReplicated(Positions.ALL_LIVE);
+  }
+
+  private void awaitReplicated(int replicas) {
+    List<Position> positions = written.all();
+    await(
+        (waits, deadline) ->
+            positions.forEach(position -> waits.awaitReplicated(position, replicas, deadline)));
+  }
+
+  /// Runs a wait, and repeats it after a restart as a new actor, which it would otherwise delay.
+  private void await(BiConsumer<Positions, Deadline> wait) {
+    Deadline deadline = gate.newDeadline();
+    boolean isDone = false;
+    while (!isDone) {
+      isDone =
+          gate.call(
+              (actor, _) -> {
+                try {
+                  wait.accept(actor.positions(), deadline.orWhen(() -> !gate.hasActor()));
+                  return true;
+                } catch (WaitFailedException failure) {
+                  if (!gate.hasActor() && !deadline.hasPassed()) {
+                    return false;
+                  }
+                  throw failure;
+                }
+              });
+    }
   }
 
   /// Returns the other nodes that this node knows, including those that recently went down.

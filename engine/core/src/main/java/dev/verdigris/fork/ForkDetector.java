@@ -2,6 +2,7 @@ package dev.verdigris.fork;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.EpochState;
@@ -14,6 +15,7 @@ import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -292,6 +294,21 @@ public final class ForkDetector {
       List<ActorId> unresolved = isRecovering ? stats().unresolved() : List.of();
       out.accept(new Effect.EmitEvent(new Event.ForkRecovery(unresolved)));
     }
+  }
+
+  /// Returns the known epochs of an actor, in ID order. The caller must not modify them.
+  public Collection<Epoch> epochs(ActorId actor) {
+    return history.of(actor);
+  }
+
+  /// Returns the versions of an actor that may denote more than one transaction.
+  public RangeSet contested(ActorId actor) {
+    return history.contested(actor);
+  }
+
+  /// Returns whether this node has yet to reissue versions of an actor, or to end its own actor.
+  public boolean isRecovering(ActorId actor) {
+    return isSelfForked || reissues.unresolved().contains(actor);
   }
 
   /// Returns the hashes of the known epochs. Nodes that agree on them know the same forks.

@@ -123,5 +123,10 @@ public sealed interface Effect {
   /// Signals that this joining node has caught up with the members, which now accept its changes.
   record JoinCompleted() implements Effect {}
 
+  /// Ends an [Input.BeginWait].
+  ///
+  /// @param replicas the number of peers that have confirmed a [WaitGoal.Replicated]
+  record WaitEnded(long id, boolean isSatisfied, int replicas) implements Effect {}
+
   record EmitEvent(Event event) implements Effect {}
 }

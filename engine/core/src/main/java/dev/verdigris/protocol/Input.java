@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import java.util.Collections;
 import java.util.List;
@@ -114,6 +115,23 @@ public sealed interface Input {
   ///
   /// @param reason a human-readable cause
   record ConnectionFailed(NodeAddress address, String reason) implements Input {}
+
+  /// The unreplicated writes of a retired database have been repeated as local transactions.
+  ///
+  /// @param epochs the epochs of the retired actor, and one more that contests those writes. Their positions then count as applied in the same way as after a fork
+  record WritesReplayed(List<Epoch> epochs) implements Input {
+    public WritesReplayed {
+      epochs = List.copyOf(epochs);
+    }
+  }
+
+  /// A client begins to wait. The result is exactly one [Effect.WaitEnded].
+  ///
+  /// @param id unique within the process
+  record BeginWait(long id, WaitGoal goal) implements Input {}
+
+  /// A client stops waiting.
+  record CancelWait(long id) implements Input {}
 
   /// An operator requested that this node rejoin with a new identity.
   record Rejoin() implements Input {}

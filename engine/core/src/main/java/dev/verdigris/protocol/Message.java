@@ -100,6 +100,9 @@ public sealed interface Message {
     }
   }
 
+  /// A request or report about which writes a node has stored, sent on a unidirectional stream.
+  record Progress(Identity sender, ProgressBody body) implements Message {}
+
   /// A changeset that is being broadcast, with instructions for relaying it.
   record Rumor(Changeset.Full changeset, RelayInstruction instruction) {}
 }

@@ -37,6 +37,9 @@ public sealed interface TimerKey {
   /// Deferred broadcast work is due.
   record PushDue() implements TimerKey {}
 
+  /// Repeats the requests of waiting clients.
+  record WaitTick() implements TimerKey {}
+
   /// Starts the next sync round.
   record SyncRound() implements TimerKey {}
 

@@ -12,6 +12,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.position.PositionWaits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Event;
@@ -20,6 +21,7 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncEnd;
@@ -68,6 +70,8 @@ public final class NodeStateMachine {
   private final CachedSyncState localState;
   private final PeerClocks clocks;
   private final Bootstrap bootstrap;
+  private final MembershipView membership;
+  private final PositionWaits waits;
   private final ReachabilityTracker reachability = new ReachabilityTracker();
   private final MemberPersistence memberPersistence;
   private final List<PersistedMember> persistedMembers;
@@ -136,6 +140,8 @@ public final class NodeStateMachine {
         new SyncClient(config.sync(), self, localState, lag, stability, catchUp, clock, random);
     syncServer =
         new SyncServer(config.sync(), self.actor(), self.cluster(), localState, stability, clock);
+    membership = new MembershipView(swim, stability, catchUp, localState);
+    waits = new PositionWaits(membership, this.versionVector, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
   }
@@ -165,6 +171,10 @@ public final class NodeStateMachine {
     switch (input) {
       case Input.Received(Message.SwimPacket packet) -> onSwimPacket(packet, now, out);
       case Input.Received(Message.Push push) -> onPush(push, now, out);
+      case Input.Received(Message.Progress progress) -> onProgress(progress, now, out);
+      case Input.BeginWait(var id, var goal) -> waits.begin(id, goal, out);
+      case Input.WritesReplayed(var epochs) -> forks.onEpochs(epochs, now, out);
+      case Input.CancelWait(var id) -> waits.cancel(id, out);
       case Input.TimerFired(var key) -> onTimer(key, now, out);
       case Input.Committed(var localVersions, var changes) -> {
         updateVersions(swim.self().actor(), localVersions, now, out);
@@ -219,6 +229,7 @@ public final class NodeStateMachine {
     if (needsBatch || !isMembershipInput(input)) {
       intake.flush(needsBatch, withEpochs(out));
       broadcast.flush(now, effect -> out.accept(forks.withEpochs(withWatermark(effect))));
+      waits.flush(out);
     }
     forks.flush(now, out);
     flushSync(now, out);
@@ -288,6 +299,15 @@ public final class NodeStateMachine {
     }
   }
 
+  private void onProgress(Message.Progress progress, Moment now, Consumer<? super Effect> out) {
+    if (progress.sender().cluster().equals(swim.self().cluster())) {
+      if (progress.body() instanceof ProgressBody.RecoveryRequest request) {
+        forks.onEpochs(request.epochs(), now, out);
+      }
+      waits.onMessage(progress.sender(), progress.body(), out);
+    }
+  }
+
   private void onTimer(TimerKey key, Moment now, Consumer<? super Effect> out) {
     switch (key) {
       case TimerKey.Swim swimKey -> {
@@ -305,6 +325,11 @@ public final class NodeStateMachine {
         MemberPersistence.startTimer(out);
       }
       case TimerKey.PushDue _ -> broadcast.timerFired();
+      case TimerKey.WaitTick _ -> {
+        if (waits.tick(out)) {
+          syncClient.scheduleEarlyRound(now, out);
+        }
+      }
       case TimerKey.SyncRound _ ->
           syncClient.onRoundTimer(swim.peers(), intake.hasPending(), now, withEpochs(out));
       case TimerKey.SyncTimeout(var id) -> {
@@ -529,10 +554,7 @@ public final class NodeStateMachine {
 
   /// Returns whether this node has no live peer although it knows of some or is looking for them.
   public boolean isIsolated() {
-    return swim.peerCount() == 0
-        && (catchUp.expectsPeers()
-            || swim.members().stream()
-                .anyMatch(member -> !stability.isRemoved(member.identity().actor())));
+    return membership.isIsolated();
   }
 
   /// Returns the fork detector. The caller must not modify it.
@@ -578,7 +600,7 @@ public final class NodeStateMachine {
   /// Returns whether anything is waiting for [Input.Applied]. If not, and that input reports no
   /// gap, the driver may defer it until just before the next input.
   public boolean awaitsApplied() {
-    return intake.awaitsApplied() || forks.awaitsApplied();
+    return intake.awaitsApplied() || forks.awaitsApplied() || waits.awaitsApplied();
   }
 
   public ProtocolStats stats() {

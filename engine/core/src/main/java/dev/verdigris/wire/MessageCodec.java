@@ -37,6 +37,7 @@ public final class MessageCodec {
     return switch (message) {
       case SwimPacket packet -> encodePacket(packet);
       case Push push -> encodePush(push);
+      case Message.Progress progress -> ProgressCodec.encode(progress);
     };
   }
 
@@ -55,6 +56,13 @@ public final class MessageCodec {
         checkFrameSize(frame, WireFormat.PUSH_BYTES_MAX);
         var push = readPush(in);
         yield new Decoded.Known<>(push, in.skipped());
+      }
+      case WireFormat.ACK_REQUEST,
+          WireFormat.ACK,
+          WireFormat.RECOVERY_REQUEST,
+          WireFormat.RECOVERY_REPORT -> {
+        checkFrameSize(frame, WireFormat.PUSH_BYTES_MAX);
+        yield new Decoded.Known<>(ProgressCodec.read(kind, in), 0);
       }
       default -> new Decoded.Unknown<>(kind);
     };

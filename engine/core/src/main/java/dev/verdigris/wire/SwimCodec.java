@@ -296,14 +296,14 @@ final class SwimCodec {
     return 1 + (address.isIpv4() ? IPV4_BYTES : IPV6_BYTES) + Short.BYTES;
   }
 
-  private static void writeIdentity(WireWriter out, Identity identity) {
+  static void writeIdentity(WireWriter out, Identity identity) {
     writeActor(out, identity.actor());
     writeAddress(out, identity.address());
     out.fixed64(identity.generation().ntp64());
     out.varint(identity.cluster().packed());
   }
 
-  private static Identity readIdentity(WireReader in) throws MalformedMessageException {
+  static Identity readIdentity(WireReader in) throws MalformedMessageException {
     ActorId actor = readActor(in);
     NodeAddress address = readAddress(in);
     var generation = new Timestamp(in.fixed64("generation"));

@@ -108,6 +108,10 @@ public final class WireFormat {
   static final int SYNC_EPOCHS = 27;
   static final int SYNC_CATCHING_UP = 40;
   static final int SYNC_REMOVALS = 41;
+  static final int ACK_REQUEST = 50;
+  static final int ACK = 51;
+  static final int RECOVERY_REQUEST = 52;
+  static final int RECOVERY_REPORT = 53;
 
   private WireFormat() {}
 }

@@ -231,7 +231,8 @@ class HostilePeerTest {
             Effect.AllowTombstoneGc _,
             Effect.RaiseInitialCausalLength _,
             Effect.Reissue _,
-            Effect.JoinCompleted _ -> {}
+            Effect.JoinCompleted _,
+            Effect.WaitEnded _ -> {}
       }
     }
 

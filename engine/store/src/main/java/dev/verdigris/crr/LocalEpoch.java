@@ -27,6 +27,9 @@ public final class LocalEpoch {
 
   private long pauseToken;
 
+  /// Whether the running transaction has stored the ID, which must therefore not change.
+  private boolean isPinned;
+
   /// @param random differs between any two processes, also on copies of one database
   LocalEpoch(EpochTable table, KeyGenerator keys, HybridClock clock, ActorId actor, long random) {
     this.table = table;
@@ -50,11 +53,25 @@ public final class LocalEpoch {
     return current;
   }
 
+  /// Returns the ID that [#add] will use for the running transaction.
+  public long pinId() {
+    renewIfPaused();
+    isPinned = true;
+    return nextId;
+  }
+
+  /// Reverts [#pinId] when the transaction has ended.
+  public void unpin() {
+    isPinned = false;
+  }
+
   /// Adds a version to the epoch, within its transaction and before it is logged.
   ///
   /// @return the epoch, if this is its first version and it is not the first of this process
   public EpochState.@Nullable Current add(DbVersion version) {
-    renewIfPaused();
+    if (!isPinned) {
+      renewIfPaused();
+    }
     if (nextId == current.id() && version.value() > current.first()) {
       return null;
     }

@@ -3,6 +3,7 @@ package dev.verdigris.store;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.EpochState;
@@ -16,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 ///     null, and [Replication#readVersion] reads it
 /// @param renewedEpoch the epoch that begins with this version, if the process has replaced the one
 ///     that it started with
+/// @param epochId the epoch of this version
 public record Commit(
     ActorVersions actorVersions,
     DbVersion version,
     Seq lastSeq,
     Timestamp timestamp,
     Changeset.@Nullable Full changes,
-    EpochState.@Nullable Current renewedEpoch) {
+    EpochState.@Nullable Current renewedEpoch,
+    long epochId) {
   /// Creates a commit that begins no epoch.
   public Commit(
       ActorVersions actorVersions,
@@ -30,6 +33,6 @@ public record Commit(
       Seq lastSeq,
       Timestamp timestamp,
       Changeset.@Nullable Full changes) {
-    this(actorVersions, version, lastSeq, timestamp, changes, null);
+    this(actorVersions, version, lastSeq, timestamp, changes, null, Epoch.LEGACY_ID);
   }
 }

@@ -17,6 +17,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.store.replica.BuiltInObjects;
+import dev.verdigris.store.replica.IdempotencyTable;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ public final class PeerSnapshot {
     }
   }
 
-  /// Copies into the snapshot the member list, and the versions that the node received or wrote
+  /// Copies into the snapshot the member list, the idempotency keys, and the versions that the node received or wrote
   /// during the download.
   ///
   /// @param replica the replica opened on the snapshot
@@ -122,6 +123,7 @@ public final class PeerSnapshot {
                 versionVector.forEach(
                     (actor, versions) ->
                         SnapshotFile.copyMissingVersions(replica, sql, actor, versions));
+                new IdempotencyTable(replica.sql()).replaceWith(new IdempotencyTable(sql));
                 return new MemberTable(sql).load();
               }
             });

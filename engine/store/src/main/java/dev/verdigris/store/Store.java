@@ -8,6 +8,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.Position;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
@@ -76,6 +77,7 @@ public final class Store
         StoreMaintenance,
         AutoCloseable {
   private final ActorId actor;
+
   private final Path file;
   private final DiskMonitor disk = new DiskMonitor();
   private final CorruptionAlarm corruption = new CorruptionAlarm();
@@ -99,6 +101,7 @@ public final class Store
       StoreListener listener) {
     TransactionManager transactions = replica.transactions();
     this.actor = transactions.actor();
+
     this.file = file;
     this.disk.recordSpace(DiskSpace.of(file.toFile()));
     this.commits = new CommitNotifier(actor, transactions.versionVector().snapshot(), listener);
@@ -385,6 +388,14 @@ public final class Store
   /// Queries and merges continue.
   public void rejectWrites(String reason) {
     groupCommit.rejectAll(reason);
+  }
+
+  /// Returns whether a version at or before one of the positions is parked, and so is not visible.
+  public boolean hasParkedVersion(List<Position> positions) {
+    return reads.readInternal(
+        reader ->
+            positions.stream()
+                .anyMatch(position -> ParkedVersions.existUpTo(reader.sql(), position)));
   }
 
   /// Returns the replicated records that SQL clients cannot access.

@@ -43,7 +43,7 @@ public final class PeerLink implements TransportHandler {
   @Override
   public void datagram(InetSocketAddress from, long connection, byte[] payload)
       throws MalformedFrameException {
-    if (receive(payload, Message.SwimPacket.class) instanceof Message.SwimPacket packet) {
+    if (receive(payload, true) instanceof Message.SwimPacket packet) {
       rejectedPeers.recordSender(from, Addresses.socket(packet.sender().address()));
       onPeerPacket(packet, connection);
       inbox.offer(new Input.Received(packet));
@@ -55,9 +55,9 @@ public final class PeerLink implements TransportHandler {
     if (isRejected(from)) {
       return;
     }
-    Message push = receive(frame, Message.Push.class);
-    if (push != null) {
-      inbox.offer(new Input.Received(push));
+    Message message = receive(frame, false);
+    if (message != null) {
+      inbox.offer(new Input.Received(message));
     }
   }
 
@@ -69,13 +69,13 @@ public final class PeerLink implements TransportHandler {
   /// Decodes a frame. A message on the wrong transport channel is treated as malformed.
   ///
   /// @return null if the message type belongs to a newer protocol version
-  private static @Nullable Message receive(byte[] frame, Class<? extends Message> expected)
+  private static @Nullable Message receive(byte[] frame, boolean isDatagram)
       throws MalformedFrameException {
     try {
       return switch (MessageCodec.decode(
           FrameCompressor.decompress(frame, WireFormat.PUSH_BYTES_MAX))) {
         case Decoded.Known<Message>(var message, _) -> {
-          if (!expected.isInstance(message)) {
+          if (isDatagram != (message instanceof Message.SwimPacket)) {
             throw new MalformedFrameException("message received on the wrong transport channel");
           }
           yield message;

@@ -90,6 +90,7 @@ final class ActorRuntime implements NodeContext {
   private final SnapshotReceiver snapshotReceiver;
   private final Bootstrap bootstrap;
   private final ChangeApplier applier;
+  private final Positions positions;
   private final Loop loop;
   private final ReplicaVerifier verifier;
   private final HealthMonitor healthMonitor;
@@ -147,6 +148,7 @@ final class ActorRuntime implements NodeContext {
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, catchUp, termination::fail);
+    positions = resources.add("positions", new Positions(store, inbox));
     var driver =
         resources.add(
             "driver",
@@ -154,6 +156,7 @@ final class ActorRuntime implements NodeContext {
                 new Driver.Network(transport, sessions, bootstrap),
                 new Driver.Storage(store, storage.publisher(), storage.retired()),
                 applier,
+                positions,
                 inbox));
     long initialHead = storage.initialHead();
     NodeStateMachine machine = newStateMachine(settings, store, gossipAddress, clock);
@@ -221,7 +224,7 @@ final class ActorRuntime implements NodeContext {
   }
 
   private void startLoop() {
-    storage.retired().resumeReplay(store());
+    storage.retired().resumeReplay(store(), inbox::offer);
     loop.start();
     resources.add(
         "event loop",
@@ -320,6 +323,11 @@ final class ActorRuntime implements NodeContext {
   @Override
   public LiveQueries liveQueries() {
     return storage.liveQueries();
+  }
+
+  @Override
+  public Positions positions() {
+    return positions;
   }
 
   @Override

@@ -36,6 +36,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final Bootstrap bootstrap;
   private final Inbox inbox;
   private final ChangeApplier applier;
+  private final Positions positions;
   private final RetiredDatabases retiredDatabases;
   private final DropLogAggregator eventLog =
       new DropLogAggregator(System::nanoTime, EventLogger::log);
@@ -49,7 +50,9 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   /// The targets of effects that involve the database.
   record Storage(Store store, LocalChangePublisher publisher, RetiredDatabases retired) {}
 
-  Driver(Network network, Storage storage, ChangeApplier applier, Inbox inbox) {
+  Driver(
+      Network network, Storage storage, ChangeApplier applier, Positions positions, Inbox inbox) {
+    this.positions = positions;
     this.transport = network.transport();
     this.sessions = network.sessions();
     this.bootstrap = network.bootstrap();
@@ -66,6 +69,9 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.Send(var to, Message.SwimPacket packet) ->
           transport.sendDatagram(Addresses.socket(to), MessageCodec.encode(packet));
       case Effect.Send(var to, Message.Push push) -> push(to, push);
+      case Effect.Send(var to, Message.Progress progress) ->
+          transport.sendUni(Addresses.socket(to), MessageCodec.encode(progress));
+      case Effect.WaitEnded ended -> positions.onEnded(ended);
       case Effect.Apply(var batch, var epochs) -> applier.apply(batch, epochs);
       case Effect.Reissue reissue ->
           Thread.ofVirtual().name("reissue").start(new ReissueTask(reissue, store, inbox));
@@ -91,7 +97,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.JoinCompleted _ ->
           Thread.ofPlatform()
               .name("replay-writes")
-              .start(() -> retiredDatabases.replayWrites(store));
+              .start(() -> retiredDatabases.replayWrites(store, this::submit));
       case Effect.EmitEvent(var event) -> {
         eventLog.accept(event);
         if (event instanceof Event.ClockBehind(var peer, var offset)) {

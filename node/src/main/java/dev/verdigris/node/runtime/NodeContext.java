@@ -49,6 +49,9 @@ public interface NodeContext {
   /// Returns the object that applies the schema files and remembers the result.
   SchemaReconciler schema();
 
+  /// Returns the positions of writes, for which clients can wait.
+  Positions positions();
+
   /// Returns the problems of this actor.
   ProblemRegistry problems();
 

@@ -1,5 +1,10 @@
 package dev.verdigris.node.storage;
 
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.protocol.Input;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalWriteReplayer;
@@ -12,7 +17,10 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Manages databases that were retired because the node was stale, that is, offline for longer than
@@ -84,15 +92,15 @@ public final class RetiredDatabases {
   }
 
   /// Resumes [#replayWrites] if the node stopped before the replay was complete.
-  public void resumeReplay(Store store) {
+  public void resumeReplay(Store store, Consumer<Input> eventLoop) {
     if (hasPendingReplay() && store.loadGcState().hasJoined()) {
-      Thread.ofPlatform().name("replay-writes").start(() -> replayWrites(store));
+      Thread.ofPlatform().name("replay-writes").start(() -> replayWrites(store, eventLoop));
     }
   }
 
   /// Replays the writes that exist only in retired databases. Must run on a platform thread, after
   /// the store has caught up with its peers.
-  public void replayWrites(Store store) {
+  public void replayWrites(Store store, Consumer<Input> eventLoop) {
     try {
       for (Optional<Path> next = nextPending(); next.isPresent(); next = nextPending()) {
         Path retired = next.get();
@@ -101,6 +109,7 @@ public final class RetiredDatabases {
           outcome =
               LocalWriteReplayer.replay(
                   replica, store.versionVector(), work -> store.transact(Deadline.NONE, work));
+          eventLoop.accept(new Input.WritesReplayed(contestUnreplicated(replica, store)));
         }
         Path done = retired.resolveSibling(retired.getFileName() + DONE_SUFFIX);
         Files.move(retired, done);
@@ -113,6 +122,32 @@ public final class RetiredDatabases {
               + " reason={0}",
           String.valueOf(failure.getMessage()));
     }
+  }
+
+  /// See [Input.WritesReplayed#epochs].
+  private static List<Epoch> contestUnreplicated(Replica retired, Store store) {
+    ActorId actor = retired.actor();
+    var epochs =
+        new ArrayList<>(
+            retired.loadEpochs().stored().stream()
+                .filter(epoch -> epoch.actor().equals(actor))
+                .toList());
+    RangeSet missing =
+        retired
+            .versionVector()
+            .getOrDefault(actor, ActorVersions.EMPTY)
+            .completeVersions()
+            .minus(
+                store.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions());
+    if (!missing.isEmpty() && !epochs.isEmpty()) {
+      epochs.add(
+          new Epoch(
+              actor,
+              epochs.getLast().id() + 1,
+              missing.ranges().getFirst().first(),
+              missing.ranges().getLast().last()));
+    }
+    return epochs;
   }
 
   private static void logOutcome(LocalWriteReplayer.Outcome outcome, Path done) {

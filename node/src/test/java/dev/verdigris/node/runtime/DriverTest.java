@@ -95,6 +95,7 @@ class DriverTest {
             new Driver.Storage(
                 store, publisher, new RetiredDatabases(directory.resolve("db.sqlite"))),
             new ChangeApplier(store, inbox, new CatchUpStatus(), _ -> {}),
+            new Positions(store, inbox),
             inbox);
   }
 

@@ -12,7 +12,10 @@ import dev.verdigris.http.transport.TransportLimits;
 import dev.verdigris.http.transport.WriteBacklog;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.net.EventLoops;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.ClientSql;
+import dev.verdigris.store.Store;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -48,22 +51,28 @@ public final class HttpServer implements AutoCloseable {
   private final ConnectionRegistry connections;
   private final List<Route> routes;
   private final RequestAuthenticator authenticator;
+  private final ReplicationWaits waits;
   private final EventLoopGroup eventLoops;
   private final List<Channel> listeners = new ArrayList<>();
 
   private HttpServer(
-      ConnectionRegistry connections, List<Route> routes, RequestAuthenticator authenticator) {
+      ConnectionRegistry connections,
+      List<Route> routes,
+      RequestAuthenticator authenticator,
+      ReplicationWaits waits) {
+    this.waits = waits;
     this.authenticator = authenticator;
     this.connections = connections;
     this.routes = routes;
     this.eventLoops = EventLoops.create(EVENT_LOOPS, "http");
   }
 
-  /// Starts a server without a [RequestListener].
+  /// Starts a server for a store that has no peers, without a [RequestListener].
   public static HttpServer start(
-      HttpConfig config, ClientSql store, LiveQueries live, HealthStatus.Source healthSource)
+      HttpConfig config, Store store, LiveQueries live, HealthStatus.Source healthSource)
       throws IOException {
-    return start(config, store, live, healthSource, RequestListener.NONE);
+    return start(
+        config, store, live, new Positions(store, new Inbox()), healthSource, RequestListener.NONE);
   }
 
   /// Starts a server that listens on all addresses in `config`. `store`, `live` and `healthSource`
@@ -74,16 +83,18 @@ public final class HttpServer implements AutoCloseable {
       HttpConfig config,
       ClientSql store,
       LiveQueries live,
+      Positions positions,
       HealthStatus.Source healthSource,
       RequestListener listener)
       throws IOException {
+    var waits = new ReplicationWaits(positions);
     HttpLimits limits = config.limits();
     TransportLimits transportLimits = transportLimits(limits);
     var connections =
         new ConnectionRegistry(
             transportLimits,
             new WriteBacklog(limits.requests().memoryBytes() / WRITE_BACKLOG_DIVISOR));
-    List<Route> routes = routes(config, store, live, healthSource, listener);
+    List<Route> routes = routes(config, store, live, waits, healthSource, listener);
     var authenticator =
         new RequestAuthenticator(config.endpointName(), config.identities(), config.origins());
     HttpLimits.Requests requests = limits.requests();
@@ -92,7 +103,7 @@ public final class HttpServer implements AutoCloseable {
     var allRoutes = new ArrayList<>(routes);
     config.componentRoutes().forEach(each -> allRoutes.add(ComponentRouteHandler.toRoute(each)));
     var dispatcher = new Dispatcher(authenticator, allRoutes, memory);
-    var server = new HttpServer(connections, routes, authenticator);
+    var server = new HttpServer(connections, routes, authenticator, waits);
     try {
       for (InetSocketAddress address : config.bindAddresses()) {
         server.listen(
@@ -131,6 +142,7 @@ public final class HttpServer implements AutoCloseable {
       HttpConfig config,
       ClientSql store,
       LiveQueries live,
+      ReplicationWaits waits,
       HealthStatus.Source healthSource,
       RequestListener listener)
       throws IOException {
@@ -141,7 +153,7 @@ public final class HttpServer implements AutoCloseable {
             limits.results().spillBytesMax(),
             limits.results().totalSpillBytesMax());
     var subscriptions =
-        new SubscriptionHandler(live, new StreamAuthorizer(store), limits.streams());
+        new SubscriptionHandler(live, new StreamAuthorizer(store), waits, limits.streams());
     int permits = limits.requests().perRouteMax();
     var probes = new ProbeHandlers(healthSource);
     return List.of(
@@ -150,12 +162,12 @@ public final class HttpServer implements AutoCloseable {
             TransactionHandler.PATH,
             Role.WRITE,
             new Semaphore(permits),
-            new TransactionHandler(store, listener)),
+            new TransactionHandler(store, waits, listener)),
         readRoute(
             "POST",
             QueryHandler.PATH,
             permits,
-            new QueryHandler(store, space, limits.results(), healthSource, listener)),
+            new QueryHandler(store, waits, space, limits.results(), healthSource, listener)),
         readRoute("POST", SubscriptionHandler.PATH, permits, subscriptions::subscribe),
         readRoute("GET", SubscriptionHandler.PATH, permits, subscriptions::subscribeByUrl),
         readRoute("GET", SubscriptionHandler.PATH_BY_ID, permits, subscriptions::subscribeById),
@@ -235,6 +247,7 @@ public final class HttpServer implements AutoCloseable {
   /// requests to finish, and closes the server.
   @Override
   public void close() {
+    waits.stop();
     connections.stopAccepting();
     for (Channel listener : listeners) {
       listener.close().awaitUninterruptibly();

@@ -6,6 +6,7 @@ import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.ErrorFormat;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.QueryString;
+import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.http.result.LineSink;
@@ -51,6 +52,7 @@ final class QueryHandler implements Route.InlineHandler {
   private record Query(SqlStatement statement, RowFormat format) {}
 
   private final ClientSql store;
+  private final ReplicationWaits waits;
   private final SpillSpace space;
   private final Semaphore streams;
   private final int streamsMax;
@@ -61,11 +63,13 @@ final class QueryHandler implements Route.InlineHandler {
 
   QueryHandler(
       ClientSql store,
+      ReplicationWaits waits,
       SpillSpace space,
       HttpLimits.Results limits,
       HealthStatus.Source health,
       RequestListener listener) {
     this.store = store;
+    this.waits = waits;
     this.space = space;
     this.streamsMax = limits.streamsMax();
     this.streams = new Semaphore(streamsMax);
@@ -83,7 +87,13 @@ final class QueryHandler implements Route.InlineHandler {
   @Override
   public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     Deadline deadline = new QueryString(exchange.head().uri()).deadline(TIMEOUT_DEFAULT);
+    waits.awaitAfter(exchange, permit, waits.deadline(exchange));
     streamResult(exchange, memory, permit, parse(exchange, memory), deadline);
+  }
+
+  @Override
+  public boolean mayWait(RequestHead head) {
+    return !waits.isCurrent(head);
   }
 
   @Override

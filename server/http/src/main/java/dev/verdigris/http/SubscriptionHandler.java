@@ -63,10 +63,16 @@ final class SubscriptionHandler {
 
   private final LiveQueries live;
   private final StreamAuthorizer authorizer;
+  private final ReplicationWaits waits;
   private final HttpLimits.Streams limits;
   private final Semaphore streamPermits;
 
-  SubscriptionHandler(LiveQueries live, StreamAuthorizer authorizer, HttpLimits.Streams limits) {
+  SubscriptionHandler(
+      LiveQueries live,
+      StreamAuthorizer authorizer,
+      ReplicationWaits waits,
+      HttpLimits.Streams limits) {
+    this.waits = waits;
     this.live = live;
     this.authorizer = authorizer;
     this.limits = limits;
@@ -79,7 +85,10 @@ final class SubscriptionHandler {
     Start start = start(exchange);
     exchange.head().requireJson();
     subscribe(
-        exchange, StatementReader.readOne(exchange.body(), memory, format.isLossless()), start);
+        exchange,
+        permit,
+        StatementReader.readOne(exchange.body(), memory, format.isLossless()),
+        start);
   }
 
   /// Handles `GET /v1/subscriptions`, which a browser's `EventSource` can send.
@@ -92,14 +101,17 @@ final class SubscriptionHandler {
     String params = Objects.requireNonNullElse(options.value("params"), "[]");
     subscribe(
         exchange,
+        permit,
         StatementReader.readOne(sql, params, memory, RowFormat.of(options).isLossless()),
         start(exchange));
   }
 
-  private void subscribe(Exchange exchange, SqlStatement request, Start start) {
+  private void subscribe(
+      Exchange exchange, Route.Permit permit, SqlStatement request, Start start) {
     ErrorFormat errorFormat = exchange.head().errorFormat();
     stream(
         exchange,
+        permit,
         () -> {
           try {
             authorizer.check(exchange.principal(), request.sql());
@@ -123,6 +135,7 @@ final class SubscriptionHandler {
     Start start = start(exchange);
     stream(
         exchange,
+        permit,
         () -> {
           LiveInfo query = live.info(id);
           if (query != null) {
@@ -142,6 +155,7 @@ final class SubscriptionHandler {
     String table = PathParameter.of(UPDATES_PATH, exchange.head().uri());
     stream(
         exchange,
+        permit,
         () -> {
           String protectedName = SqlNames.checkProtected(table);
           if (protectedName != null) {
@@ -193,9 +207,10 @@ final class SubscriptionHandler {
             + parts.group(5));
   }
 
-  private void stream(Exchange exchange, Supplier<Subscription> opener) {
+  private void stream(Exchange exchange, Route.Permit permit, Supplier<Subscription> opener) {
     stream(
         exchange,
+        permit,
         opener,
         id -> {
           LiveInfo query = live.info(id);
@@ -205,16 +220,25 @@ final class SubscriptionHandler {
 
   /// @param tables returns the tables that the subscription with a given ID currently reads
   private void stream(
-      Exchange exchange, Supplier<Subscription> opener, Function<UUID, List<String>> tables) {
+      Exchange exchange,
+      Route.Permit permit,
+      Supplier<Subscription> opener,
+      Function<UUID, List<String>> tables) {
     Duration heartbeat = heartbeat(exchange);
     RowFormat format = RowFormat.of(new QueryString(exchange.head().uri()));
     String lastEventId = lastEventId(exchange);
+    Deadline deadline = waits.deadline(exchange);
+    waits.awaitAfter(exchange, permit, deadline);
     if (!streamPermits.tryAcquire()) {
       throw HttpStatusException.text(503, "too many streams are open");
     }
     boolean isStreaming = false;
     try {
       Subscription subscription = opener.get();
+      if (!ReplicationWaits.after(exchange.head()).isEmpty()) {
+        permit.close();
+        awaitCurrent(subscription, deadline);
+      }
       Subscription resumed =
           lastEventId == null
               ? subscription
@@ -238,6 +262,17 @@ final class SubscriptionHandler {
       if (!isStreaming) {
         streamPermits.release();
       }
+    }
+  }
+
+  /// Waits until the stored result includes the applied positions, because a live query that other clients share can lag behind the database.
+  private void awaitCurrent(Subscription subscription, Deadline deadline) {
+    if (!live.awaitCurrent(subscription.id(), deadline::hasPassed)) {
+      subscription.events().close();
+      throw HttpStatusException.json(
+          deadline.remainingNanos(1) <= 0 ? ErrorCode.POSITION_TIMEOUT : ErrorCode.UNAVAILABLE,
+          "the live query has not been evaluated for the write of a position token yet; retry with"
+              + " a longer timeout");
     }
   }
 

@@ -19,13 +19,17 @@ import dev.verdigris.http.statement.StatementReader;
 import dev.verdigris.http.transport.Exchange;
 import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
+import dev.verdigris.model.Position;
+import dev.verdigris.node.runtime.WaitFailedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.IdempotencyKeys;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TrackedStatement;
@@ -33,6 +37,7 @@ import dev.verdigris.store.TransactionRolledBackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `POST /v1/transactions`: runs all statements of the request in one atomic transaction.
@@ -49,9 +54,16 @@ final class TransactionHandler implements Route.InlineHandler {
   record StatementResult(
       long rowsAffected, long nanos, @Nullable Long generatedKey, @Nullable JsonBytes returned) {}
 
-  /// The result of running the statements on the writer thread.
-  private record Execution(
-      List<StatementResult> executed, List<String> notices, long startedNanos) {}
+  /// The result of a transaction on the writer thread.
+  private sealed interface Result {}
+
+  private record Execution(List<StatementResult> executed, List<String> notices, long startedNanos)
+      implements Result {}
+
+  /// The response that is stored under an idempotency key.
+  ///
+  /// @param isReplay whether an earlier request stored it
+  private record Stored(Response response, boolean isReplay) implements Result {}
 
   /// The request data that is needed to build the response.
   ///
@@ -75,11 +87,13 @@ final class TransactionHandler implements Route.InlineHandler {
   }
 
   private final ClientSql store;
+  private final ReplicationWaits waits;
   private final String actor;
   private final RequestListener listener;
 
-  TransactionHandler(ClientSql store, RequestListener listener) {
+  TransactionHandler(ClientSql store, ReplicationWaits waits, RequestListener listener) {
     this.store = store;
+    this.waits = waits;
     this.actor = store.actor().toString();
     this.listener = listener;
   }
@@ -87,44 +101,99 @@ final class TransactionHandler implements Route.InlineHandler {
   @Override
   public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     RequestContext context = RequestContext.of(exchange);
-    Deadline deadline = context.deadline();
+    var options = new QueryString(exchange.head().uri());
+    int replicas = ReplicationWaits.replicas(options);
+    // An explicit timeout covers the whole request, and the default covers each wait.
+    boolean hasTimeout = options.value("timeout") != null;
+    Deadline waitDeadline = waits.deadline(exchange);
+    waits.awaitAfter(exchange, permit, waitDeadline);
     List<SqlStatement> statements = statements(exchange, memory, context.format());
-    RequestPrincipal principal = exchange.principal();
+    IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
     Response response;
     try (TrackedStatement tracked = track(exchange, statements)) {
+      var work = work(once, exchange.principal(), statements, tracked, memory, context.format());
       response =
           toResponse(
-              context,
-              () ->
-                  store.transact(
-                      deadline.tracking(tracked),
-                      session ->
-                          run(session, statements, tracked, principal, memory, context.format())));
+              exchange, context, () -> store.transact(context.deadline().tracking(tracked), work));
+    }
+    String token = response.position();
+    if (replicas != 0 && token != null) {
+      try {
+        waits.awaitReplicas(
+            Position.parseAll(token).getFirst(),
+            replicas,
+            permit,
+            hasTimeout ? waitDeadline : waits.deadline(exchange));
+      } catch (WaitFailedException failure) {
+        // Never 503, which promises that nothing was written.
+        var error =
+            new ApiError(ErrorCode.REPLICATION_TIMEOUT, failure.message()).withCommitted(true);
+        throw new HttpStatusException(
+            TransactionResponses.failed(error.status(), error.message(), actor).withPosition(token),
+            error);
+      }
     }
     exchange.send(response);
+  }
+
+  @Override
+  public boolean mayWait(RequestHead head) {
+    return !waits.isCurrent(head) || ReplicationWaits.replicas(new QueryString(head.uri())) != 0;
   }
 
   @Override
   public void handleInline(
       Exchange exchange, RequestMemory.Reservation memory, Route.Continuation next) {
     RequestContext context = RequestContext.of(exchange);
-    Deadline deadline = context.deadline();
     List<SqlStatement> statements = statements(exchange, memory, context.format());
-    RequestPrincipal principal = exchange.principal();
+    IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
     TrackedStatement tracked = track(exchange, statements);
     try {
       store.transactAsync(
-          deadline.tracking(tracked),
-          session -> run(session, statements, tracked, principal, memory, context.format()),
+          context.deadline().tracking(tracked),
+          work(once, exchange.principal(), statements, tracked, memory, context.format()),
           isSmall(statements),
           outcome -> {
             tracked.close();
-            next.respond(() -> toResponse(context, outcome));
+            next.respond(() -> toResponse(exchange, context, outcome));
           });
     } catch (StoreException busy) {
       tracked.close();
       throw failed(context, SqlFailureException.of(busy));
     }
+  }
+
+  /// @param once null if the request has no idempotency key
+  private LocalWork<Result, RuntimeException> work(
+      @Nullable IdempotentRequest once,
+      RequestPrincipal principal,
+      List<SqlStatement> statements,
+      TrackedStatement tracked,
+      RequestMemory.Reservation memory,
+      RowFormat format) {
+    return session -> {
+      Response earlier = once == null ? null : once.findResponse(session, memory);
+      if (earlier != null) {
+        return new Stored(earlier, true);
+      }
+      Execution execution = run(session, statements, tracked, principal, memory, format);
+      if (once == null) {
+        return execution;
+      }
+      Response response = committed(execution, IdempotencyKeys.pendingPosition(session), format);
+      once.saveResponse(session, response);
+      return new Stored(response, false);
+    };
+  }
+
+  private Response committed(Execution execution, @Nullable Position position, RowFormat format) {
+    return TransactionResponses.committed(
+        execution.executed(),
+        System.nanoTime() - execution.startedNanos(),
+        position,
+        execution.notices(),
+        actor,
+        format);
   }
 
   @Override
@@ -161,18 +230,23 @@ final class TransactionHandler implements Route.InlineHandler {
   }
 
   private Response toResponse(
-      RequestContext context, ClientSql.Outcome<Execution, RuntimeException> outcome) {
+      Exchange exchange,
+      RequestContext context,
+      ClientSql.Outcome<Result, RuntimeException> outcome) {
     try {
-      LocalResult<Execution> result = outcome.get();
-      Execution execution = result.value();
-      notifyListener(context, result.commit());
-      return TransactionResponses.committed(
-          execution.executed(),
-          System.nanoTime() - execution.startedNanos(),
-          result.commit(),
-          execution.notices(),
-          actor,
-          context.format());
+      LocalResult<Result> result = outcome.get();
+      Commit commit = result.commit();
+      notifyListener(context, commit);
+      Position position = commit == null ? null : waits.positionOf(commit);
+      return switch (result.value()) {
+        case Execution execution -> committed(execution, position, context.format());
+        case Stored(Response response, boolean isReplay) -> {
+          if (isReplay) {
+            exchange.setExtraHeaders(Map.of(IdempotentRequest.REPLAYED_HEADER, "true"));
+          }
+          yield response;
+        }
+      };
     } catch (SqlFailureException failure) {
       throw failed(context, failure);
     } catch (SqliteException failure) { // The commit failed.

@@ -4,7 +4,7 @@ import dev.verdigris.http.TransactionHandler.StatementResult;
 import dev.verdigris.http.message.Response;
 import dev.verdigris.http.result.RowFormat;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.store.Commit;
+import dev.verdigris.model.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ final class TransactionResponses {
   static Response committed(
       List<StatementResult> executed,
       long nanos,
-      @Nullable Commit commit,
+      @Nullable Position position,
       List<String> notices,
       String actor,
       RowFormat format) {
@@ -36,10 +36,10 @@ final class TransactionResponses {
       json.raw('}');
     }
     json.raw("],\"time\":").seconds(nanos).raw(",\"version\":");
-    if (commit == null) {
+    if (position == null) {
       json.raw("null");
     } else {
-      json.number(commit.version().value());
+      json.number(position.version());
     }
     for (int i = 0; i < notices.size(); i++) {
       json.raw(i == 0 ? ",\"notices\":[" : ",").string(notices.get(i));
@@ -47,7 +47,8 @@ final class TransactionResponses {
     if (!notices.isEmpty()) {
       json.raw("]");
     }
-    return Response.json(200, finishWithActor(json, actor));
+    return Response.json(200, finishWithActor(json, actor))
+        .withPosition(position == null ? null : position.toToken());
   }
 
   /// Builds the response to a failed transaction. It has exactly one result, regardless of which

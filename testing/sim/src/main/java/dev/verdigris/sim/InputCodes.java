@@ -19,6 +19,10 @@ final class InputCodes {
       case Input.Received(Message.SwimPacket packet) ->
           kind(of(packet.body()), packet.incarnation() + packet.updates().size());
       case Input.Received(Message.Push push) -> kind(20, push.rumors().size());
+      case Input.Received(Message.Progress _) -> kind(80, 0);
+      case Input.BeginWait _ -> kind(81, 0);
+      case Input.WritesReplayed _ -> kind(83, 0);
+      case Input.CancelWait _ -> kind(82, 0);
       case Input.TimerFired _ -> kind(21, 0);
       case Input.Committed(var own, _) -> kind(22, own.head().value());
       case Input.EpochRenewed(var epoch) -> kind(60, epoch.first());

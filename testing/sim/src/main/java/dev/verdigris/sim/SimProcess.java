@@ -288,6 +288,8 @@ final class SimProcess {
       case Effect.StopTimer(var key) -> stopTimer(key);
       case Effect.Apply(var batch, var epochs) -> apply(batch, epochs);
       case Effect.Reissue reissue -> write(0, () -> reissue(reissue));
+      case Effect.WaitEnded _ ->
+          throw new IllegalStateException("simulated clients do not wait for positions");
       case Effect.OpenSync(var session, var to, var first) -> openSync(session, to, first);
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
       case Effect.ServeChanges(var session, var needs) -> serve(session, needs);

@@ -226,7 +226,8 @@ final class World {
     int receiving = receiver.host().index;
     switch (message) {
       case Message.SwimPacket _ -> network.datagram(from.index, receiving, afterNanos, deliver);
-      case Message.Push _ -> network.oneWay(from.index, receiving, afterNanos, deliver);
+      case Message.Push _, Message.Progress _ ->
+          network.oneWay(from.index, receiving, afterNanos, deliver);
     }
   }
 

@@ -17,7 +17,11 @@ public final class ProtectedNames {
   /// Exposes the pages of the file, in the builds of SQLite that include it.
   private static final String PAGES = "sqlite_dbpage";
 
-  private static final List<String> NAMES = List.of(ProtectedTable.NAME, BUFFER, PAGES);
+  /// Holds the responses to the transactions of all users.
+  public static final String IDEMPOTENCY = "__vg_idempotency";
+
+  private static final List<String> NAMES =
+      List.of(ProtectedTable.NAME, BUFFER, PAGES, IDEMPOTENCY);
 
   private ProtectedNames() {}
 

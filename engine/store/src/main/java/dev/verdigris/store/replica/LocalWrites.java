@@ -73,6 +73,7 @@ public final class LocalWrites {
         members++;
         return result;
       } finally {
+        engine.localEpoch().unpin();
         if (!first && connection.inTransaction()) {
           endMember(succeeded);
         }
@@ -135,7 +136,7 @@ public final class LocalWrites {
       T value =
           work.run(
               new WriteSession(
-                  connection, authorizer, new PrivilegedOperations(engine, authorizer)));
+                  connection, authorizer, new PrivilegedOperations(engine, authorizer), version));
       authorizer.disable();
       if (authorizer.hasSchemaChange() && connection.inTransaction()) {
         ClientDdl.reassignFreedNames(engine, authorizer);

@@ -3,12 +3,15 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.ProtectedTable;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Position;
 import dev.verdigris.schema.PostgresSteps;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Internal operations that a client session needs and that the authorizer would deny to client
 /// SQL. Confined to the writer thread.
@@ -136,6 +139,17 @@ final class PrivilegedOperations {
           authorizer.recordProtectedChange();
           work.accept(connection);
         });
+  }
+
+  void withIdempotencyTable(Consumer<IdempotencyTable> work) {
+    runUnrestricted(() -> work.accept(new IdempotencyTable(engine.sql())));
+  }
+
+  /// Returns null if the transaction has changed no replicated row.
+  @Nullable Position positionOf(DbVersion version) {
+    return engine.hasCaptured()
+        ? new Position(engine.actor(), engine.localEpoch().pinId(), version.value())
+        : null;
   }
 
   /// Returns a no-op statement, to substitute for one that has already been run.

@@ -206,7 +206,8 @@ public final class TransactionManager {
         lastSeq,
         timestamp,
         includesChanges ? engine.readFresh(version, timestamp) : null,
-        renewedEpoch);
+        renewedEpoch,
+        engine.localEpoch().current().id());
   }
 
   /// Records that the current transaction changes the schema.

@@ -1,6 +1,8 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Position;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
@@ -19,10 +21,15 @@ public final class WriteSession implements LocalSession {
   private final Connection connection;
   private final ClientSqlAuthorizer authorizer;
   private final PrivilegedOperations privileged;
+  private final DbVersion version;
   private @Nullable TablePolicy policy;
 
   WriteSession(
-      Connection connection, ClientSqlAuthorizer authorizer, PrivilegedOperations privileged) {
+      Connection connection,
+      ClientSqlAuthorizer authorizer,
+      PrivilegedOperations privileged,
+      DbVersion version) {
+    this.version = version;
     this.connection = connection;
     this.authorizer = authorizer;
     this.privileged = privileged;
@@ -157,6 +164,19 @@ public final class WriteSession implements LocalSession {
   public void writeProtected(Consumer<Connection> work) {
     beginStatement();
     privileged.writeProtected(work);
+  }
+
+  /// Runs `work` without the authorizer.
+  public void withIdempotencyTable(Consumer<IdempotencyTable> work) {
+    if (!connection.inTransaction()) {
+      throw new TransactionRolledBackException();
+    }
+    privileged.withIdempotencyTable(work);
+  }
+
+  /// See [dev.verdigris.store.IdempotencyKeys#pendingPosition].
+  public @Nullable Position pendingPosition() {
+    return privileged.positionOf(version);
   }
 
   /// See [KeyGenerator#startRecording].

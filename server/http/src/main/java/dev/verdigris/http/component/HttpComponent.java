@@ -58,6 +58,7 @@ final class HttpComponent implements Component<ApiSettings> {
             config,
             node.store(),
             node.liveQueries(),
+            node.positions(),
             new NodeHealthProvider(context),
             new ObserverAdapter(context.clientObserver()));
   }

@@ -56,7 +56,8 @@ public final class Dispatcher {
       Route route = route(head.method().name(), PathParameter.path(head.uri()));
       // Only a thread can enforce a timeout.
       if (!(route.handler() instanceof Route.InlineHandler inline)
-          || new QueryString(head.uri()).value("timeout") != null) {
+          || new QueryString(head.uri()).value("timeout") != null
+          || inline.mayWait(head)) {
         return false;
       }
       RequestPrincipal principal = authenticator.tryAuthenticate(exchange);

@@ -3,10 +3,13 @@ package dev.verdigris.http.transport;
 import dev.verdigris.access.Role;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.http.message.Response;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,11 @@ public record Route(
   /// A handler that can also handle a small request on the event loop, if the body arrived together
   /// with the head.
   public interface InlineHandler extends Handler {
+    /// Returns whether the request would have to wait for replication, which needs a thread.
+    ///
+    /// @throws HttpStatusException if its options are malformed
+    boolean mayWait(RequestHead head);
+
     /// Starts handling a request. Runs on an event loop and must not block.
     ///
     /// @throws HttpStatusException if the request is rejected, in which case `next` is not called
@@ -60,6 +68,20 @@ public record Route(
       this.permits = permits;
     }
 
+    /// Takes the permit again after it was closed.
+    ///
+    /// @throws HttpStatusException with 503 if none becomes available in time
+    public void reacquire(Duration timeout) {
+      try {
+        held = permits.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+      if (!held) {
+        throw overloaded();
+      }
+    }
+
     @Override
     public void close() {
       if (held) {
@@ -80,8 +102,12 @@ public record Route(
   /// @throws HttpStatusException with 503 if no permit is available
   Permit acquire() {
     if (!permits.tryAcquire()) {
-      throw HttpStatusException.text(503, "max concurrency limit reached");
+      throw overloaded();
     }
     return new Permit(permits);
+  }
+
+  private static HttpStatusException overloaded() {
+    return HttpStatusException.text(503, "max concurrency limit reached");
   }
 }

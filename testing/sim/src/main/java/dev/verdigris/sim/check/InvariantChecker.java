@@ -131,7 +131,8 @@ public final class InvariantChecker {
           Effect.AllowTombstoneGc _,
           Effect.RaiseInitialCausalLength _,
           Effect.Reissue _,
-          Effect.JoinCompleted _ -> {}
+          Effect.JoinCompleted _,
+          Effect.WaitEnded _ -> {}
       case Effect.EmitEvent(var event) -> {
         if (event instanceof Event.ClockSetBack) {
           lastCommit = Timestamp.ZERO;
@@ -164,6 +165,7 @@ public final class InvariantChecker {
         generation = packetGeneration;
         incarnation = packet.incarnation();
       }
+      case Message.Progress _ -> {}
       case Message.Push push -> {
         if (checkEverySend) {
           push.rumors().forEach(rumor -> sent(to, rumor, push.sender()));

@@ -53,6 +53,7 @@ public final class Traffic {
   public void add(Message message) {
     switch (message) {
       case Message.SwimPacket packet -> add(Kind.SWIM, PacketSize.upperBound(packet));
+      case Message.Progress _ -> add(Kind.PUSH, VECTOR_ENTRY_BYTES);
       case Message.Push push -> {
         long bytes = 0;
         for (Message.Rumor rumor : push.rumors()) {

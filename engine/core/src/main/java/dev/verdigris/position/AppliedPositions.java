@@ -1,0 +1,48 @@
+package dev.verdigris.position;
+
+import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.Position;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.versionvector.VersionVectorView;
+import java.util.Collection;
+
+/// Decides whether this node has applied a position.
+///
+/// The version numbers alone do not show that, because a fork reuses them. The node must also know
+/// that the position's epoch has reached the version. It then knows the epochs of both its own
+/// copy and the client's, and so whether they can differ.
+record AppliedPositions(VersionVectorView versions, ForkDetector forks, RecoveryBarriers barriers) {
+  boolean contains(Position position) {
+    ActorId actor = position.actor();
+    long last = position.version();
+    long first = firstVersion(position);
+    if (first == 0) {
+      return false;
+    }
+    RangeSet contested = forks.contested(actor);
+    ActorVersions stored = versions.get(actor);
+    if (!contested.intersects(first, last)) {
+      return stored.contains(new Changeset.Cleared(actor, VersionRange.of(first, last)));
+    }
+    return barriers.hasPassed(actor)
+        && stored.completeVersions().containsAll(RangeSet.of(first, last).minus(contested));
+  }
+
+  /// Returns the first version that the position includes, or 0 if its epoch is not known to have reached it.
+  private long firstVersion(Position position) {
+    Collection<Epoch> epochs = forks.epochs(position.actor());
+    for (Epoch epoch : epochs) {
+      if (epoch.id() == position.epoch()) {
+        return epoch.last() < position.version() ? 0 : Math.min(epoch.first(), position.version());
+      }
+    }
+    boolean wasDropped =
+        epochs.size() == Epoch.PER_ACTOR_MAX && position.epoch() < epochs.iterator().next().id();
+    return wasDropped ? 1 : 0;
+  }
+}

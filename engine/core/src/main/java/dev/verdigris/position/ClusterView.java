@@ -1,0 +1,31 @@
+package dev.verdigris.position;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Peer;
+import java.util.List;
+import java.util.SortedMap;
+
+/// What the waits need to know about this node and the other members.
+public interface ClusterView {
+  Identity self();
+
+  /// Returns the live members.
+  List<Peer> peers();
+
+  /// Returns the identities of the live members.
+  List<Identity> liveIdentities();
+
+  /// Returns whether a member is down, no node has taken its address, and no operator has removed it.
+  boolean mayReturn(ActorId member);
+
+  /// Returns whether this node has just started and has not found its peers yet.
+  boolean isJoining();
+
+  /// Returns whether this node has no live peer although it knows of some.
+  boolean isIsolated();
+
+  /// Returns the stored versions of all actors.
+  SortedMap<ActorId, ActorVersions> versionVector();
+}

@@ -1,0 +1,118 @@
+package dev.verdigris.position;
+
+import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.ProgressBody;
+import dev.verdigris.protocol.ReleaseMark;
+import dev.verdigris.versionvector.VersionVectorView;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds out when this node has the transactions of all branches of a fork.
+///
+/// A contested transaction is reissued under an actor that only its issuer knows. So this node asks
+/// every live member to finish reissuing, and then waits for everything that those members have.
+/// Members that run 0.1.0 do not reissue and are not asked.
+final class RecoveryBarriers {
+  private static final class Barrier {
+    private final long contested;
+    private final Set<ActorId> reported = new TreeSet<>();
+    private final SortedMap<ActorId, Long> needed = new TreeMap<>();
+    private boolean isWanted;
+    private boolean hasPassed;
+
+    private Barrier(long contested) {
+      this.contested = contested;
+    }
+  }
+
+  private final ClusterView cluster;
+  private final VersionVectorView versions;
+  private final ForkDetector forks;
+  private final Sender sender;
+
+  /// At most one for each forked actor.
+  private final SortedMap<ActorId, Barrier> barriers = new TreeMap<>();
+
+  RecoveryBarriers(
+      ClusterView cluster, VersionVectorView versions, ForkDetector forks, Sender sender) {
+    this.cluster = cluster;
+    this.versions = versions;
+    this.forks = forks;
+    this.sender = sender;
+  }
+
+  /// Returns whether the fork is recovered on this node. If not, the next [#tick] works towards that.
+  boolean hasPassed(ActorId forked) {
+    long contested = forks.contested(forked).count();
+    Barrier barrier = barriers.get(forked);
+    if (barrier == null || barrier.contested != contested) {
+      barrier = new Barrier(contested);
+      barriers.put(forked, barrier);
+    }
+    barrier.isWanted = !barrier.hasPassed;
+    return barrier.hasPassed;
+  }
+
+  void tick() {
+    barriers.forEach(
+        (forked, barrier) -> {
+          if (barrier.isWanted && !forks.isRecovering(forked)) {
+            barrier.isWanted = false;
+            advance(forked, barrier);
+          }
+        });
+  }
+
+  private void advance(ActorId forked, Barrier barrier) {
+    // The writer may have the only copy, and is down for a moment while it becomes a new actor.
+    boolean isComplete =
+        !cluster.isJoining() && !cluster.isIsolated() && !cluster.mayReturn(forked);
+    for (Identity member : cluster.liveIdentities()) {
+      if (ReleaseMark.isOn(member.generation()) && !barrier.reported.contains(member.actor())) {
+        isComplete = false;
+        sender.send(
+            member.address(),
+            new ProgressBody.RecoveryRequest(
+                forked, barrier.contested, List.copyOf(forks.epochs(forked))));
+      }
+    }
+    barrier
+        .needed
+        .entrySet()
+        .removeIf(need -> completeUpTo(versions.get(need.getKey())) >= need.getValue());
+    barrier.hasPassed = isComplete && barrier.needed.isEmpty();
+  }
+
+  /// The epochs of the request must have been merged already.
+  void onRequest(Identity from, ProgressBody.RecoveryRequest request) {
+    if (!forks.isRecovering(request.forked())) {
+      var stored = new TreeMap<ActorId, Long>();
+      cluster.versionVector().forEach((actor, its) -> stored.put(actor, completeUpTo(its)));
+      sender.send(
+          from.address(),
+          new ProgressBody.RecoveryReport(request.forked(), request.contested(), stored));
+    }
+  }
+
+  void onReport(Identity from, ProgressBody.RecoveryReport report) {
+    Barrier barrier = barriers.get(report.forked());
+    if (barrier != null
+        && !barrier.hasPassed
+        && barrier.contested == report.contested()
+        && barrier.reported.add(from.actor())) {
+      report.stored().forEach((actor, version) -> barrier.needed.merge(actor, version, Math::max));
+    }
+  }
+
+  private static long completeUpTo(ActorVersions versions) {
+    RangeSet complete = versions.completeVersions();
+    return complete.contains(1) ? complete.ranges().getFirst().last() : 0;
+  }
+}

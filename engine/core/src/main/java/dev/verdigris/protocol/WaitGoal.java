@@ -1,0 +1,22 @@
+package dev.verdigris.protocol;
+
+import dev.verdigris.model.Position;
+import java.util.List;
+
+/// What a client waits for.
+public sealed interface WaitGoal {
+  /// This node has applied all the positions.
+  record Applied(List<Position> positions) implements WaitGoal {
+    public Applied {
+      positions = List.copyOf(positions);
+    }
+  }
+
+  /// Other nodes have stored a position.
+  ///
+  /// @param replicas their number, or [#ALL_LIVE]
+  record Replicated(Position position, int replicas) implements WaitGoal {
+    /// Every member that is live when the wait begins, unless it is declared down meanwhile.
+    public static final int ALL_LIVE = -1;
+  }
+}

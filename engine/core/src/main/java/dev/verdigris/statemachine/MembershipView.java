@@ -1,0 +1,69 @@
+package dev.verdigris.statemachine;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.position.ClusterView;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Peer;
+import dev.verdigris.stability.Stability;
+import dev.verdigris.swim.MemberView;
+import dev.verdigris.swim.Swim;
+import dev.verdigris.sync.CachedSyncState;
+import dev.verdigris.sync.CatchUpTracker;
+import java.util.List;
+import java.util.SortedMap;
+
+/// Gives the position waits access to the membership, which they must not depend on.
+record MembershipView(
+    Swim swim, Stability stability, CatchUpTracker catchUp, CachedSyncState localState)
+    implements ClusterView {
+  @Override
+  public Identity self() {
+    return swim.self();
+  }
+
+  @Override
+  public List<Peer> peers() {
+    return swim.peers();
+  }
+
+  @Override
+  public List<Identity> liveIdentities() {
+    return swim.members().stream()
+        .filter(member -> member.liveness().isActive())
+        .map(MemberView::identity)
+        .toList();
+  }
+
+  @Override
+  public boolean mayReturn(ActorId member) {
+    return !stability.isRemoved(member)
+        && swim.members().stream()
+            .map(MemberView::identity)
+            .anyMatch(known -> known.actor().equals(member) && !isInUse(known.address()));
+  }
+
+  private boolean isInUse(NodeAddress address) {
+    return address.equals(self().address())
+        || peers().stream().anyMatch(peer -> peer.address().equals(address));
+  }
+
+  @Override
+  public boolean isJoining() {
+    return swim.peerCount() == 0 && !catchUp.isCaughtUp();
+  }
+
+  @Override
+  public boolean isIsolated() {
+    return swim.peerCount() == 0
+        && (catchUp.expectsPeers()
+            || swim.members().stream()
+                .anyMatch(member -> !stability.isRemoved(member.identity().actor())));
+  }
+
+  @Override
+  public SortedMap<ActorId, ActorVersions> versionVector() {
+    return localState.state().actors();
+  }
+}

@@ -1,0 +1,51 @@
+package dev.verdigris.store;
+
+import dev.verdigris.model.Position;
+import dev.verdigris.store.replica.WriteSession;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a client transaction take effect only once on this node. The transaction first looks for its
+/// key, and stores the key with its result as its last step. Both therefore commit atomically, and
+/// the single writer orders concurrent repeats.
+public final class IdempotencyKeys {
+  public static final Duration RETENTION = Duration.ofHours(24);
+
+  /// The most keys that a node keeps. Beyond this or [#TOTAL_BYTES_MAX], the oldest are deleted.
+  public static final int KEYS_MAX = 131_072;
+
+  /// The limit on the results of all keys.
+  public static final long TOTAL_BYTES_MAX = 128L << 20;
+
+  /// The limit on one result, which the caller must enforce.
+  public static final int RESULT_BYTES_MAX = 4 << 20;
+
+  /// @param user keys of different users are unrelated
+  public record Key(String user, String text) {}
+
+  /// @param request a digest, which shows whether a key was reused for another request
+  /// @param position the token of the write; null if it changed no replicated row
+  public record Entry(String request, String result, @Nullable String position) {}
+
+  private IdempotencyKeys() {}
+
+  /// Returns the entry of an earlier transaction, or null if there is none.
+  public static @Nullable Entry find(LocalSession session, Key key, Instant now) {
+    var found = new AtomicReference<@Nullable Entry>();
+    ((WriteSession) session)
+        .withIdempotencyTable(table -> found.set(table.find(key, now.getEpochSecond())));
+    return found.get();
+  }
+
+  /// Returns the position that the transaction will have if it commits without further writes, or null if it has changed no replicated row.
+  public static @Nullable Position pendingPosition(LocalSession session) {
+    return ((WriteSession) session).pendingPosition();
+  }
+
+  public static void save(LocalSession session, Key key, Entry entry, Instant now) {
+    ((WriteSession) session)
+        .withIdempotencyTable(table -> table.save(key, entry, now.getEpochSecond()));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.IdempotencyKeys;
+import dev.verdigris.store.connection.ProtectedNames;
+import dev.verdigris.store.types.SqlValues;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the results of recent transactions by their idempotency keys, within the caller's
+/// transaction. The table is local to the node, is created on first use, and is hidden from clients.
+///
+/// A row's ID is the total size of all rows so far, so the oldest rows beyond the size limit are a
+/// range of IDs.
+public final class IdempotencyTable {
+  private static final String NAME = ProtectedNames.IDEMPOTENCY;
+
+  /// The least that a row counts towards [IdempotencyKeys#TOTAL_BYTES_MAX].
+  private static final long ROW_BYTES_MIN =
+      IdempotencyKeys.TOTAL_BYTES_MAX / IdempotencyKeys.KEYS_MAX;
+
+  /// The most expired rows that one transaction deletes.
+  private static final int EXPIRED_BATCH = 16;
+
+  private static final String COLUMNS = "id, user, key, created, request, result, position";
+
+  private final EngineSql sql;
+
+  public IdempotencyTable(EngineSql sql) {
+    this.sql = sql;
+  }
+
+  /// @param now in Unix seconds
+  public IdempotencyKeys.@Nullable Entry find(IdempotencyKeys.Key key, long now) {
+    if (!exists()) {
+      return null;
+    }
+    Statement row =
+        sql.get(
+            "SELECT request, result, position FROM "
+                + NAME
+                + " WHERE user = ?1 AND key = ?2 AND created > ?3");
+    try {
+      row.bindText(1, key.user())
+          .bindText(2, key.text())
+          .bindLong(3, now - IdempotencyKeys.RETENTION.toSeconds());
+      return row.step()
+          ? new IdempotencyKeys.Entry(
+              Objects.requireNonNull(row.columnText(0)),
+              Objects.requireNonNull(row.columnText(1)),
+              row.columnText(2))
+          : null;
+    } finally {
+      row.reset();
+    }
+  }
+
+  /// @param now in Unix seconds
+  public void save(IdempotencyKeys.Key key, IdempotencyKeys.Entry entry, long now) {
+    if (!exists()) {
+      create();
+    }
+    long id =
+        sql.queryLong("SELECT coalesce(max(id), 0) FROM " + NAME)
+            + Math.max(ROW_BYTES_MIN, entry.result().getBytes(StandardCharsets.UTF_8).length);
+    Statement insert =
+        sql.get(
+            "REPLACE INTO "
+                + NAME
+                + " ("
+                + COLUMNS
+                + ") VALUES (?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ''))");
+    insert
+        .bindLong(1, id)
+        .bindText(2, key.user())
+        .bindText(3, key.text())
+        .bindLong(4, now)
+        .bindText(5, entry.request())
+        .bindText(6, entry.result())
+        .bindText(7, Objects.requireNonNullElse(entry.position(), ""))
+        .run();
+    sql.get("DELETE FROM " + NAME + " WHERE id <= ?1")
+        .bindLong(1, id - IdempotencyKeys.TOTAL_BYTES_MAX)
+        .run();
+    sql.get(
+            "DELETE FROM "
+                + NAME
+                + " WHERE created <= ?1 AND id IN (SELECT id FROM "
+                + NAME
+                + " ORDER BY id LIMIT "
+                + EXPIRED_BATCH
+                + ")")
+        .bindLong(1, now - IdempotencyKeys.RETENTION.toSeconds())
+        .run();
+  }
+
+  /// Replaces this table with that of another database. No transaction may be open.
+  public void replaceWith(IdempotencyTable source) {
+    sql.connection().exec("DROP TABLE IF EXISTS " + NAME);
+    if (!source.exists()) {
+      return;
+    }
+    sql.connection().exec("BEGIN");
+    create();
+    try (Statement rows = source.sql.connection().prepare("SELECT " + COLUMNS + " FROM " + NAME)) {
+      while (rows.step()) {
+        Statement insert =
+            sql.get("INSERT INTO " + NAME + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?)");
+        for (int i = 0; i < rows.columnCount(); i++) {
+          SqlValues.bind(insert, i + 1, SqlValues.read(rows, i));
+        }
+        insert.run();
+      }
+    }
+    sql.connection().exec("COMMIT");
+  }
+
+  private boolean exists() {
+    return sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')")
+        != 0;
+  }
+
+  private void create() {
+    sql.connection()
+        .exec(
+            "CREATE TABLE "
+                + NAME
+                + "(id INTEGER PRIMARY KEY, user TEXT NOT NULL, key TEXT NOT NULL, created INTEGER"
+                + " NOT NULL, request TEXT NOT NULL, position TEXT, result TEXT NOT NULL, UNIQUE"
+                + " (user, key))");
+  }
+}
