@@ -188,7 +188,8 @@ final class TestCluster {
             Effect.AllowTombstoneGc _,
             Effect.RaiseInitialCausalLength _,
             Effect.Reissue _,
-            Effect.JoinCompleted _, Effect.WaitEnded _ -> {}
+            Effect.JoinCompleted _,
+            Effect.WaitEnded _ -> {}
         case Effect.EmitEvent(var event) -> events.add(event);
       }
     }

@@ -1,6 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.functions.Functions;
 import dev.verdigris.store.ClientSql;
@@ -29,6 +30,7 @@ public final class PostgresServer implements AutoCloseable {
   public static PostgresServer start(
       List<ListenerConfig> configs,
       ClientSql store,
+      Positions positions,
       Identities identities,
       Path spillDirectory,
       SessionListener sessionListener)
@@ -43,6 +45,7 @@ public final class PostgresServer implements AutoCloseable {
     var services =
         new Services(
             store,
+            positions,
             identities,
             sessionListener,
             new Catalogs(),

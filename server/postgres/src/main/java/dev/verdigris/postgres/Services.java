@@ -1,6 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.store.ClientSql;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Instant;
 /// @param started when the server started
 record Services(
     ClientSql store,
+    Positions positions,
     Identities identities,
     SessionListener listener,
     Catalogs catalogs,

@@ -83,6 +83,14 @@ final class Session implements SessionState {
             variables,
             catalogs,
             services.listener());
+    var positions = new SessionPositions(services, interruption);
+    transaction.afterCommit(commit -> positions.onCommitted(commit, variables));
+    variables.onSetAfter(
+        tokens ->
+            positions.awaitApplied(
+                tokens,
+                transaction.hasWritten() || executor.holdsSnapshot(),
+                variables.statementTimeout()));
     this.commands =
         new Commands(
             this,

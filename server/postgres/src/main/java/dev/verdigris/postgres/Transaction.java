@@ -8,6 +8,7 @@ import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TablePolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ final class Transaction {
   private final Supplier<@Nullable TablePolicy> tablePolicy;
   private final Interruption interruption;
   private final SessionListener listener;
+  private Consumer<Commit> afterCommit = _ -> {};
   private State state = State.NONE;
   private @Nullable InteractiveTransaction writeTransaction;
   private int schemaChanges;
@@ -58,6 +60,11 @@ final class Transaction {
     this.store = store;
     this.interruption = interruption;
     this.listener = listener;
+  }
+
+  /// Sets what runs after each commit that has a version. It may block, and fail the statement.
+  void afterCommit(Consumer<Commit> action) {
+    afterCommit = action;
   }
 
   /// Returns the status indicator of the ReadyForQuery message.
@@ -127,13 +134,21 @@ final class Transaction {
   private <T extends @Nullable Object> T writeAutocommit(InteractiveTransaction.Step<T> step) {
     long startNanos = System.nanoTime();
     boolean hasSucceeded = false;
+    LocalResult<T> result;
     try {
-      LocalResult<T> result = store.transactDeferringNotify(interruption.deadline(), step::run);
+      result = store.transactDeferringNotify(interruption.deadline(), step::run);
       hasSucceeded = true;
       notifyCommitted(result.commit(), startNanos);
-      return result.value();
     } finally {
       listener.onTransactionFinished(System.nanoTime() - startNanos, hasSucceeded);
+    }
+    runAfterCommit(result.commit());
+    return result.value();
+  }
+
+  private void runAfterCommit(@Nullable Commit commit) {
+    if (commit != null) {
+      afterCommit.accept(commit);
     }
   }
 
@@ -178,12 +193,15 @@ final class Transaction {
     }
     long startNanos = System.nanoTime();
     boolean hasSucceeded = false;
+    Commit commit;
     try {
-      notifyCommitted(current.commit(interruption.deadline()), startNanos);
+      commit = current.commit(interruption.deadline());
+      notifyCommitted(commit, startNanos);
       hasSucceeded = true;
     } finally {
       listener.onTransactionFinished(System.nanoTime() - startNanos, hasSucceeded);
     }
+    runAfterCommit(commit);
     return true;
   }
 

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.model.Position;
+import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.catalog.Settings;
 import dev.verdigris.postgres.functions.TimeZones;
 import dev.verdigris.sql.postgres.Dialect;
@@ -11,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -87,11 +90,17 @@ final class Variables {
 
   private final Map<String, String> reportedValues = new HashMap<>();
 
+  private @Nullable Position position;
+
+  /// Receives each new value of [SessionPositions#AFTER], and rejects it by throwing.
+  private Consumer<String> awaitPositions = _ -> {};
+
   // The remaining fields are derived from the maps above.
   private boolean hasChanges = true;
   private Duration statementTimeout = Duration.ZERO;
   private boolean isReadOnly;
   private boolean needsSnapshot;
+  private int replicas;
   private Dialect dialect = Dialect.SQLITE;
   private String timeZone = "UTC";
   private boolean hasIsoIntervals;
@@ -103,6 +112,8 @@ final class Variables {
       boolean isReadOnly,
       Dialect dialect,
       Map<String, String> parameters) {
+    startupValues.put(SessionPositions.AFTER, "");
+    startupValues.put(SessionPositions.REPLICAS, "0");
     startupValues.put(DIALECT, dialect.name().toLowerCase(Locale.ROOT));
     fixed.putAll(
         Map.of(
@@ -163,6 +174,9 @@ final class Variables {
   }
 
   private void setStartupValue(String name, String value) {
+    if (name.equalsIgnoreCase(SessionPositions.AFTER)) {
+      throw invalid(name, value, "Set it with SET or set_config after connecting.");
+    }
     if (!fixed.containsKey(name)) {
       startupValues.put(name, normalize(name, value));
     }
@@ -190,6 +204,9 @@ final class Variables {
 
   /// @return null if the parameter is neither set nor known to this server
   @Nullable String get(String name) {
+    if (name.equalsIgnoreCase(SessionPositions.POSITION)) {
+      return position == null ? "" : position.toToken();
+    }
     String value = fixed.get(name);
     if (value == null) {
       value = localValues.get(name);
@@ -226,6 +243,13 @@ final class Variables {
     }
     if (value != null) {
       requireSupported(name, value);
+    }
+    if (name.equalsIgnoreCase(SessionPositions.POSITION)) {
+      throw new PgException("55P02", "parameter \"" + name + "\" cannot be changed")
+          .withHint("To wait for a position, set " + SessionPositions.AFTER + ".");
+    }
+    if (name.equalsIgnoreCase(SessionPositions.AFTER) && value != null && !value.isBlank()) {
+      awaitPositions.accept(value);
     }
     if (fixed.containsKey(name)) {
       return; // read-only; most clients set it to its current value anyway
@@ -274,6 +298,7 @@ final class Variables {
     hasChanges = true;
     statementTimeout = parseDuration(String.valueOf(get(STATEMENT_TIMEOUT)));
     isReadOnly = "on".equals(get(READ_ONLY));
+    replicas = Positions.parseReplicas(String.valueOf(get(SessionPositions.REPLICAS)));
     needsSnapshot = LEVELS.indexOf(get(ISOLATION)) >= FIRST_SNAPSHOT_LEVEL;
     dialect = "postgres".equals(get(DIALECT)) ? Dialect.POSTGRES : Dialect.SQLITE;
     timeZone = String.valueOf(get(TIME_ZONE));
@@ -295,6 +320,14 @@ final class Variables {
         yield dialect;
       }
 
+      case SessionPositions.REPLICAS -> {
+        try {
+          Positions.parseReplicas(value);
+        } catch (IllegalArgumentException _) {
+          throw invalid(name, value, "Available values: a number of other nodes, or all.");
+        }
+        yield value;
+      }
       case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
       case READ_ONLY, DEFAULT + READ_ONLY ->
           List.of("on", "true", "yes", "1").contains(value.toLowerCase(Locale.ROOT)) ? "on" : "off";
@@ -361,6 +394,19 @@ final class Variables {
   /// Returns whether intervals are written as ISO 8601 durations.
   boolean hasIsoIntervals() {
     return hasIsoIntervals;
+  }
+
+  void onSetAfter(Consumer<String> wait) {
+    awaitPositions = wait;
+  }
+
+  void setPosition(Position lastWrite) {
+    position = lastWrite;
+  }
+
+  /// See [SessionPositions#REPLICAS].
+  int replicas() {
+    return replicas;
   }
 
   /// Returns the statement timeout; zero means no limit.

@@ -5,6 +5,8 @@ import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.User;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.Store;
@@ -62,7 +64,12 @@ final class PostgresNode implements AutoCloseable {
               listener(false, true, Duration.ofMillis(100)));
       server =
           PostgresServer.start(
-              listeners, store, identities, directory.resolve("spill"), SessionListener.NONE);
+              listeners,
+              store,
+              new Positions(store, new Inbox()),
+              identities,
+              directory.resolve("spill"),
+              SessionListener.NONE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -61,6 +61,7 @@ final class PostgresListeners implements AutoCloseable {
         PostgresServer.start(
             listenerConfigs(config, defaultDialect, certificates),
             context.node().store(),
+            context.node().positions(),
             context.identities(),
             context.spillDirectory(),
             new ObserverAdapter(context.clientObserver()));
