@@ -201,15 +201,14 @@ class HealthProblemsTest {
     try (Agent writer = start("a", "")) {
       Path config = configure("b", bootstrap(writer.gossipAddress().getPort()));
       Path schema = directory.resolve("schema.sql");
-      Files.writeString(
-          schema, SCHEMA.replace("v TEXT)", "v TEXT, g AS (nullif(id, 2)) NOT NULL)"));
+      Files.writeString(schema, SCHEMA.replace("t (id INTEGER", "t (id TEXT"));
       try (Agent strict = Agent.start(Config.load(config, Map.of()))) {
         write(writer, "INSERT INTO t VALUES (2, 'a')");
         eventually()
             .untilAsserted(() -> assertThat(health(strict, "").body()).contains("parked_versions"));
         assertThat(health(strict, "").statusCode()).isEqualTo(200);
 
-        Files.writeString(schema, SCHEMA);
+        Files.writeString(schema, SCHEMA.replace("TABLE t ", "TABLE other "));
         admin("b", new AdminCommand.Reload(true));
         eventually()
             .untilAsserted(

@@ -50,8 +50,9 @@ class OperationsTest {
   void start() throws Exception {
     Files.writeString(
         directory.resolve("schema.sql"),
-        "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT, g AS (nullif(a = 'odd' OR a IS"
-            + " NULL OR a = '{}', 1)) NOT NULL);CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT"
+        "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);"
+            + "CREATE TABLE named (id TEXT PRIMARY KEY, a TEXT);"
+            + "CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT"
             + " UNIQUE);");
     agent =
         Agent.start(
@@ -248,12 +249,12 @@ class OperationsTest {
   void mergeParkedSucceedsOrReportsTheReason() throws Exception {
     receive(1, "b", 0);
     receive(2, "b", 1);
-    receive(4, "odd", 0);
+    receive("named", 4, "b", 0); // with an integer key
     send("{\"Sync\":\"ReconcileGaps\"}");
     assertThat(mergeParked(1)).contains("is merged");
     assertThatThrownBy(() -> mergeParked(2)).hasMessageContaining("missing");
     assertThatThrownBy(() -> mergeParked(3)).hasMessageContaining("has not been received");
-    assertThatThrownBy(() -> mergeParked(4)).hasMessageContaining("NOT NULL");
+    assertThatThrownBy(() -> mergeParked(4)).hasMessageContaining("different type");
   }
 
   private String mergeParked(long version) {

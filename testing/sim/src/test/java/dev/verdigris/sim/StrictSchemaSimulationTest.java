@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.fault.FaultInjector;
 import dev.verdigris.sim.schedule.SeededRandom;
+import dev.verdigris.store.LocalSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -66,7 +68,8 @@ class StrictSchemaSimulationTest {
           "SELECT reason FROM __vg_parked",
           "SELECT code FROM ticket WHERE code NOT GLOB '????????-????-????-????-????????????'",
           "SELECT day FROM ticket WHERE day IS NOT date(day)",
-          "SELECT created FROM ticket WHERE created IS NOT datetime(created) OR created < '2026'",
+          "SELECT created FROM ticket WHERE created IS NOT datetime(created) OR created <"
+              + " '2000-01-01'",
           "SELECT token FROM ticket GROUP BY token HAVING count(*) > 1 OR length(token) <> 32");
 
   static LongStream seeds() {
@@ -93,6 +96,24 @@ class StrictSchemaSimulationTest {
       cluster.awaitConvergence();
       cluster.runWhileVerifying(STEP);
       check(cluster, seed);
+    }
+  }
+
+  @Test
+  void rowGrowsBeyondTheClientLimitByMerging() {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(2), 1)) {
+      cluster.run(STEP);
+      cluster.isolate(0);
+      String value = "format('%.*c', " + (LocalSession.ROW_BYTES_MAX / 2 + 1) + ", 'x')";
+      cluster.write(0, "INSERT INTO service (id) VALUES (1)");
+      cluster.write(1, "INSERT INTO service (id) VALUES (1)");
+      cluster.write(0, "UPDATE service SET name = " + value);
+      cluster.write(1, "UPDATE service SET note = " + value);
+      cluster.run(STEP);
+      cluster.heal(0);
+      cluster.awaitConvergence();
+      assertThat(cluster.query(0, "SELECT length(name) + length(note) FROM service"))
+          .containsExactly(List.of(Long.toString(LocalSession.ROW_BYTES_MAX + 2)));
     }
   }
 
