@@ -243,7 +243,7 @@ public final class Alterations {
     ReplicatedTable indexed = Objects.requireNonNull(tables.find(table));
     List<UniqueKey> before = UniqueKeys.of(sql, table);
     sql.connection().prepare(statement).close(); // any later error is caused by the rows
-    if (UniqueKeys.createsPartialKey(Sql.parse(statement))) {
+    if (UniqueKeys.createsExtendedKey(Sql.parse(statement))) {
       Layout.flagExtendedMetadata(sql);
     }
     try {
@@ -302,6 +302,7 @@ public final class Alterations {
                       .noneMatch(
                           known ->
                               known.columns().equals(unique.columns())
+                                  && known.collations().equals(unique.collations())
                                   && Objects.equals(known.condition(), unique.condition())))
           .findFirst()
           .orElseThrow();

@@ -57,10 +57,10 @@ final class DdlExecutor {
       }
       return List.of(statement.table());
     }
-    if (!outdatedMembers.isEmpty() && UniqueKeys.createsPartialKey(statement.command())) {
+    if (!outdatedMembers.isEmpty() && UniqueKeys.createsExtendedKey(statement.command())) {
       throw new SchemaException(
           Code.UNSUPPORTED_STATEMENT,
-          "cannot create a partial unique index because the member "
+          "cannot create a unique index with a condition or an expression because the member "
               + outdatedMembers.getFirst()
               + " runs Verdigris 0.1.0, which would ignore it; upgrade all nodes first");
     }

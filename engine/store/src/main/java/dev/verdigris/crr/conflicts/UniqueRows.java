@@ -156,11 +156,9 @@ final class UniqueRows {
     for (int i = 0; i < values.size(); i++) {
       query
           .append(i == 0 ? " WHERE " : " AND ")
-          .append(Names.quoted(unique.columns().get(i)))
-          .append(" = ?")
-          .append(i + 1)
-          .append(" COLLATE ")
-          .append(unique.collations().get(i));
+          .append(unique.compared(i, Names.quoted(unique.columns().get(i))))
+          .append(" = ")
+          .append(unique.compared(i, "?" + (i + 1)));
     }
     Statement row = sql.get(query + andCondition(unique));
     for (int i = 0; i < values.size(); i++) {
@@ -208,7 +206,7 @@ final class UniqueRows {
     var notNull = new ArrayList<String>();
     for (int i = 0; i < unique.columns().size(); i++) {
       String column = Names.quoted(unique.columns().get(i));
-      partitionBy.add(column + " COLLATE " + unique.collations().get(i));
+      partitionBy.add(unique.compared(i, column));
       notNull.add(column + " IS NOT NULL");
     }
     var found = new ArrayList<PackedKey>();

@@ -49,6 +49,7 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
     }
     var checks = new ArrayList<Check>();
     var inputs = new TreeSet<String>();
+    var unique = new TreeSet<String>();
     for (ColumnDefinition column : create.columns()) {
       addChecks(create, column.constraints(), checks);
       for (Constraint constraint : column.constraints()) {
@@ -66,10 +67,13 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
                 Stream.ofNullable(index.where()))
             .filter(term -> !(term instanceof Expression.Column))
             .forEach(term -> inputs.addAll(columnsIn(create, term)));
+        if (index.unique()) {
+          index.columns().forEach(term -> unique.addAll(columnsIn(create, term.expression())));
+        }
       }
     }
     boolean canFail = !inputs.isEmpty();
-    inputs.removeIf(column -> !canHoldPlaceholder(sql, table, column));
+    inputs.removeIf(column -> unique.contains(column) || !canHoldPlaceholder(sql, table, column));
     return new RowExpressions(checks, List.copyOf(inputs), canFail);
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// to no other unique key, so whether a row shows a placeholder depends on this key alone.
 ///
 /// @param columns the columns, in index order
-/// @param collations the collation of each column
+/// @param collations the collation of each column, or [#LOWER] or [#UPPER]
 /// @param placeholderColumn the column that shows the placeholder
 /// @param mayBeNull whether that column is nullable. SQLite never treats NULL as a duplicate
 /// @param affinity the affinity of that column
@@ -43,6 +43,11 @@ public record UniqueKey(
     LATEST
   }
 
+  /// Stands for the collation of a column that is indexed as `lower(column)`.
+  static final String LOWER = "lower()";
+
+  static final String UPPER = "upper()";
+
   /// The maximum number of key characters quoted in a placeholder.
   private static final int KEY_LABEL_LENGTH_MAX = 60;
 
@@ -53,6 +58,18 @@ public record UniqueKey(
   public UniqueKey {
     columns = List.copyOf(columns);
     collations = List.copyOf(collations);
+  }
+
+  /// Returns SQL that compares as the index does.
+  ///
+  /// @param position the index of one of the [#columns]
+  /// @param operand SQL for that column or for one of its values
+  public String compared(int position, String operand) {
+    return switch (collations.get(position)) {
+      case LOWER -> "lower(" + operand + ')';
+      case UPPER -> "upper(" + operand + ')';
+      case String collation -> operand + " COLLATE " + collation;
+    };
   }
 
   /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value that

@@ -242,7 +242,7 @@ public final class UniqueKeys {
     Statement rows =
         sql.get(
             "SELECT i.name, i.origin, i.partial, c.name, upper(c.coll), (SELECT sql FROM"
-                + " sqlite_schema WHERE name = i.name AND i.partial) FROM pragma_index_list(?1,"
+                + " sqlite_schema WHERE name = i.name), c.seqno FROM pragma_index_list(?1,"
                 + " 'main') i, pragma_index_xinfo(i.name, 'main') c WHERE i.\"unique\" AND c.key"
                 + " ORDER BY i.seq DESC, c.seqno");
     rows.bindText(1, table);
@@ -252,12 +252,22 @@ public final class UniqueKeys {
         String name = Objects.requireNonNull(rows.columnText(0));
         boolean isPrimary = "pk".equals(rows.columnText(1));
         String column = rows.columnText(3);
+        String collation = Objects.requireNonNull(rows.columnText(4));
         if (column == null) {
-          throw new UnsupportedUniqueKeyException(
-              "unique index "
-                  + name
-                  + " is on an expression; index plain columns instead, with COLLATE NOCASE for"
-                  + " case-insensitive uniqueness");
+          var definition =
+              (Command.CreateIndex) Sql.parse(Objects.requireNonNull(rows.columnText(5)));
+          Expression term = definition.columns().get((int) rows.columnLong(6)).expression();
+          column = foldedColumn(sql, table, term);
+          if (column == null || !collation.equals("BINARY")) {
+            throw new UnsupportedUniqueKeyException(
+                "unique index "
+                    + name
+                    + " is on the expression "
+                    + term.sql()
+                    + "; index plain columns, or lower() or upper() of a text column, instead");
+          }
+          collation =
+              ((Expression.Call) term).function().is("lower") ? UniqueKey.LOWER : UniqueKey.UPPER;
         }
         if (isPrimary && primary.isEmpty()) {
           primary.add(new Index(new ArrayList<>(), new ArrayList<>(), List.of()));
@@ -273,16 +283,32 @@ public final class UniqueKeys {
                             new ArrayList<>(),
                             conditions(rows.columnLong(2) != 0 ? rows.columnText(5) : null)));
         index.columns.add(column);
-        index.collations.add(Objects.requireNonNull(rows.columnText(4)));
+        index.collations.add(collation);
         // A row with NULL in the key is never a duplicate, so this condition changes nothing.
         if (!isPrimary) {
-          index.conditions.removeIf(condition -> isNotNullTest(condition, column));
+          index.conditions.removeIf(condition -> isNotNullTest(condition, index.columns.getLast()));
         }
       }
     } finally {
       rows.reset();
     }
     return new ArrayList<>(others.values());
+  }
+
+  /// Returns the text column to which an index key applies `lower` or `upper`, or null for any other key.
+  private static @Nullable String foldedColumn(EngineSql sql, String table, Expression key) {
+    if (!(key instanceof Expression.Call call
+        && (call.function().is("lower") || call.function().is("upper"))
+        && call.arguments().getFirst() instanceof Expression.Column argument)) {
+      return null;
+    }
+    return columns(sql, table).entrySet().stream()
+        .filter(
+            column ->
+                argument.name().is(column.getKey()) && column.getValue().affinity == Affinity.TEXT)
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
   }
 
   private static Index rowidIndex(EngineSql sql, String table) {
@@ -341,8 +367,13 @@ public final class UniqueKeys {
         && name.name().is(column);
   }
 
-  /// Returns whether a statement creates a partial unique index, which release 0.1.0 cannot maintain.
-  public static boolean createsPartialKey(Command command) {
-    return command instanceof Command.CreateIndex index && index.unique() && index.where() != null;
+  /// Returns whether a statement creates a unique index that release 0.1.0 cannot maintain: one that
+  /// is partial, or on `lower` or `upper`.
+  public static boolean createsExtendedKey(Command command) {
+    return command instanceof Command.CreateIndex index
+        && index.unique()
+        && (index.where() != null
+            || index.columns().stream()
+                .anyMatch(term -> term.expression() instanceof Expression.Call));
   }
 }
