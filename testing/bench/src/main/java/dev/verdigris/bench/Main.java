@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
       EngineCommand.class,
       ClusterCommand.class,
       LiveCommand.class,
+      LoadCommand.class,
       DiscoveryCommand.class,
       PostgresCommand.class,
       TortureCommand.class,

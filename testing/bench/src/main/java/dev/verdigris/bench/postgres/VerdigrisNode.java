@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A Verdigris node with default settings, started the way users start it.
-final class VerdigrisNode implements Server {
+public final class VerdigrisNode implements Server {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -38,7 +38,7 @@ final class VerdigrisNode implements Server {
   ///
   /// @param directory an existing empty directory
   /// @param peers the nodes whose cluster it joins
-  static VerdigrisNode start(Path directory, String schema, List<VerdigrisNode> peers)
+  public static VerdigrisNode start(Path directory, String schema, List<VerdigrisNode> peers)
       throws IOException, InterruptedException {
     int port = Server.freePort();
     int httpPort = Server.freePort();
@@ -82,7 +82,7 @@ final class VerdigrisNode implements Server {
 
   /// Returns the command line. Unlike auxiliary test nodes, measured nodes run with the C2 JIT
   /// compiler.
-  private static List<String> command(String... arguments) {
+  public static List<String> command(String... arguments) {
     String launcher = System.getProperty(JavaCommand.LAUNCHER);
     return launcher == null
         ? JavaCommand.with(List.of(arguments))
@@ -103,7 +103,12 @@ final class VerdigrisNode implements Server {
     return port;
   }
 
-  URI api() {
+  /// Returns the CPU time that the node has used.
+  public Duration cpu() {
+    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  public URI api() {
     return URI.create("http://" + HOST + ":" + httpPort);
   }
 
