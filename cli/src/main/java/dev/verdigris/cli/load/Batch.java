@@ -1,6 +1,7 @@
 package dev.verdigris.cli.load;
 
 import dev.verdigris.cli.load.InsertStatements.Insert;
+import dev.verdigris.client.EncodedTransaction;
 import dev.verdigris.client.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.List;
 ///
 /// @param preamble the statements that precede the inserts, namely `CREATE TABLE`
 record Batch(
-    List<Statement> preamble, List<Row> rows, List<Insert> inserts, List<Statement> request) {
+    List<Statement> preamble, List<Row> rows, List<Insert> inserts, EncodedTransaction request) {
   /// These limits keep a transaction short, so that other writes and replication continue.
   static final int ROWS_MAX = 10_000;
 
@@ -19,6 +20,6 @@ record Batch(
     List<Insert> inserts = statements.of(rows);
     var all = new ArrayList<>(preamble);
     inserts.forEach(insert -> all.add(insert.statement()));
-    return new Batch(preamble, rows, inserts, all);
+    return new Batch(preamble, rows, inserts, EncodedTransaction.of(all));
   }
 }

@@ -43,6 +43,7 @@ final class JsonRecords implements RecordReader {
   /// The key of the current object that looks like the rows of such a document.
   private @Nullable String wrappedKey;
 
+  private boolean isEmpty = true;
   private boolean isInArray;
   private boolean hasFoundRows;
 
@@ -99,6 +100,7 @@ final class JsonRecords implements RecordReader {
 
   private boolean advanceToRow() {
     for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+      isEmpty = false;
       line = json.currentTokenLocation().getLineNr();
       if (token == JsonToken.START_OBJECT && (isInArray || rowsKey == null)) {
         return true;
@@ -115,6 +117,9 @@ final class JsonRecords implements RecordReader {
                     ? "an array"
                     : LoadException.quote(json.getString())));
       }
+    }
+    if (isEmpty) {
+      throw new LoadException("the input is empty; expected JSON objects, or [] for no rows");
     }
     if (rowsKey != null && !hasFoundRows) {
       throw new LoadException(

@@ -154,8 +154,10 @@ public final class LoadCommand implements Callable<Integer> {
     RecordReader records = input.open(source, file, _ -> false, this::notice);
     var progress = new StageProgress(spec.commandLine().getErr());
     try {
-      return new TableInference(records, numbers(records), reading(progress, source))
-          .table(tableName, key, generatesKey, types);
+      var inference = new TableInference(records, numbers(records), reading(progress, source));
+      TableInference.Result result = inference.table(tableName, key, generatesKey, types);
+      inference.notices().forEach(this::notice);
+      return result;
     } finally {
       progress.end();
     }

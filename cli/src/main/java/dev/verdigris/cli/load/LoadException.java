@@ -19,6 +19,11 @@ final class LoadException extends RuntimeException {
     return new LoadException(location + ", column " + quote(column) + ": " + problem);
   }
 
+  /// Describes a value whose location the caller adds.
+  static LoadException invalid(String value, String problem, String remedy) {
+    return new LoadException(quote(value) + " " + problem + "; " + remedy);
+  }
+
   /// Quotes text from the input for a message, shortened and without control characters.
   static String quote(String text) {
     return '"'

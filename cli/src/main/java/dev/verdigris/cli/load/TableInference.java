@@ -31,6 +31,9 @@ final class TableInference {
   /// The digits that identify a double. A number with more is not the output of one.
   private static final int REAL_DIGITS_MAX = 17;
 
+  /// The number of leading values that show whether a column consists mostly of numbers.
+  private static final int SAMPLE_VALUES = 1_000;
+
   private static final String KEY = "id";
 
   private final NumberReader.Context numbers;
@@ -108,6 +111,19 @@ final class TableInference {
         new TargetTable(name, defined, List.of()), sql(name, defined, keyNames), marks);
   }
 
+  /// Explains why columns that consist mostly of numbers are text.
+  List<String> notices() {
+    return columns.values().stream()
+        .filter(Values::isUnexpectedText)
+        .map(
+            each ->
+                "column "
+                    + LoadException.quote(each.name)
+                    + " is TEXT because "
+                    + each.reasonForText)
+        .toList();
+  }
+
   private static Column column(String name, String declaration, boolean isKey) {
     return new Column(
         name, declaration, ColumnTypes.of(declaration, null), isKey, isKey, false, false);
@@ -140,7 +156,9 @@ final class TableInference {
     private long count;
     private long booleans;
     private long identifiers;
+    private long sampledNumbers;
     private boolean hasText;
+    private String reasonForText = "";
     private boolean hasRoundedInteger;
 
     /// The marks with which every value is a number, and with which some value is not an integer.
@@ -157,13 +175,25 @@ final class TableInference {
     }
 
     void add(Object field, long line) {
-      if (field instanceof Blank || field instanceof String text && text.isBlank()) {
+      if (field instanceof Blank || field instanceof String string && string.isBlank()) {
         return;
       }
-      count++;
-      if (hasText) {
-        return;
+      String text = field instanceof Json json ? json.text() : (String) field;
+      if (++count <= SAMPLE_VALUES && DecimalMark.isNumber(text.strip())) {
+        sampledNumbers++;
       }
+      if (!hasText) {
+        addValue(field, line);
+        reasonForText = hasText ? "line " + line + " has " + LoadException.quote(text) : "";
+      }
+    }
+
+    /// Returns whether a user is likely to expect a numeric type, although the column is text.
+    boolean isUnexpectedText() {
+      return hasText && specified == null && 2 * sampledNumbers >= Math.min(count, SAMPLE_VALUES);
+    }
+
+    private void addValue(Object field, long line) {
       if (field instanceof Json(Json.Kind kind, String text)) {
         switch (kind) {
           case BOOLEAN -> booleans++;

@@ -1,5 +1,7 @@
 package dev.verdigris.cli.load;
 
+import static dev.verdigris.cli.load.LoadException.invalid;
+
 import dev.verdigris.cli.load.InputOptions.DateOrder;
 import dev.verdigris.cli.load.InputRecord.Blank;
 import dev.verdigris.cli.load.InputRecord.Json;
@@ -9,11 +11,7 @@ import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.SqlType;
 import dev.verdigris.sql.postgres.SqlType.Kind;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the fields of one column to the values that it stores. Types beyond SQLite's own get
@@ -217,83 +215,5 @@ final class ValueConverter {
       case Value.Text value -> value.toString();
       case Value.Blob(byte[] bytes) -> bytes;
     };
-  }
-
-  private static LoadException invalid(String value, String problem, String remedy) {
-    return new LoadException(LoadException.quote(value) + " " + problem + "; " + remedy);
-  }
-
-  /// Rewrites the usual national forms of dates in ISO order.
-  private static final class Dates {
-    /// Shorter integers, such as 20261231 or a spreadsheet's day number, are not Unix times.
-    static final int UNIX_DIGITS_MIN = 9;
-
-    private static final int MONTHS = 12;
-    private static final Pattern YEAR_FIRST =
-        Pattern.compile("(\\d{4})[/.](\\d\\d?)[/.](\\d\\d?)([ T].*)?");
-    private static final Pattern YEAR_LAST =
-        Pattern.compile("(\\d\\d?)([/.-])(\\d\\d?)\\2(\\d{4})(?:,?( .*))?");
-    private static final Pattern TWELVE_HOURS =
-        Pattern.compile("(?i)(\\S+ )(0?[1-9]|1[0-2])(:[\\d:.]+)\\h?([ap])m");
-    private static final Pattern TIME_OF_DAY = Pattern.compile("[^ T]+[ T][0:.]*[1-9].*(?<! BC)");
-
-    static String toIso(String text, @Nullable DateOrder order) {
-      Matcher time = TWELVE_HOURS.matcher(text);
-      if (time.matches()) {
-        int hour =
-            Integer.parseInt(time.group(2)) % 12 + (time.group(4).equalsIgnoreCase("p") ? 12 : 0);
-        return toIso(time.group(1) + hour + time.group(3), order);
-      }
-      Matcher date = YEAR_LAST.matcher(text);
-      if (!date.matches()) {
-        date = YEAR_FIRST.matcher(text);
-        return date.matches() ? date.replaceFirst("$1-$2-$3$4") : text;
-      }
-      if (order == null && !date.group(2).equals(".")) {
-        boolean isAmbiguous =
-            Math.max(Integer.parseInt(date.group(1)), Integer.parseInt(date.group(3))) <= MONTHS;
-        throw invalid(
-            text,
-            isAmbiguous ? "is ambiguous" : "does not start with the year",
-            "specify --date-order dmy or mdy");
-      }
-      return date.replaceFirst(order == DateOrder.MDY ? "$4-$1-$3$5" : "$4-$3-$1$5");
-    }
-
-    static boolean hasTimeOfDay(String iso) {
-      return TIME_OF_DAY.matcher(iso).matches();
-    }
-  }
-
-  /// Reads the forms in which `verdigris query` and PostgreSQL print a BLOB.
-  private static final class Blobs {
-    private static final Pattern HEX =
-        Pattern.compile("(?i)x'(\\p{XDigit}*+)'|\\\\x(\\p{XDigit}*+)");
-
-    /// Any other text stands for its UTF-8 bytes.
-    static byte[] fromText(String text) {
-      Matcher hex = HEX.matcher(text);
-      if (!hex.matches()) {
-        return text.getBytes(StandardCharsets.UTF_8);
-      }
-      String digits = hex.group(1) == null ? hex.group(2) : hex.group(1);
-      if (digits.length() % 2 != 0) {
-        throw invalid(text, "has an odd number of hexadecimal digits", "correct it");
-      }
-      return HexFormat.of().parseHex(digits);
-    }
-
-    static byte[] fromArray(String json) {
-      String elements = json.substring(1, json.length() - 1);
-      String[] numbers = elements.isEmpty() ? new String[0] : elements.split(",", -1);
-      var bytes = new byte[numbers.length];
-      for (int i = 0; i < bytes.length; i++) {
-        if (!NumberReader.isPlainInteger(numbers[i]) || Long.parseLong(numbers[i]) >>> 8 != 0) {
-          throw invalid(json, "is not a BLOB", "write an array of integers from 0 to 255");
-        }
-        bytes[i] = (byte) Integer.parseInt(numbers[i]);
-      }
-      return bytes;
-    }
   }
 }

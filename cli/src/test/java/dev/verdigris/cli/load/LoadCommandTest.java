@@ -252,7 +252,9 @@ class LoadCommandTest {
     assertThat(load(input.getBytes(WINDOWS), "--create")).as(cli.err()).isZero();
     assertThat(query("SELECT * FROM " + table + " LIMIT 2")).containsExactly("0|'café'", "1|'1'");
     assertThat(count()).isEqualTo(Batch.ROWS_MAX + 2);
-    assertThat(cli.err()).containsOnlyOnce("Windows-1252");
+    assertThat(cli.err())
+        .containsOnlyOnce("Windows-1252")
+        .contains("column \"v\" is TEXT because line 10003 has \"café\"");
   }
 
   @Test
@@ -331,6 +333,16 @@ class LoadCommandTest {
     assertFails("small\n40000\n", "out of range for type smallint");
     assertFails("code\nabc\n", "line 2, column \"code\": value too long");
     assertFails("tags\n[1.5\n", "line 2, column \"tags\"");
+  }
+
+  @Test
+  void unambiguousDatesNeedNoOption() {
+    create("id INTEGER PRIMARY KEY, day DATE");
+    loadText(
+        "id;day\n1;2026-01-02\n2;2.1.2026\n3;2026/01/02\n4;2-Jan-2026\n5;January 2, 2026\n"
+            + "6;2026-01-02 00:00:00\n");
+    assertThat(query("SELECT DISTINCT day FROM " + table)).containsExactly("'2026-01-02'");
+    assertFails("", "the input is empty", "--format=jsonl");
   }
 
   @Test

@@ -119,7 +119,8 @@ public record LoadBench(int rows, int rounds) implements Scenario {
       String digest = output(List.of("sqlite3", plain, DIGEST + "plain"));
       String schema = TABLE.formatted("cold") + ";\n" + TABLE.formatted("warm");
       try (VerdigrisNode node = VerdigrisNode.start(temporary.directory(), schema, List.of())) {
-        return new Round(sqlite, load(node, "cold", file, digest), load(node, "warm", file, digest));
+        return new Round(
+            sqlite, load(node, "cold", file, digest), load(node, "warm", file, digest));
       }
     }
   }
@@ -166,12 +167,14 @@ public record LoadBench(int rows, int rounds) implements Scenario {
     return output.strip();
   }
 
-  private static Measurement seconds(String name, List<Round> results, ToDoubleFunction<Round> value) {
+  private static Measurement seconds(
+      String name, List<Round> results, ToDoubleFunction<Round> value) {
     return Measurement.of(name, median(results, value), "s");
   }
 
   private static Measurement ratio(List<Round> results, ToDoubleFunction<Round> elapsed) {
-    double ratio = median(results, round -> elapsed.applyAsDouble(round) / round.sqlite().elapsed());
+    double ratio =
+        median(results, round -> elapsed.applyAsDouble(round) / round.sqlite().elapsed());
     return new Measurement("  time relative to sqlite3", ratio, "x", RATIO_MAX);
   }
 
