@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +48,10 @@ final class Commands {
   /// name.
   Map<String, Prepared> prepared() {
     return prepared;
+  }
+
+  Collection<Portal> portals() {
+    return portals.values();
   }
 
   Prepared prepared(String name) {
@@ -401,7 +406,9 @@ final class Commands {
     var cursor = new Portal(declare.query(), List.of(), Formats.TEXT, columns, declare.hold());
     open(declare.name(), cursor);
     if (declare.hold()) {
+      NativeGrowth growth = NativeGrowth.start();
       cursor.start(start(cursor, false));
+      cursor.setNativeBytes(growth.bytes());
     }
     return Execution.done("DECLARE CURSOR");
   }
@@ -415,11 +422,13 @@ final class Commands {
     Portal cursor = portal(name);
     Execution execution = cursor.execution();
     if (execution == null) {
+      NativeGrowth growth = NativeGrowth.start();
       execution =
           start(
               new Portal(cursor.command(), cursor.parameters(), formats, cursor.described()),
               false);
       cursor.start(execution);
+      cursor.setNativeBytes(growth.bytes());
     }
     return execution;
   }

@@ -4,6 +4,7 @@ import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.StartupHandshake.StartupRequest;
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.postgres.wire.MessageDiscardedException;
 import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.postgres.wire.ProtocolViolationException;
@@ -40,6 +41,7 @@ final class Session implements SessionState {
   private final Executor executor;
   private final Commands commands;
   private final StatementTracker tracker;
+  private final SessionMemory memory;
   private boolean skipsToSync;
   private boolean isOnWriterThread;
 
@@ -57,6 +59,8 @@ final class Session implements SessionState {
     this.tracker =
         new StatementTracker(
             services.store().statements(), backend, client.wire(), reader.connection());
+    this.memory = new SessionMemory(services.store().statements());
+    in.setAdmission(memory);
     reader.restrictTables(backend::tablePolicy);
     this.transaction =
         new Transaction(services.store(), interruption, services.listener(), backend::tablePolicy);
@@ -115,6 +119,11 @@ final class Session implements SessionState {
   }
 
   @Override
+  public long availableBytes() {
+    return memory.availableBytes();
+  }
+
+  @Override
   public boolean hasRole(Role needed) {
     return backend.identity().hasRole(needed);
   }
@@ -145,18 +154,41 @@ final class Session implements SessionState {
     out.begin('K').int32(backend.processId()).int32(backend.secret()).end();
     sendReadyForQuery();
     try {
-      char kind = next();
-      while (kind != 0 && kind != 'X') {
-        serve(kind);
-        kind = next();
+      while (serveNext()) {
+        memory.endMessage();
+        countMemory();
       }
     } finally {
+      memory.close();
       transaction.rollback();
       transaction.publishCommits();
       commands.endTransaction(false);
       uncommitted.close();
       executor.endSession();
     }
+  }
+
+  /// @return false if the client has ended the session
+  private boolean serveNext() throws IOException {
+    char kind;
+    try {
+      kind = next();
+    } catch (MessageDiscardedException discarded) {
+      backend.markBusy();
+      if (!skipsToSync || discarded.kind() == 'Q') {
+        fail(discarded, discarded.kind());
+      }
+      return true;
+    }
+    boolean continues = kind != 0 && kind != 'X';
+    if (continues) {
+      serve(kind);
+    }
+    return continues;
+  }
+
+  private void countMemory() {
+    memory.update(commands.prepared(), commands.portals(), transaction.retainedBytes());
   }
 
   private void sendParameterStatus() throws IOException {
@@ -237,6 +269,9 @@ final class Session implements SessionState {
     if (failure instanceof CharacterCodingException) {
       return new PgException("22021", "invalid byte sequence for encoding \"UTF8\"");
     }
+    if (failure instanceof MessageDiscardedException discarded) {
+      return new PgException("53200", String.valueOf(discarded.getMessage()));
+    }
     if (failure instanceof StackOverflowError) {
       return SqlStates.tooDeep();
     }
@@ -272,6 +307,7 @@ final class Session implements SessionState {
   private void simpleQuery(String text) throws IOException {
     skipsToSync = false;
     commands.close("");
+    memory.reserveForParsing(text);
     refresh();
     List<PostgresCommand> statements = preparer.parse(text, List.of());
     if (statements.isEmpty()) {
@@ -281,6 +317,8 @@ final class Session implements SessionState {
     Iterator<PostgresCommand> remaining = preparer.inOrder(text, statements, this::refresh);
     while (remaining.hasNext()) {
       PostgresCommand command = remaining.next();
+      countMemory();
+      memory.requireCapacity(command);
       try (StatementTracker.Scope _ = tracker.track(command, text);
           var portal = new Portal(command, List.of(), Formats.TEXT, null)) {
         Execution execution = commands.start(portal, isOnlyStatement);
@@ -323,11 +361,15 @@ final class Session implements SessionState {
     if (name.isEmpty()) {
       commands.prepared().remove(name); // dropped even if parsing fails
     }
+    memory.reserveForParsing(text);
     refresh();
     List<PostgresCommand> statements = preparer.parse(text, clientTypes);
     if (statements.size() > 1) {
       throw new PgException(
           SqlStates.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
+    }
+    if (!name.isEmpty()) {
+      memory.requireCapacity(statements.isEmpty() ? null : statements.getFirst());
     }
     if (!name.isEmpty() && commands.prepared().containsKey(name)) {
       throw new PgException("42P05", "prepared statement \"" + name + "\" already exists");
@@ -371,6 +413,7 @@ final class Session implements SessionState {
   private void bind() throws IOException {
     String portal = in.string();
     Prepared statement = commands.prepared(in.string());
+    memory.requireCapacity(statement.command());
     var values = Parameters.read(in, Formats.read(in), statement.parameters(), variables);
     Formats formats = Formats.read(in);
     commands.open(portal, new Portal(statement, values, formats));
@@ -398,7 +441,8 @@ final class Session implements SessionState {
   }
 
   private void execute() throws IOException {
-    Portal portal = commands.portal(in.string());
+    String name = in.string();
+    Portal portal = commands.portal(name);
     int maxRows = in.int32();
     long max = maxRows <= 0 ? Long.MAX_VALUE : maxRows;
     PostgresCommand command = portal.command();
@@ -406,14 +450,21 @@ final class Session implements SessionState {
       out.begin('I').end();
       return;
     }
+    // Any number of named portals can stay suspended, each with its memory in SQLite.
+    NativeGrowth growth =
+        maxRows > 0 && !name.isEmpty() && portal.execution() == null ? NativeGrowth.start() : null;
     try (StatementTracker.Scope _ = tracker.track(command, portal.text())) {
       execute(portal, max);
+    }
+    if (growth != null) {
+      portal.setNativeBytes(growth.bytes());
     }
   }
 
   private void execute(Portal portal, long max) throws IOException {
     Execution execution = portal.execution();
     if (execution == null) {
+      memory.requireCapacity(portal.command());
       refresh();
       portal.retranslate(preparer);
       execution = commands.start(portal, in.isNext('S'));

@@ -10,6 +10,9 @@ interface SessionState {
   /// Returns whether the listener rejects all writes.
   boolean isReadOnly();
 
+  /// Returns how large a result the session may buffer now.
+  long availableBytes();
+
   boolean hasRole(Role needed);
 
   /// Sends a message of severity `WARNING` about a statement that succeeded.

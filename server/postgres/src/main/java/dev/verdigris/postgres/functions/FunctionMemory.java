@@ -53,16 +53,16 @@ final class FunctionMemory {
     // These functions can return one string for each character.
     boolean splits =
         name.contains("_to_array") || name.contains("_to_table") || name.contains("regexp_matches");
-    long bytes = splits ? length * OBJECT_BYTES : decodedBytes(arguments);
+    long bytes = splits ? length * OBJECT_BYTES : decodedBytes(arguments, 0);
     reserve(name, bytes);
     return bytes;
   }
 
-  /// Estimates the heap that the arguments take when decoded. Each comma or colon may separate two
+  /// Estimates the heap that the arguments from index `first` take when decoded. Each comma or colon may separate two
   /// elements of an array or document.
-  static long decodedBytes(Arguments arguments) {
-    long bytes = 0;
-    for (int i = 0; i < arguments.count(); i++) {
+  static long decodedBytes(Arguments arguments, int first) {
+    long bytes = 2 * OBJECT_BYTES; // the list of values
+    for (int i = first; i < arguments.count(); i++) {
       bytes += OBJECT_BYTES + (long) BYTES_PER_INPUT_BYTE * arguments.lengthAt(i);
       if (arguments.type(i) == ValueType.TEXT) {
         bytes += OBJECT_BYTES * countSeparators(arguments.bytesAt(i));

@@ -29,7 +29,7 @@ public final class Functions {
     JsonbFunctions.add(functions);
     DateTimeFunctions.add(functions);
     Formats.add(functions);
-    TypedFunctions.register(connection);
+    TypedFunctions.register(connection, memory);
     connection.createTableFunction("pg_rows", new Rows(memory));
   }
 }

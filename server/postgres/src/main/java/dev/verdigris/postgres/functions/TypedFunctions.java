@@ -1,6 +1,5 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.sql.postgres.CallSpec;
 import dev.verdigris.sql.postgres.FunctionCatalog;
 import dev.verdigris.sql.postgres.SqlType;
@@ -30,9 +29,7 @@ public final class TypedFunctions {
   /// The number of distinct calls that a connection caches. At the limit, the cache is cleared.
   private static final int CACHED_CALLS_MAX = 4_096;
 
-  /// The number of rows that a `DISTINCT` or window aggregate keeps. More fail the statement.
-  private static final int RETAINED_ROWS_MAX = 2_000_000;
-
+  private final FunctionMemory memory;
   private final Map<String, Call> calls = new HashMap<>();
 
   private record Call(CallSpec spec, ZoneId zone, FunctionTable.Implementation implementation) {
@@ -58,7 +55,9 @@ public final class TypedFunctions {
     static final FunctionTable TABLE = createTable();
   }
 
-  private TypedFunctions() {}
+  private TypedFunctions(FunctionMemory memory) {
+    this.memory = memory;
+  }
 
   private static FunctionTable createTable() {
     var table = new FunctionTable();
@@ -80,19 +79,20 @@ public final class TypedFunctions {
     return name -> Loaded.TABLE.overloads(name);
   }
 
-  static void register(Connection connection) {
-    var functions = new TypedFunctions();
+  static void register(Connection connection, FunctionMemory memory) {
+    var functions = new TypedFunctions(memory);
     connection.createFunction(
         CallSpec.SCALAR,
         -1,
         EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.DIRECTONLY),
         functions::scalar);
     connection.createAggregate(
-        CallSpec.AGGREGATE, first -> new Group(functions.call(first), false, false));
+        CallSpec.AGGREGATE, first -> new Group(functions.call(first), memory, false, false));
     connection.createAggregate(
-        CallSpec.DISTINCT_AGGREGATE, first -> new Group(functions.call(first), true, false));
+        CallSpec.DISTINCT_AGGREGATE,
+        first -> new Group(functions.call(first), memory, true, false));
     connection.createAggregate(
-        CallSpec.WINDOW_AGGREGATE, first -> new Group(functions.call(first), false, true));
+        CallSpec.WINDOW_AGGREGATE, first -> new Group(functions.call(first), memory, false, true));
     for (SqlType type : CallSpec.COLLATED_TYPES) {
       connection.createCollation(CallSpec.collation(type), ValueOrder.collation(type));
     }
@@ -118,9 +118,14 @@ public final class TypedFunctions {
     if (!(call.implementation instanceof FunctionTable.Scalar(boolean isStrict, var body))) {
       throw new IllegalArgumentException(call.spec.name() + " is not a scalar function");
     }
-    Operands operands = call.operands(arguments);
-    if (!isStrict || !operands.hasNull()) {
-      call.put(() -> body.apply(operands), result);
+    long bytes = memory.reserveForCall(call.spec.name(), arguments);
+    try {
+      Operands operands = call.operands(arguments);
+      if (!isStrict || !operands.hasNull()) {
+        call.put(() -> body.apply(operands), result);
+      }
+    } finally {
+      memory.release(bytes);
     }
   }
 
@@ -133,12 +138,16 @@ public final class TypedFunctions {
     private final @Nullable Deque<Operands> frame;
     private FunctionTable.Accumulator accumulator;
     private boolean isOutdated;
+    private final FunctionMemory memory;
+    private long rowBytes; // of `seen` and `frame`
+    private long reservedBytes;
 
-    Group(Call call, boolean isDistinct, boolean isWindow) {
+    Group(Call call, FunctionMemory memory, boolean isDistinct, boolean isWindow) {
       if (!(call.implementation instanceof FunctionTable.Aggregate implementation)) {
         throw new IllegalArgumentException(call.spec.name() + " is not an aggregate function");
       }
       this.call = call;
+      this.memory = memory;
       this.aggregate = implementation;
       this.accumulator = implementation.accumulators().get();
       this.seen = isDistinct ? new TreeSet<>(Group::compare) : null;
@@ -158,6 +167,20 @@ public final class TypedFunctions {
       if (aggregate.isStrict() && arguments.isNull(1)) {
         return;
       }
+      long bytes = memory.reserveForCall(call.spec.name(), arguments);
+      try {
+        addRow(arguments);
+      } finally {
+        memory.release(bytes);
+      }
+      long retained = rowBytes + accumulator.retainedBytes();
+      if (retained > reservedBytes) {
+        memory.reserve(call.spec.name(), retained - reservedBytes);
+        reservedBytes = retained;
+      }
+    }
+
+    private void addRow(Arguments arguments) {
       Operands row = call.operands(arguments);
       if (seen != null && !seen.add(row)) {
         return;
@@ -165,14 +188,8 @@ public final class TypedFunctions {
       if (frame != null) {
         frame.addLast(row);
       }
-      if ((seen == null ? 0 : seen.size()) + (frame == null ? 0 : frame.size())
-          > RETAINED_ROWS_MAX) {
-        throw TextValues.error(
-            "54000",
-            call.spec.name()
-                + " with DISTINCT or OVER is limited to "
-                + RETAINED_ROWS_MAX
-                + " rows; aggregate a subquery instead");
+      if (seen != null || frame != null) {
+        rowBytes += FunctionMemory.decodedBytes(arguments, 1);
       }
       if (!isOutdated) {
         accumulator.add(row);
@@ -183,6 +200,7 @@ public final class TypedFunctions {
     public void remove(Arguments arguments) {
       if (frame != null && !(aggregate.isStrict() && arguments.isNull(1))) {
         frame.removeFirst();
+        rowBytes -= FunctionMemory.decodedBytes(arguments, 1);
         isOutdated = true;
       }
     }
@@ -195,6 +213,11 @@ public final class TypedFunctions {
         isOutdated = false;
       }
       call.put(accumulator::value, result);
+    }
+
+    @Override
+    public void close() {
+      memory.release(reservedBytes);
     }
   }
 }

@@ -47,7 +47,7 @@ public final class MessageReader {
     this.in = in;
   }
 
-  /// Sets the check for each message that does not fit into the retained buffer.
+  /// Sets the check for each large message that has yet to be received.
   public void setAdmission(Admission check) {
     admission = check;
   }
@@ -66,7 +66,9 @@ public final class MessageReader {
     char kind = (char) (bytes[at++] & 0xff);
     int length = int32At(at);
     String rejection =
-        length > RETAINED_BYTES && length <= bytesMax ? admission.admit(kind, length) : null;
+        length > RETAINED_BYTES && length <= bytesMax && length > filled - at
+            ? admission.admit(kind, length)
+            : null;
     if (rejection != null) {
       discard(length);
       throw new MessageDiscardedException(kind, rejection);
