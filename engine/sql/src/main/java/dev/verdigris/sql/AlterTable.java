@@ -77,6 +77,9 @@ public record AlterTable(
     }
   }
 
+  /// `ALTER COLUMN column SET GENERATED ALWAYS` or `BY DEFAULT`
+  public record SetIdentity(Name column, boolean isAlways, Span span) implements Change {}
+
   /// `ALTER COLUMN column TYPE type USING value`
   ///
   /// @param using computes the new values; null if unspecified. The translator turns it into an

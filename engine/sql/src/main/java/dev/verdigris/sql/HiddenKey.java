@@ -38,6 +38,27 @@ public final class HiddenKey {
         .toList();
   }
 
+  /// Adds a column list that omits the hidden key to an `INSERT` that has rows but no list.
+  public static Insert withColumnList(Insert insert, CreateTable table) {
+    Select rows = insert.rows();
+    if (rows == null || !insert.columns().isEmpty() || !isIn(table)) {
+      return insert;
+    }
+    int supplied =
+        rows.core() instanceof Select.Values values
+            ? values.tuples().getFirst().values().size()
+            : Integer.MAX_VALUE;
+    return new Insert(
+        insert.with(),
+        insert.conflict(),
+        insert.table(),
+        insertedColumns(table).stream().limit(supplied).toList(),
+        rows,
+        insert.upserts(),
+        insert.returning(),
+        insert.span());
+  }
+
   /// Returns whether a statement adds a primary key, which replaces a hidden one.
   public static boolean isReplacedBy(AlterTable alter) {
     return alter.changes().stream()

@@ -1,5 +1,6 @@
 package dev.verdigris.schema;
 
+import dev.verdigris.sql.GeneratedDefault.Kind;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.ColumnDefinition;
@@ -117,20 +118,13 @@ final class AlterTableEvaluator {
                 return set.notNull() == null ? nullable : with(nullable, set.notNull());
               });
       case AlterTable.SetDefault set ->
+          alterColumn(set.column(), column -> withDefault(column, set.value()));
+      case AlterTable.SetIdentity set ->
           alterColumn(
               set.column(),
-              column -> {
-                ColumnDefinition plain =
-                    with(
-                        column,
-                        column.type(),
-                        without(column.constraints(), Constraint.Default.class));
-                return set.value() == null
-                    ? plain
-                    : GeneratedDefault.is(set.value())
-                        ? with(plain, GeneratedDefault.of(Name.of(table)))
-                        : with(plain, set.value());
-              });
+              column ->
+                  GeneratedDefault.withKind(
+                      column, set.isAlways() ? Kind.IDENTITY_ALWAYS : Kind.IDENTITY_BY_DEFAULT));
       case AlterTable.SetType set when set.computesValues() ->
           throw new SchemaException(
               SchemaException.Code.UNSUPPORTED_STATEMENT,
@@ -139,6 +133,18 @@ final class AlterTableEvaluator {
       case AlterTable.SetType set ->
           alterColumn(set.column(), column -> retype(column, set.type()));
     }
+  }
+
+  private ColumnDefinition withDefault(ColumnDefinition column, Constraint.@Nullable Default value) {
+    ColumnDefinition plain =
+        with(column, column.type(), without(column.constraints(), Constraint.Default.class));
+    if (value != null && GeneratedDefault.is(value)) {
+      return GeneratedDefault.withKind(
+          with(plain, GeneratedDefault.of(Name.of(table))), Kind.SERIAL);
+    }
+    boolean wasGeneratedKey = GeneratedDefault.kind(column) != null && column.type().equals("INTEGER");
+    return GeneratedDefault.withKind(
+        value == null ? plain : with(plain, value), wasGeneratedKey ? Kind.NONE : null);
   }
 
   /// A generated key stays `INTEGER`, because nodes generate keys only for that type.
@@ -299,7 +305,7 @@ final class AlterTableEvaluator {
   /// @param newName the new name, or null to drop the constraint
   private static CreateTable renameConstraint(
       CreateTable table, Name constraint, @Nullable Name newName) {
-    String name = table.name().text();
+    String name = table.name().text().substring(table.name().text().indexOf('.') + 1);
     return with(
         table,
         table.columns().stream()

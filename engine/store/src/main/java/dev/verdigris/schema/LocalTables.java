@@ -63,6 +63,7 @@ final class LocalTables {
               AlterTable.RenameConstraint _,
               AlterTable.SetNotNull _,
               AlterTable.SetDefault _,
+              AlterTable.SetIdentity _,
               AlterTable.SetType _ ->
               false;
         };

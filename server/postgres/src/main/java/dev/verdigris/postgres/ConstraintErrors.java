@@ -400,22 +400,14 @@ final class ConstraintErrors {
   /// Repeats the statement without foreign keys, and looks for a key that has lost its counterpart.
   private PgException foreignKey(CreateTable table, Command command) {
     var found = new ArrayList<PgException>();
-    List<CreateTable> children =
-        command instanceof Delete
-            ? definitions(
-                "type = 'table' AND EXISTS (SELECT 1 FROM"
-                    + " pragma_foreign_key_list(sqlite_schema.name) WHERE \"table\" = ?1 COLLATE"
-                    + " NOCASE)",
-                table.name().text(),
-                CreateTable.class)
-            : List.of(table);
+    List<CreateTable> children = command instanceof Delete ? children(table) : List.of(table);
     for (CreateTable child : children) {
       for (Entry entry : TableConstraints.of(child)) {
         if (found.isEmpty() && entry.constraint() instanceof Constraint.ForeignKey key) {
           CreateTable parent = table(key.table().text());
           if (parent != null
               && (!(command instanceof Delete)
-                  || key.table().is(table.name()) && restrictsDeletes(key))) {
+                  || key.table().is(table.name()) && restricts(key, "DELETE"))) {
             List<Name> referenced =
                 key.keys().isEmpty() ? TableConstraints.primaryKey(parent) : key.keys();
             session.withoutForeignKeys(
@@ -426,13 +418,62 @@ final class ConstraintErrors {
         }
       }
     }
+    if (found.isEmpty() && command instanceof Update) {
+      for (CreateTable child : children(table)) {
+        TableConstraints.of(child).forEach(entry -> found.addAll(abandoned(table, child, entry)));
+      }
+    }
     return found.isEmpty() ? error : found.getFirst();
   }
 
-  private static boolean restrictsDeletes(Constraint.ForeignKey key) {
+  private List<CreateTable> children(CreateTable parent) {
+    return definitions(
+        "type = 'table' AND EXISTS (SELECT 1 FROM pragma_foreign_key_list(sqlite_schema.name)"
+            + " WHERE \"table\" = ?1 COLLATE NOCASE)",
+        parent.name().text(),
+        CreateTable.class);
+  }
+
+  /// Returns the error for the first referenced key that the failed `UPDATE` changes, if any.
+  private List<PgException> abandoned(CreateTable parent, CreateTable child, Entry entry) {
+    if (!(entry.constraint() instanceof Constraint.ForeignKey key)
+        || !key.table().is(parent.name())
+        || !restricts(key, "UPDATE")) {
+      return List.of();
+    }
+    List<Name> referenced = key.keys().isEmpty() ? TableConstraints.primaryKey(parent) : key.keys();
+    String columns = entry.columns().stream().map(Name::sql).collect(Collectors.joining(", "));
+    String keys = referenced.stream().map(Name::sql).collect(Collectors.joining(", "));
+    String orphans =
+        "SELECT %s FROM %s EXCEPT SELECT %s FROM %s"
+            .formatted(columns, child.name().sql(), keys, parent.name().sql());
+    var added = new ArrayList<List<Value>>();
+    session.withoutForeignKeys(
+        () ->
+            rolledBack(
+                () -> {
+                  rows(sql, parameters);
+                  added.addAll(rows(orphans, List.of()));
+                }));
+    added.removeAll(rows(orphans, List.of())); // Merges can leave orphans.
+    return added.stream().limit(1).map(row -> stillReferenced(parent, child, entry, referenced, row)).toList();
+  }
+
+  private PgException stillReferenced(
+      CreateTable parent, CreateTable child, Entry entry, List<Name> referenced, List<Value> key) {
+    return violation(
+        child,
+        null,
+        entry.name(),
+        "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\""
+            .formatted(name(parent), entry.name(), name(child)),
+        key(referenced, key) + " is still referenced from table \"" + name(child) + "\".");
+  }
+
+  private static boolean restricts(Constraint.ForeignKey key, String event) {
     return key.rules().stream()
         .noneMatch(
-            rule -> rule.startsWith("ON DELETE CASCADE") || rule.startsWith("ON DELETE SET"));
+            rule -> rule.startsWith("ON " + event + " CASCADE") || rule.startsWith("ON " + event + " SET"));
   }
 
   /// Returns the error for the first row that violates one foreign key, if any does.
@@ -446,18 +487,14 @@ final class ConstraintErrors {
           || deletes && !exists(child.name(), entry.columns(), key)) {
         continue;
       }
+      if (deletes) {
+        return List.of(stillReferenced(parent, child, entry, referenced, key));
+      }
       String message =
-          deletes
-              ? "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\""
-                  .formatted(name(parent), entry.name(), name(child))
-              : "insert or update on table \"%s\" violates foreign key constraint \"%s\""
-                  .formatted(name(child), entry.name());
-      String detail =
-          deletes
-              ? " is still referenced from table \"" + name(child)
-              : " is not present in table \"" + name(parent);
-      return List.of(
-          violation(child, null, entry.name(), message, key(columns, key) + detail + "\"."));
+          "insert or update on table \"%s\" violates foreign key constraint \"%s\""
+              .formatted(name(child), entry.name());
+      String detail = key(columns, key) + " is not present in table \"" + name(parent) + "\".";
+      return List.of(violation(child, null, entry.name(), message, detail));
     }
     return List.of();
   }

@@ -258,9 +258,7 @@ final class Executor {
             transactionStart());
     WriterStep.Result result =
         reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
-    if (result.key() != null) {
-      catalogs.setKeys(catalogs.keys().with(result.key()));
-    }
+    catalogs.setKeys(result.keys());
     if (changesSchema(run)) {
       transaction.recordSchemaChange();
     }

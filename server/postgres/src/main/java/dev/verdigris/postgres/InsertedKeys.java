@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.sql.postgres.Sequences;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
@@ -17,36 +19,56 @@ import org.jspecify.annotations.Nullable;
 /// Immutable, because a statement that is replayed must see the same values as in its first run.
 ///
 /// @param last the most recently generated key; null if there is none yet
-/// @param bySequence the most recent key of each table, under both names of its sequence:
-///     `t_id_seq`, as in PostgreSQL, and `t`, as returned by this server's `pg_get_serial_sequence`
+/// @param bySequence the most recent value of each sequence, by its stored name in lowercase
 record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
+  /// A session that uses more sequences forgets their values, so that `currval` fails.
+  private static final int SEQUENCES_MAX = 10_000;
+
   static final InsertedKeys NONE = new InsertedKeys(null, Map.of());
 
   /// The keys of the session whose statement is running on the writer thread.
-  private static final ScopedValue<InsertedKeys> WRITER_SCOPE = ScopedValue.newInstance();
+  private static final ScopedValue<Scope> WRITER_SCOPE = ScopedValue.newInstance();
+
+  /// Collects the values of a statement's `nextval` and `setval` calls.
+  static final class Scope {
+    private InsertedKeys keys;
+
+    Scope(InsertedKeys before) {
+      keys = before;
+    }
+
+    /// Makes the keys visible to a statement while it runs on the writer thread.
+    <T> T call(Supplier<T> statement) {
+      return ScopedValue.where(WRITER_SCOPE, this).call(statement::get);
+    }
+
+    InsertedKeys keys() {
+      return keys;
+    }
+  }
 
   InsertedKeys {
     bySequence = Map.copyOf(bySequence);
   }
 
-  InsertedKeys with(GeneratedKey key) {
-    var sequences = new HashMap<>(bySequence);
-    String table = key.table().toLowerCase(Locale.ROOT);
-    sequences.put(table, key.value());
-    sequences.put(table + '_' + key.column().toLowerCase(Locale.ROOT) + "_seq", key.value());
-    return new InsertedKeys(key.value(), sequences);
+  /// @param key the key generated for the last row of a statement; null if there is none
+  InsertedKeys with(@Nullable GeneratedKey key) {
+    return key == null || key.column().equals(HiddenKey.COLUMN)
+        ? this
+        : with(Sequences.nameOf(key.table(), key.column()), key.value(), true);
   }
 
-  /// Makes these keys visible to a statement while it runs on the writer thread.
-  <T> T callInScope(Supplier<T> statement) {
-    return ScopedValue.where(WRITER_SCOPE, this).call(statement::get);
+  private InsertedKeys with(String sequence, long value, boolean isNext) {
+    var sequences = new HashMap<>(bySequence);
+    sequences.put(sequence.toLowerCase(Locale.ROOT), value);
+    return new InsertedKeys(isNext ? Long.valueOf(value) : last, sequences);
   }
 
   static void registerOnWriter(Connection writer) {
-    register(writer, () -> WRITER_SCOPE.orElse(NONE));
+    register(writer, () -> WRITER_SCOPE.isBound() ? WRITER_SCOPE.get().keys : NONE);
   }
 
-  /// Registers `lastval` and `currval` on a connection.
+  /// Registers `lastval`, `currval` and [Sequences#RECORD_FUNCTION] on a connection.
   ///
   /// @param keys supplies the keys of the calling session
   static void register(Connection connection, Supplier<InsertedKeys> keys) {
@@ -60,6 +82,24 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
         1,
         Set.of(FunctionFlag.DIRECTONLY),
         (arguments, result) -> current(arguments, result, keys.get()));
+    connection.createFunction(
+        Sequences.RECORD_FUNCTION, -1, Set.of(FunctionFlag.DIRECTONLY), InsertedKeys::record);
+  }
+
+  private static void record(Arguments arguments, FunctionResult result) {
+    if (arguments.count() < 3 || arguments.textAt(1) == null) {
+      return;
+    }
+    String sequence = arguments.textAt(0);
+    long value = arguments.longAt(1);
+    if (sequence != null && WRITER_SCOPE.isBound()) {
+      Scope scope = WRITER_SCOPE.get();
+      if (scope.keys.bySequence.size() >= SEQUENCES_MAX) {
+        scope.keys = new InsertedKeys(scope.keys.last, Map.of());
+      }
+      scope.keys = scope.keys.with(sequence, value, arguments.longAt(2) != 0);
+    }
+    result.setLong(value);
   }
 
   private static void current(Arguments arguments, FunctionResult result, InsertedKeys keys) {
@@ -68,7 +108,7 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
       String unquoted = name.replace("\"", "").toLowerCase(Locale.ROOT);
       setResult(
           result,
-          keys.bySequence().get(unquoted.substring(unquoted.lastIndexOf('.') + 1)),
+          keys.bySequence().get(unquoted.replaceFirst("^public\\.", "")),
           "currval of sequence \"" + name + '"');
     }
   }

@@ -116,9 +116,8 @@ final class LockingStep implements InteractiveTransaction.Step<WriterStep.Result
     chosen.clear();
     var locks = new ArrayList<Lock>();
     for (Locking.Query query : queries) {
-      statement
-          .keys()
-          .callInScope(
+      new InsertedKeys.Scope(statement.keys())
+          .call(
               () ->
                   locks.addAll(
                       choose(session, query, RowLocks.LOCKS_MAX - holder.count() - locks.size())));

@@ -93,9 +93,12 @@ final class Preparer {
 
   /// Clears the caches if a setting that affects the translation has changed.
   private void refreshSettings() {
+    String searchPath = String.valueOf(variables.get("search_path"));
     if (dialect != variables.dialect()
         || !timeZone.equals(variables.timeZone())
+        || !searchPath.equals(tables.searchPath())
         || hasIsoIntervals != variables.hasIsoIntervals()) {
+      tables.setSearchPath(searchPath);
       hasIsoIntervals = variables.hasIsoIntervals();
       dialect = variables.dialect();
       timeZone = variables.timeZone();

@@ -66,7 +66,9 @@ final class RowLocks {
     private Set<Holder> blockers(Lock lock) {
       Map<String, List<Grant>> rows = grants.getOrDefault(lock.table(), Map.of());
       var blockers = new HashSet<Holder>();
-      for (String key : List.of(lock.key(), Locking.WHOLE_TABLE)) {
+      boolean excludesRowLocks =
+          lock.key().equals(Locking.WHOLE_TABLE) && lock.strength() == Strength.UPDATE;
+      for (String key : excludesRowLocks ? rows.keySet() : List.of(lock.key(), Locking.WHOLE_TABLE)) {
         for (Grant grant : rows.getOrDefault(key, List.of())) {
           if (grant.holder() != this && grant.strength().conflictsWith(lock.strength())) {
             blockers.add(grant.holder());

@@ -78,6 +78,9 @@ final class SqlStates {
           MessageRule.of("timestamp out of range.*", "22008"),
           MessageRule.of(
               "\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*", SYNTAX_ERROR),
+          MessageRule.of("this node has used all of its 32-bit keys.*", "2200H"),
+          MessageRule.of("setval: value .* is out of bounds.*", "22003"),
+          MessageRule.of("cannot advance the sequence to .*", NOT_SUPPORTED),
           MessageRule.of("no such savepoint.*", "3B001"),
           MessageRule.of("interrupted: another session holds.*", CANCELED),
           MessageRule.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),

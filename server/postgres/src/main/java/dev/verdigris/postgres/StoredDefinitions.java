@@ -78,6 +78,11 @@ final class StoredDefinitions {
     return found.isEmpty() ? null : found.getFirst();
   }
 
+  /// See [Schema#views].
+  List<String> views() {
+    return query("name", "type = 'view' AND name NOT GLOB ?1", "*__vg_*");
+  }
+
   /// See [Schema#tables].
   List<String> tables() {
     return query(

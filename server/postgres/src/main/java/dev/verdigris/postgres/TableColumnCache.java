@@ -25,6 +25,7 @@ final class TableColumnCache implements Schema {
   private final UncommittedTables uncommitted;
   private final Map<String, List<Column>> tables = new ConcurrentHashMap<>();
   private final StoredDefinitions definitions = new StoredDefinitions(this::connection);
+  private String searchPath = Schema.EMPTY.searchPath();
 
   TableColumnCache(Connection committed, UncommittedTables uncommitted) {
     this.committed = committed;
@@ -55,6 +56,20 @@ final class TableColumnCache implements Schema {
   @Override
   public @Nullable String view(String name) {
     return definitions.view(name);
+  }
+
+  @Override
+  public String searchPath() {
+    return searchPath;
+  }
+
+  void setSearchPath(String setting) {
+    searchPath = setting;
+  }
+
+  @Override
+  public List<String> views() {
+    return definitions.views();
   }
 
   @Override

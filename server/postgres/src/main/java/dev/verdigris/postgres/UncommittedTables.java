@@ -55,7 +55,7 @@ final class UncommittedTables implements AutoCloseable {
   static void declareKeyFunction(Connection connection) {
     connection.createFunction(
         GeneratedDefault.FUNCTION,
-        1,
+        -1,
         Set.of(FunctionFlag.INNOCUOUS),
         (_, result) -> result.setError("keys can be generated only by a statement that writes"));
   }
@@ -65,6 +65,7 @@ final class UncommittedTables implements AutoCloseable {
     Functions.register(connection);
     LockingStep.register(connection);
     declareKeyFunction(connection);
+    InsertedKeys.register(connection, () -> InsertedKeys.NONE);
     for (String definition : definitions) {
       try {
         connection.exec(definition);

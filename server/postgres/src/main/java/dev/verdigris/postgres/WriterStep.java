@@ -5,7 +5,6 @@ import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.GeneratedKey;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
 import java.io.IOException;
@@ -34,20 +33,21 @@ record WriterStep(
   /// @param rows the rows, encoded as protocol messages
   /// @param changes the number of rows that the statement changed
   /// @param notice a warning for the client; null if there is none
-  /// @param key the key generated for the last inserted row; null if none was generated
+  /// @param keys the session's generated keys after the statement
   record Result(
       List<Column> columns,
       byte[] rows,
       long changes,
       @Nullable String notice,
-      @Nullable GeneratedKey key) {}
+      InsertedKeys keys) {}
 
   @Override
   public Result run(LocalSession session) {
-    return run.usesCatalogs() ? keys.callInScope(() -> execute(session)) : execute(session);
+    var scope = new InsertedKeys.Scope(keys);
+    return scope.call(() -> execute(session, scope));
   }
 
-  private Result execute(LocalSession session) {
+  private Result execute(LocalSession session, InsertedKeys.Scope scope) {
     TransactionTime.set(transactionStart);
     try (Statement statement = session.prepare(run.sql())) {
       Parameters.bind(statement, parameters);
@@ -63,7 +63,7 @@ record WriterStep(
           buffer.bytes(),
           session.changes(),
           session.takeNotice(),
-          session.generatedKeyWithTable());
+          scope.keys().with(session.generatedKeyWithTable()));
     } catch (SqliteException failure) {
       throw ConstraintErrors.describe(
           SqlStates.of(failure, session.denialReason(), run), session, run.sql(), parameters);
@@ -75,7 +75,7 @@ record WriterStep(
   @Override
   public long digest(Result result) {
     return (BufferedRows.digest(result.rows()) * 31 + result.changes()) * 31
-        + Objects.hashCode(result.key());
+        + Objects.hashCode(result.keys().last());
   }
 
   @Override

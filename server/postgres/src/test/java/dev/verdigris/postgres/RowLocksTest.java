@@ -164,6 +164,13 @@ class RowLocksTest {
   }
 
   @Test
+  void exclusiveTableLockWaitsForRowLocks() throws SQLException {
+    one.run("BEGIN", "SELECT * FROM job WHERE id = 1 FOR SHARE");
+    assertThat(other.state("LOCK job IN EXCLUSIVE MODE")).isEqualTo("55P03");
+    other.run("LOCK job IN SHARE MODE", "INSERT INTO job VALUES (4, 0)");
+  }
+
+  @Test
   void advisoryLockWaitEndsAtStatementTimeout() throws SQLException {
     one.run("SELECT pg_advisory_lock(" + dialect.length() + ")");
     other.run("SET statement_timeout = 300");

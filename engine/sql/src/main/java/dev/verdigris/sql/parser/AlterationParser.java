@@ -115,6 +115,13 @@ final class AlterationParser {
       return setType(column, start);
     }
     tokens.expect(TokenKind.SET);
+    if (postgres && tokens.accept("GENERATED")) {
+      boolean isAlways = !tokens.accept("BY", "DEFAULT");
+      if (isAlways) {
+        tokens.expect("ALWAYS");
+      }
+      return new AlterTable.SetIdentity(column, isAlways, tokens.since(start));
+    }
     if (postgres && tokens.is(TokenKind.DEFAULT)) {
       return new AlterTable.SetDefault(column, constraints.defaultValue(), tokens.since(start));
     }

@@ -1,5 +1,8 @@
 package dev.verdigris.sql.postgres;
 
+import java.util.Objects;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
@@ -42,8 +45,15 @@ final class CopyStatements {
     }
     boolean binary = script.accept("BINARY");
     script.accept("main", ".");
-    String table = script.qualifiedName();
+    String table = SearchPaths.readTable(script, Objects.requireNonNullElse(context.schema(), Schema.EMPTY));
     List<String> columns = script.is("(") ? columns() : List.of();
+    CreateTable definition = context.schema() == null ? null : context.schema().definition(table);
+    if (columns.isEmpty()
+        && context.dialect() == Dialect.POSTGRES
+        && definition != null
+        && HiddenKey.isIn(definition)) {
+      columns = HiddenKey.insertedColumns(definition).stream().map(Name::text).toList();
+    }
     boolean in = script.accept("FROM");
     if (!in) {
       script.expect("TO");

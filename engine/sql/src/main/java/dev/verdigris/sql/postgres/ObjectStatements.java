@@ -1,5 +1,6 @@
 package dev.verdigris.sql.postgres;
 
+import java.util.function.Supplier;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -70,10 +71,18 @@ final class ObjectStatements {
   }
 
   private List<String> names() {
+    return names(script::qualifiedName);
+  }
+
+  private List<String> tableNames() {
+    return names(() -> SearchPaths.readTable(script, schema));
+  }
+
+  private List<String> names(Supplier<String> reader) {
     var names = new ArrayList<String>();
     do {
       script.accept("ONLY");
-      names.add(script.qualifiedName());
+      names.add(reader.get());
       script.accept("*");
     } while (script.accept(","));
     return names;
@@ -106,7 +115,7 @@ final class ObjectStatements {
   private PostgresCommand truncate() {
     script.skip(1);
     script.accept("TABLE");
-    List<String> names = names();
+    List<String> names = tableNames();
     boolean restarts = script.accept("RESTART", "IDENTITY");
     script.accept("CONTINUE", "IDENTITY");
     boolean cascade = cascade();
@@ -170,7 +179,7 @@ final class ObjectStatements {
   private PostgresCommand lock() {
     script.skip(1);
     script.accept("TABLE");
-    List<String> names = names();
+    List<String> names = tableNames();
     var mode = new StringJoiner(" ");
     if (script.accept("IN")) {
       while (!script.accept("MODE")) {
@@ -406,21 +415,6 @@ final class ObjectStatements {
     }
   }
 
-  /// Rejects a `search_path` under which unqualified names would not refer to the schema `public`.
-  static void requirePublicFirst(String searchPath, Schema schema) {
-    for (String entry : searchPath.split(",", -1)) {
-      String name = entry.strip().replace("\"", "");
-      if (name.equals("public")) {
-        return;
-      }
-      if (schema.hasObject(UserTypes.schemaTable(name))) {
-        throw new UnsupportedSqlException(
-            "search_path cannot select the schema \"%s\"; qualify its tables instead, as in %s.name"
-                .formatted(name, name));
-      }
-    }
-  }
-
   private PostgresCommand createSchema() {
     boolean ifNotExists = script.accept("IF", "NOT", "EXISTS");
     script.accept("AUTHORIZATION");
@@ -468,7 +462,10 @@ final class ObjectStatements {
     var tables = new StringJoiner(", ").add(quoted(UserTypes.schemaTable(name)));
     for (String table : schema.tables()) {
       boolean isEnum = UserTypes.isEnumTable(table);
-      String member = isEnum ? UserTypes.enumName(table) : table;
+      String member =
+          isEnum
+              ? UserTypes.enumName(table)
+              : Sequences.isSequenceTable(table) ? Sequences.name(table) : table;
       if (!member.startsWith(name + '.')) {
         continue;
       }

@@ -1,5 +1,7 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Expression;
@@ -99,6 +101,19 @@ public final class PostgresSql {
     }
   }
 
+  /// Returns the query of a view as it was written in the `postgres` dialect, or null if only its
+  /// stored form is valid.
+  ///
+  /// @param definition the stored `CREATE VIEW` statement
+  public static @Nullable String viewQuery(String definition) {
+    try {
+      Select query = QueryDefinitions.writtenQuery(definition);
+      return query == null ? null : query.span().text();
+    } catch (UnsupportedSqlException _) {
+      return null; // a table was renamed
+    }
+  }
+
   /// @return null, without consuming any token, if the next statement is one that SQLite executes
   private static @Nullable PostgresCommand withoutTree(
       PostgresScript script, TranslationContext context) {
@@ -113,7 +128,7 @@ public final class PostgresSql {
           && name.equals("search_path")
           && value != null
           && context.schema() != null) {
-        ObjectStatements.requirePublicFirst(value, context.schema());
+        new SearchPaths(value, context.schema()).requirePublicFirst();
       }
       if (command == null && script.is("COPY")) {
         command = new CopyStatements(script, context).copy();
@@ -136,6 +151,10 @@ public final class PostgresSql {
     }
     boolean postgresOnly = script.usedPostgresOnlySyntax();
     try {
+      if (context.schema() != null && context.dialect() == Dialect.POSTGRES) {
+        SearchPaths.check(command, context.schema());
+        IdentityColumns.check(command, context.schema());
+      }
       Script definition =
           context.dialect() == Dialect.POSTGRES
               ? TypedDefinitions.of(command, postgresOnly, context)
@@ -152,7 +171,8 @@ public final class PostgresSql {
   /// @param postgresOnly whether SQLite cannot parse the original text
   /// @throws UnsupportedSqlException if the statement has no SQLite equivalent
   static Run run(Command command, boolean postgresOnly, TranslationContext context) {
-    SequenceCalls.Rewritten rewritten = SequenceCalls.rewrite(command, context);
+    SequenceCalls.Rewritten rewritten =
+        SequenceCalls.rewrite(withoutHiddenKey(command, context), context);
     Run run =
         runWithLocks(rewritten.command(), postgresOnly || rewritten.command() != command, context);
     // Like a locking query, a query that generates values runs on the writer.
@@ -161,6 +181,15 @@ public final class PostgresSql {
             && command instanceof Select
         ? run.with(new Locking.Acquires(List.of()))
         : run;
+  }
+
+  private static Command withoutHiddenKey(Command command, TranslationContext context) {
+    Schema schema = context.schema();
+    if (command instanceof Insert insert && schema != null && context.dialect() == Dialect.POSTGRES) {
+      CreateTable table = schema.definition(insert.table().name().text());
+      return table == null ? insert : HiddenKey.withColumnList(insert, table);
+    }
+    return command;
   }
 
   private static Run runWithLocks(

@@ -104,6 +104,26 @@ final class QueryDefinitions {
   ///
   /// @param definition the stored `CREATE VIEW` statement
   static @Nullable Select query(String definition) {
+    Select query = writtenQuery(definition);
+    if (query == null || !(Sql.parse(definition) instanceof Command.CreateView view)) {
+      return null;
+    }
+    if (view.columns().isEmpty()) {
+      return query;
+    }
+    Name name = Name.of("pg_view");
+    var named =
+        new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
+    var all =
+        new Select.Plain(
+            List.of(new ResultColumn.All(Span.SYNTHETIC)),
+            new From(new Source.Table(null, name, null)),
+            null);
+    return new Select(all).withWith(new With(false, List.of(named), Span.SYNTHETIC));
+  }
+
+  /// Like [#query], but without applying the view's column list.
+  static @Nullable Select writtenQuery(String definition) {
     if (!definition.contains(MARKER)
         || !(Sql.parse(definition) instanceof Command.CreateView view)) {
       return null;
@@ -127,21 +147,7 @@ final class QueryDefinitions {
         new PostgresScript(
             source.length < 2 ? body : source[1].replace("%2F", "/").replace("%25", "%"));
     script.usePostgresPrecedence(true);
-    if (!(script.command() instanceof Select query)) {
-      return null;
-    }
-    if (view.columns().isEmpty()) {
-      return query;
-    }
-    Name name = Name.of("pg_view");
-    var named =
-        new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
-    var all =
-        new Select.Plain(
-            List.of(new ResultColumn.All(Span.SYNTHETIC)),
-            new From(new Source.Table(null, name, null)),
-            null);
-    return new Select(all).withWith(new With(false, List.of(named), Span.SYNTHETIC));
+    return script.command() instanceof Select query ? query : null;
   }
 
   /// Creates a table with the types of the query's columns, and inserts its rows.
@@ -167,9 +173,7 @@ final class QueryDefinitions {
       columns.add(
           new ColumnDefinition(Name.of(output.name()), declaration, List.of(), Span.SYNTHETIC));
     }
-    Run create =
-        PostgresSql.run(
-            new CreateTable(
+    var declared = new CreateTable(
                 false,
                 table.ifNotExists(),
                 table.schema(),
@@ -179,9 +183,8 @@ final class QueryDefinitions {
                 false,
                 false,
                 null,
-                table.span()),
-            true,
-            context);
+                table.span());
+    Run create = PostgresSql.run(TypedDefinitions.withKey(declared, schema), true, context);
     if (schema.hasObject(table.name().text())) {
       return List.of(create);
     }
@@ -190,7 +193,7 @@ final class QueryDefinitions {
             null,
             null,
             new Source.Table(null, table.name(), null),
-            List.of(),
+            columns.stream().map(ColumnDefinition::name).toList(),
             query,
             List.of(),
             List.of(),

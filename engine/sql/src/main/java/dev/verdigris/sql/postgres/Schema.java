@@ -38,6 +38,16 @@ public interface Schema {
     return null;
   }
 
+  /// Returns the session's `search_path` setting.
+  default String searchPath() {
+    return "\"$user\", public";
+  }
+
+  /// Returns the names of the views that clients can use.
+  default List<String> views() {
+    return List.of();
+  }
+
   /// Returns the names of the tables that clients can use.
   default List<String> tables() {
     return List.of();

@@ -1,8 +1,9 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.ColumnDefinition;
+import org.jspecify.annotations.Nullable;
+import dev.verdigris.sql.Span;
+import java.util.List;
 import dev.verdigris.sql.Command;
-import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Call;
@@ -19,15 +20,17 @@ import dev.verdigris.sql.parser.PostgresScript;
 import java.util.Locale;
 import java.util.Objects;
 
-/// Rewrites the two ways in which a statement uses one of the [Sequences]: `nextval('s')`, and
+/// Rewrites the ways in which a statement uses a [Sequence]: `nextval('s')`, `setval('s', n)`, and
 /// `SELECT last_value, is_called FROM s`, with which `pg_dump` reads its state.
 final class SequenceCalls extends StatementRewriter {
   private final Schema schema;
+  private final Dialect dialect;
   private boolean readsState;
   private boolean generatesValues;
 
-  private SequenceCalls(Schema schema) {
+  private SequenceCalls(Schema schema, Dialect dialect) {
     this.schema = schema;
+    this.dialect = dialect;
   }
 
   /// @return the same instance if the statement uses no sequence
@@ -40,7 +43,7 @@ final class SequenceCalls extends StatementRewriter {
     if (!isQueryOrDml || context.schema() == null) {
       return new Rewritten(command, false);
     }
-    var calls = new SequenceCalls(context.schema());
+    var calls = new SequenceCalls(context.schema(), context.dialect());
     command.walk(calls::inspect);
     return new Rewritten(
         calls.readsState || calls.generatesValues ? calls.command(command) : command,
@@ -51,7 +54,7 @@ final class SequenceCalls extends StatementRewriter {
   record Rewritten(Command command, boolean generatesValues) {}
 
   private boolean inspect(Node node) {
-    generatesValues |= isNextval(node);
+    generatesValues |= isNextval(node) || isSetval(node);
     readsState |=
         node instanceof Expression.Column column
             && (column.name().is("last_value") || column.name().is("is_called"));
@@ -64,57 +67,100 @@ final class SequenceCalls extends StatementRewriter {
         && call.arguments().size() == 1;
   }
 
+  /// In the `sqlite` dialect, `setval` is a function without effect.
+  private boolean isSetval(Node node) {
+    return dialect == Dialect.POSTGRES
+        && node instanceof Call call
+        && call.function().is("setval")
+        && (call.arguments().size() == 2 || call.arguments().size() == 3);
+  }
+
   @Override
   public ResultColumn resultColumn(ResultColumn column) {
     return super.resultColumn(
         column instanceof ResultColumn.Single single
                 && single.alias() == null
-                && isNextval(single.expression())
-            ? new ResultColumn.Single(single.expression(), Name.of("nextval"))
+                && single.expression() instanceof Call call
+                && (isNextval(call) || isSetval(call))
+            ? new ResultColumn.Single(call, Name.of(call.function().folded()))
             : column);
   }
 
   @Override
   public Expression expression(Expression expression) {
-    if (!isNextval(expression)) {
+    if (!(expression instanceof Call call) || !isNextval(call) && !isSetval(call)) {
       return super.expression(expression);
     }
-    String name = sequenceName(((Call) expression).arguments().getFirst());
-    CreateTable stored = schema.definition(Sequences.table(name));
-    String table = stored == null ? owner(name) : stored.name().text();
+    Sequence sequence = sequence(call.arguments().getFirst());
     Expression value =
-        new Expression.Binary(
-            Casts.call(GeneratedDefault.FUNCTION, Literal.text(table)),
-            Expression.BinaryOperator.TIMES,
-            Literal.integer(stored == null ? 1 : Sequences.increment(stored)));
-    return new Expression.Cast(value, "int8", expression.span());
+        sequence == null
+            ? Literal.NULL
+            : isNextval(call) ? next(sequence) : set(sequence, call.arguments());
+    return new Expression.Cast(value, "int8", call.span());
   }
 
-  private static String sequenceName(Expression argument) {
+  private static Expression next(Sequence sequence) {
+    if (sequence.isNarrow() && sequence.column() == null) {
+      throw new UnsupportedSqlException(
+          "nextval is not supported for the integer sequence \"%s\"; create it AS bigint, or make it a column's default"
+              .formatted(sequence.name()));
+    }
+    Expression value =
+        new Expression.Binary(
+            Casts.call(GeneratedDefault.FUNCTION, Literal.text(sequence.table())),
+            Expression.BinaryOperator.TIMES,
+            Literal.integer(sequence.increment()));
+    return Casts.call(
+        Sequences.RECORD_FUNCTION, Literal.text(sequence.name()), value, Literal.integer(1));
+  }
+
+  private Expression set(Sequence sequence, List<Expression> arguments) {
+    Expression key =
+        new Expression.Binary(
+            cast(arguments.get(1), "int8"),
+            Expression.BinaryOperator.DIVIDE,
+            Literal.integer(sequence.increment()));
+    // `currval` changes only if the value counts as called.
+    Expression name = Literal.text(sequence.name());
+    if (arguments.size() > 2) {
+      var called = new Expression.When(cast(arguments.get(2), "bool"), name, Span.SYNTHETIC);
+      name = new Expression.Case(null, List.of(called), null, Span.SYNTHETIC);
+    }
+    return Casts.call(
+        Sequences.RECORD_FUNCTION,
+        name,
+        cast(arguments.get(1), "int8"),
+        Literal.integer(0),
+        Casts.call(GeneratedDefault.FUNCTION, Literal.text(sequence.table()), key));
+  }
+
+  private Expression cast(Expression value, String type) {
+    return new Expression.Cast(expression(value), type, Span.SYNTHETIC);
+  }
+
+  /// Returns null if `pg_get_serial_sequence` would, because the column is not generated.
+  private @Nullable Sequence sequence(Expression argument) {
+    Expression name = Objects.requireNonNullElse(argument.operandOfCast(), argument);
+    if (!(name instanceof Call call && call.function().is("pg_get_serial_sequence"))
+        || call.arguments().size() != 2) {
+      return Sequence.require(new PostgresScript(constant(name)).qualifiedName(), schema);
+    }
+    String table = new PostgresScript(constant(call.arguments().getFirst())).qualifiedName();
+    Sequence sequence = Sequence.ofColumn(table, constant(call.arguments().getLast()), schema);
+    return GeneratedDefault.kind(Objects.requireNonNull(sequence.column()))
+            == GeneratedDefault.Kind.NONE
+        ? null
+        : sequence;
+  }
+
+  private static String constant(Expression argument) {
     if (!(Objects.requireNonNullElse(argument.operandOfCast(), argument) instanceof Literal literal)
         || literal.kind() != Literal.Kind.TEXT) {
       throw new UnsupportedSqlException(
-          "nextval supports only a string constant; write the name of the sequence");
+          "nextval and setval support only constant names; write the name of the sequence");
     }
     String quoted = literal.text();
-    return new PostgresScript(quoted.substring(1, quoted.length() - 1).replace("''", "'"))
-        .qualifiedName();
-  }
-
-  /// Returns the table whose generated column owns a sequence such as `orders_id_seq`.
-  private String owner(String sequence) {
-    for (String name : schema.tables()) {
-      CreateTable table =
-          Name.folded(sequence).startsWith(Name.folded(name)) ? schema.definition(name) : null;
-      if (table != null && table.columns().stream().anyMatch(each -> owns(name, each, sequence))) {
-        return name;
-      }
-    }
-    throw new UnsupportedSqlException("42P01", "relation \"" + sequence + "\" does not exist");
-  }
-
-  private static boolean owns(String table, ColumnDefinition column, String sequence) {
-    return sequence.equalsIgnoreCase(table + '_' + column.name().text() + "_seq");
+    return quoted.substring(1, quoted.length() - 1).replace("''", "'");
   }
 
   @Override

@@ -1,5 +1,9 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.Span;
+import java.util.List;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
@@ -9,6 +13,15 @@ import dev.verdigris.sql.Name;
 /// Nodes share no counter. `nextval` returns a generated key times the increment, so the blocks
 /// of values that clients such as Hibernate reserve on different nodes never overlap.
 public final class Sequences {
+  /// `sequence_value(name, value, is_next)` returns the value, and records it for the session's
+  /// `currval` and, if it comes from `nextval`, for `lastval`. Further arguments are ignored.
+  public static final String RECORD_FUNCTION = "sequence_value";
+
+  /// PostgreSQL shortens the names that it derives to this length.
+  static final int NAME_CHARS_MAX = 63;
+
+  private static final String SUFFIX = "_seq";
+
   private static final String TABLE = "vg_sequence_";
 
   private Sequences() {}
@@ -33,12 +46,37 @@ public final class Sequences {
     return 1;
   }
 
+  /// Returns the name that PostgreSQL gives to a column's sequence.
+  public static String nameOf(String table, String column) {
+    int qualifier = table.indexOf('.') + 1;
+    int tableChars = table.length() - qualifier;
+    int columnChars = column.length();
+    while (tableChars + 1 + columnChars + SUFFIX.length() > NAME_CHARS_MAX) {
+      if (tableChars > columnChars) {
+        tableChars--;
+      } else {
+        columnChars--;
+      }
+    }
+    return table.substring(0, qualifier + tableChars)
+        + '_'
+        + column.substring(0, columnChars)
+        + SUFFIX;
+  }
+
   static String table(String sequence) {
     return TABLE + sequence;
   }
 
-  static String definition(String sequence, int increment) {
-    return "CREATE TABLE %s (id INTEGER PRIMARY KEY, increment INTEGER DEFAULT %d)"
-        .formatted(Name.inQuotes(table(sequence)).sql(), increment);
+  /// @param isNarrow whether the sequence's values must fit in 32 bits
+  static String definition(String sequence, long increment, boolean isNarrow) {
+    var primary = new Constraint.PrimaryKey(List.of(), false, false, null, Span.SYNTHETIC);
+    String type = isNarrow ? "pg_int4" : "bigint";
+    var id = new ColumnDefinition(Name.of("id"), type, List.of(), Span.SYNTHETIC);
+    return "CREATE TABLE %s (%s, increment INTEGER DEFAULT %d)"
+        .formatted(
+            Name.inQuotes(table(sequence)).sql(),
+            GeneratedDefault.key(id, List.of(primary)).sql(),
+            increment);
   }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.parser.PostgresScript;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// and converts defaults and expressions to stored forms. [DdlTranslator] translates the result.
 final class TypedDefinitions {
   private static final Pattern SERIAL = Pattern.compile("(?i)(?:big|small)?serial[248]?");
-  private static final Pattern NARROW_SERIAL = Pattern.compile("(?i)smallserial|serial[24]?");
+  private static final Pattern NARROW_SERIAL = Pattern.compile("(?i)serial4?");
+  private static final Pattern SMALLINT = Pattern.compile("(?i)smallserial|serial2|pg_int2");
 
   private final TranslationContext context;
   private final Schema schema;
@@ -50,8 +53,13 @@ final class TypedDefinitions {
     this.expressions = new StoredExpressions(declarations, values, schema);
   }
 
-  /// Returns the script for a statement, or null if it does not define a table or an index.
+  /// Returns the script for a statement, or null if it does not define a table or an index, or
+  /// drop a table.
   static @Nullable Script of(Command command, boolean postgresOnly, TranslationContext context) {
+    Script drop = DropTables.of(command, context);
+    if (drop != null) {
+      return drop;
+    }
     boolean isDefinition =
         command instanceof CreateTable table && table.select() == null
             || command instanceof AlterTable
@@ -66,7 +74,7 @@ final class TypedDefinitions {
   private List<PostgresCommand> plan(Command command, boolean postgresOnly) {
     Command typed =
         switch (command) {
-          case CreateTable table -> table(table);
+          case CreateTable table -> withKey(table(table), schema);
           case AlterTable alter -> alter(alter);
           case Command.CreateIndex index -> index(index);
           default -> command;
@@ -99,13 +107,39 @@ final class TypedDefinitions {
         table.schema(),
         table.name(),
         table.columns().stream()
-            .map(column -> column(column, key.size() == 1 && key.getFirst().is(column.name())))
+            .map(column -> column(table.name(), column, key.size() == 1 && key.getFirst().is(column.name())))
             .toList(),
         table.constraints().stream().map(constraint -> constraint(constraint, "")).toList(),
         table.withoutRowid(),
         table.strict(),
         null,
         table.span());
+  }
+
+  /// Lets a table without a primary key replicate. A dump adds the keys after the rows, so its
+  /// tables stay local until then, which avoids sending their rows twice.
+  static CreateTable withKey(CreateTable table, Schema schema) {
+    return TableConstraints.primaryKey(table).isEmpty() && !SearchPaths.isEmpty(schema.searchPath())
+        ? HiddenKey.addTo(table)
+        : table;
+  }
+
+  /// Rejects a generated column unless its values can satisfy its type and sequence options.
+  ///
+  /// @param clause the `GENERATED … AS IDENTITY` clause; empty if there is none
+  private void checkSequence(Name table, Name column, String type, String clause) {
+    if (SMALLINT.matcher(type).matches()) {
+      throw new UnsupportedSqlException(SequenceOptions.SMALLINT_UNSUPPORTED);
+    }
+    SequenceOptions options = SequenceOptions.ofIdentity(clause);
+    boolean isNarrow = type.equals("pg_int4");
+    options.requireSatisfiableByColumn(isNarrow);
+    String name = options.name;
+    if (name != null
+        && !name.equalsIgnoreCase(Sequences.nameOf(table.text(), column.text()))
+        && !schema.hasObject(Sequences.table(name))) {
+      after.add(Run.of("CREATE TABLE", Sequences.definition(name, 1, isNarrow)));
+    }
   }
 
   private void declare(ColumnDefinition column) {
@@ -118,7 +152,7 @@ final class TypedDefinitions {
         : ColumnTypes.stored(written, schema);
   }
 
-  private ColumnDefinition column(ColumnDefinition column, boolean isKey) {
+  private ColumnDefinition column(Name table, ColumnDefinition column, boolean isKey) {
     String type = declaration(column.type());
     var constraints =
         new ArrayList<>(
@@ -129,6 +163,14 @@ final class TypedDefinitions {
     }
     if (kind == GeneratedDefault.Kind.NONE) {
       constraints.add(new Constraint.Identity(Span.SYNTHETIC));
+    } else {
+      String clause =
+          column.constraints().stream()
+              .filter(Constraint.Identity.class::isInstance)
+              .map(identity -> identity.span().text())
+              .findFirst()
+              .orElse("");
+      checkSequence(table, column.name(), type, clause);
     }
     constraints.add(kind.marker());
     if (isKey && (NARROW_SERIAL.matcher(type).matches() || type.startsWith("pg_int"))) {
@@ -184,6 +226,14 @@ final class TypedDefinitions {
 
   private AlterTable alter(AlterTable alter) {
     load(alter.table());
+    CreateTable current = schema.definition(alter.table().text());
+    if (current != null && HiddenKey.isIn(current) && HiddenKey.isReplacedBy(alter)) {
+      after.add(
+          new PostgresCommand.NoOp(
+              "",
+              "table %s was recreated from this node's rows; rows that it had not yet received from other nodes are discarded"
+                  .formatted(alter.table().text())));
+    }
     var changes = new ArrayList<AlterTable.Change>();
     for (AlterTable.Change change : alter.changes()) {
       switch (change) {
@@ -192,13 +242,18 @@ final class TypedDefinitions {
           boolean isKey =
               add.column().constraints().stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
           changes.add(
-              new AlterTable.AddColumn(add.ifNotExists(), column(add.column(), isKey), add.span()));
+              new AlterTable.AddColumn(add.ifNotExists(), column(alter.table(), add.column(), isKey), add.span()));
         }
         case AlterTable.AddConstraint add ->
             changes.add(
                 new AlterTable.AddConstraint(
                     add.constraints().stream().map(each -> constraint(each, "")).toList(),
                     add.span()));
+        case AlterTable.SetDefault set when set.value() != null && GeneratedDefault.is(set.value()) ->
+            setGenerated(alter.table(), set, set.value().span().text(), changes);
+        case AlterTable.SetIdentity set when current != null && !isIdentity(current, set.column()) ->
+            throw new UnsupportedSqlException(
+                "55000", "column \"" + set.column().text() + "\" is not an identity column");
         case AlterTable.SetDefault set when set.value() != null -> {
           String type = declarations.getOrDefault(set.column().folded(), "");
           changes.add(
@@ -219,6 +274,29 @@ final class TypedDefinitions {
       }
     }
     return new AlterTable(alter.ifExists(), alter.schema(), alter.table(), changes, alter.span());
+  }
+
+  private static boolean isIdentity(CreateTable table, Name name) {
+    return table.columns().stream()
+        .filter(column -> column.name().is(name))
+        .map(GeneratedDefault::kind)
+        .anyMatch(
+            kind ->
+                kind == GeneratedDefault.Kind.IDENTITY_ALWAYS
+                    || kind == GeneratedDefault.Kind.IDENTITY_BY_DEFAULT);
+  }
+
+  /// @param written `DEFAULT nextval(…)` or `GENERATED … AS IDENTITY`, as the client wrote it
+  private void setGenerated(
+      Name table, AlterTable.SetDefault set, String written, List<AlterTable.Change> changes) {
+    var clause = new PostgresScript(written);
+    boolean isIdentity = clause.accept("GENERATED");
+    String type = declarations.getOrDefault(set.column().folded(), "");
+    checkSequence(table, set.column(), type, isIdentity ? written : "");
+    changes.add(set);
+    if (isIdentity) {
+      changes.add(new AlterTable.SetIdentity(set.column(), clause.is("ALWAYS"), set.span()));
+    }
   }
 
   /// Changes a column's type, and converts its values and its default.

@@ -1,5 +1,6 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
@@ -195,8 +196,8 @@ final class TypedTranslator extends Translator {
           column instanceof ResultColumn.All
               || column instanceof ResultColumn.AllOf all && all.table().is(table.addCte());
       if (isStar && table.columns() != null) {
-        table
-            .columns()
+        table.columns().stream()
+            .filter(TypedTranslator::isVisible)
             .forEach(
                 known ->
                     columns.add(
@@ -363,9 +364,10 @@ final class TypedTranslator extends Translator {
       return null;
     }
     var columns = new ArrayList<NamedValue>();
+    List<KnownColumn> visible = relation.columns().stream().filter(TypedTranslator::isVisible).toList();
     List<String> names =
-        TypedQueries.uniqueNames(relation.columns().stream().map(KnownColumn::addCte).toList());
-    for (KnownColumn known : relation.columns()) {
+        TypedQueries.uniqueNames(visible.stream().map(KnownColumn::addCte).toList());
+    for (KnownColumn known : visible) {
       Name name = Name.inQuotes(names.get(columns.size()));
       owners.put(name, relation);
       columns.add(
@@ -376,6 +378,10 @@ final class TypedTranslator extends Translator {
                   : types.record(new Column(null, relation.addCte(), name), known.type())));
     }
     return columns;
+  }
+
+  private static boolean isVisible(KnownColumn column) {
+    return !column.addCte().equals(HiddenKey.COLUMN);
   }
 
   /// Records a call of an aggregate function.

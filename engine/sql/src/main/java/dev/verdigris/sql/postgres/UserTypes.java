@@ -56,7 +56,8 @@ public final class UserTypes {
     return table.substring(SCHEMA_TABLE.length());
   }
 
-  static String enumTable(String name) {
+  /// Returns the name of the table that stores an enum.
+  public static String enumTable(String name) {
     return ENUM_TABLE + name;
   }
 

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
+import java.util.Objects;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTrigger;
@@ -126,6 +128,7 @@ final class SchemaReader implements Schema {
 
   private void relations() {
     Map<String, Long> rowCounts = rowCounts();
+    var viewSources = new HashMap<Long, List<Name>>();
     for (Item item : items) {
       boolean view = item.type().equals("view");
       if (!view && !item.type().equals("table") || UserObjects.isRepresentation(item.name())) {
@@ -141,12 +144,11 @@ final class SchemaReader implements Schema {
               new HashMap<>(),
               new ArrayList<>());
       tables.put(Name.of(table.name()).folded(), table);
-      String definition =
-          view
-                  && item.sql() != null
-                  && TableDefinition.parsed(item.sql()) instanceof Command.CreateView created
-              ? Style.all(style -> withTableNames(created.select(), style).sql() + ';')
-              : null;
+      ViewDefinition query = view ? ViewDefinition.of(item.sql(), this::exists) : null;
+      String definition = query == null ? null : Style.all(query::print);
+      if (query != null) {
+        viewSources.put(table.oid(), query.relations());
+      }
       staging.add(
           "relation",
           table.oid(),
@@ -161,23 +163,16 @@ final class SchemaReader implements Schema {
         columns(table);
       }
     }
+    viewSources.forEach(
+        (view, sources) ->
+            sources.stream()
+                .map(name -> tables.get(name.folded()))
+                .filter(Objects::nonNull)
+                .forEach(read -> staging.add("view_source", view, read.oid())));
   }
 
-  /// Qualifies the tables that a view reads, if the style requires it.
-  private Select withTableNames(Select query, Style style) {
-    return new Rewriter() {
-      @Override
-      public Source source(Source written) {
-        if (!(written instanceof Source.Table table)
-            || items.stream().noneMatch(item -> table.name().is(item.name()))) {
-          return super.source(written);
-        }
-        ObjectName name = objects.name(table.name().text());
-        return style.name(name).equals(name.qualified())
-            ? new Source.Table(Name.of(name.schema()), Name.of(name.name()), table.alias())
-            : table;
-      }
-    }.select(query);
+  private boolean exists(String name) {
+    return items.stream().anyMatch(item -> item.name().equalsIgnoreCase(name));
   }
 
   private Map<String, Long> rowCounts() {
@@ -208,6 +203,9 @@ final class SchemaReader implements Schema {
       rows.bindText(1, table.name());
       while (rows.step()) {
         String name = String.valueOf(rows.columnText(0));
+        if (name.equals(HiddenKey.COLUMN)) {
+          continue;
+        }
         ColumnDefinition parsed = table.definition().columns.get(Name.folded(name));
         String declaration =
             parsed == null ? String.valueOf(rows.columnText(1)) : ColumnTypes.declaration(parsed);
@@ -309,6 +307,9 @@ final class SchemaReader implements Schema {
   private void columnsOfView(Table view) {
     try {
       for (Schema.Column column : TableColumns.of(source, view.name(), this)) {
+        if (column.name().equals(HiddenKey.COLUMN)) {
+          continue;
+        }
         ColumnType type = objects.type(column.type());
         staging.add(
             "attribute",

@@ -41,7 +41,7 @@ final class ServerFunctions {
         });
     functions.constant("pg_tablespace_location", 1, "");
     functions.alwaysNull(List.of("pg_stat_get_numscans"), 1, 1);
-    // A node never generates a key that is already in use, so `setval` has nothing to do.
+    // Only the `sqlite` dialect calls this. A node never generates a key that is already in use.
     functions.add("setval", 2, 3, (arguments, result) -> result.setLong(arguments.longAt(1)));
     functions.add(
         "pg_typeof",

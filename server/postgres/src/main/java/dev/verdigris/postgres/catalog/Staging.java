@@ -21,6 +21,7 @@ final class Staging implements AutoCloseable {
           "constraint_(oid, relation, name, kind, columns, key, expression, definition)",
           "reference(constraint_, target, columns, sorted, on_update, on_delete, may_wait, waits)",
           "trigger_(oid, relation, name, type, condition, definition)",
+          "view_source(view, relation)",
           "part(oid, number, definition)",
           "type_(oid, name)",
           "enum_(oid, array, namespace, name, definition)",

@@ -30,9 +30,13 @@ enum Style {
     return this == PRETTY || this == QUALIFIED_PRETTY;
   }
 
+  boolean isQualified() {
+    return this == QUALIFIED || this == QUALIFIED_PRETTY;
+  }
+
   /// Returns a name with its schema, unless the schema is on the search path.
   String name(ObjectName name) {
-    return name.isPublic() && (this == PLAIN || this == PRETTY)
+    return name.isPublic() && !isQualified()
         ? Identifiers.quoted(name.name())
         : name.qualified();
   }

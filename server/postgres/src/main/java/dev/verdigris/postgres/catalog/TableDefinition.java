@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
@@ -50,7 +51,7 @@ final class TableDefinition {
   static TableDefinition of(@Nullable String sql) {
     var definition = new TableDefinition();
     if (sql != null && parsed(sql) instanceof CreateTable table) {
-      for (ColumnDefinition column : table.columns()) {
+      for (ColumnDefinition column : HiddenKey.removeFrom(table).columns()) {
         definition.add(column.constraints(), column.name().folded());
         definition.columns.put(column.name().folded(), column);
       }

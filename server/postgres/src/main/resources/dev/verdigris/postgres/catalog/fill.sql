@@ -81,7 +81,9 @@ FROM sequence;
 INSERT INTO pg_catalog.pg_depend
 SELECT 1259, oid, 0, 1259, relation, number, dependency FROM sequence WHERE relation IS NOT NULL
 UNION ALL -- pg_dump creates a type before the tables that use it
-SELECT 1259, relation, number, 1247, type, 0, 'n' FROM attribute WHERE type >= 16384;
+SELECT 1259, relation, number, 1247, type, 0, 'n' FROM attribute WHERE type >= 16384
+UNION ALL -- and a view after those that it reads
+SELECT 1259, view, 0, 1259, relation, 0, 'n' FROM view_source;
 
 INSERT INTO pg_catalog.pg_attrdef(oid, adrelid, adnum, adbin)
 SELECT 1 + row_number() OVER (ORDER BY relation, number), relation, number, value

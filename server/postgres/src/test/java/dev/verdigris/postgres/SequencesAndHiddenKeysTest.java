@@ -1,0 +1,120 @@
+package dev.verdigris.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.store.Deadline;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests sequences, identity columns and hidden keys in the `postgres` dialect. The application
+/// `definitions` in `testing/postgres` compares further statements with PostgreSQL.
+class SequencesAndHiddenKeysTest {
+  private static final PostgresNode NODE = new PostgresNode();
+
+  private final JdbcSession db;
+
+  SequencesAndHiddenKeysTest() throws SQLException {
+    NODE.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
+    db = JdbcSession.open(NODE, "postgres");
+  }
+
+  @AfterEach
+  void closeSession() throws SQLException {
+    db.close();
+  }
+
+  @AfterAll
+  static void close() {
+    NODE.close();
+  }
+
+  @Test
+  void rejectsSequencesThatGeneratedKeysCannotSatisfy() throws SQLException {
+    db.run(
+        "CREATE TABLE ticket (id serial PRIMARY KEY)",
+        "CREATE SEQUENCE wide",
+        "CREATE SEQUENCE narrow AS integer");
+
+    assertThat(
+            List.of(
+                "CREATE SEQUENCE s INCREMENT BY -1",
+                "CREATE SEQUENCE s MAXVALUE 1000 CYCLE",
+                "CREATE SEQUENCE s AS smallint",
+                "CREATE SEQUENCE s START WITH 4000000000000000000",
+                "CREATE TABLE t (id smallserial PRIMARY KEY)",
+                "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY (START 2000000000))",
+                "CREATE TABLE t (id bigint GENERATED ALWAYS AS IDENTITY (INCREMENT BY 2))",
+                "ALTER SEQUENCE ticket_id_seq RESTART WITH 2000000000",
+                "SELECT setval('ticket_id_seq', 2000000000)",
+                "SELECT setval('wide', 4000000000000000000)",
+                "SELECT setval('narrow', 2000000000)",
+                "SELECT setval(lower('WIDE'), 1)",
+                "SELECT nextval('narrow')"))
+        .allSatisfy(sql -> assertThat(db.state(sql)).as(sql).isEqualTo("0A000"));
+  }
+
+  @Test
+  void keysFollowTheRowsOfARestoredDump() throws SQLException {
+    db.run(
+        "SELECT pg_catalog.set_config('search_path', '', false)",
+        "CREATE TABLE public.guest (id integer NOT NULL)",
+        "CREATE SEQUENCE public.visitor_id_seq AS integer START WITH 1 NO MAXVALUE CACHE 1",
+        "ALTER SEQUENCE public.visitor_id_seq OWNED BY public.guest.id",
+        "CREATE SEQUENCE public.guest_id_seq AS integer",
+        "ALTER SEQUENCE public.guest_id_seq OWNED BY public.guest.id",
+        "ALTER TABLE ONLY public.guest ALTER id SET DEFAULT nextval('public.guest_id_seq')",
+        "INSERT INTO public.guest VALUES (2000000000)",
+        "SELECT pg_catalog.setval('public.visitor_id_seq', 12, true)",
+        "SELECT pg_catalog.setval('public.guest_id_seq', 2000000005, true)",
+        "ALTER TABLE ONLY public.guest ADD PRIMARY KEY (id)");
+
+    assertThat(db.run("INSERT INTO public.guest DEFAULT VALUES RETURNING id"))
+        .containsExactly("2000000006");
+  }
+
+  @Test
+  void identityColumnAcceptsValuesOnlyWhenOverridden() throws SQLException {
+    db.run("CREATE TABLE badge (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name text)");
+
+    assertThat(db.state("INSERT INTO badge VALUES (1, 'overriding system value')"))
+        .isEqualTo("428C9");
+    assertThat(db.state("INSERT INTO badge OVERRIDING USER VALUE VALUES (1, 'a')"))
+        .isEqualTo("0A000");
+    assertThat(db.run("INSERT INTO badge OVERRIDING SYSTEM VALUE VALUES (1, 'a') RETURNING id"))
+        .containsExactly("1");
+    assertThat(db.run("UPDATE badge SET name = 'b' RETURNING id")).containsExactly("1");
+  }
+
+  @Test
+  void rejectsNamesThatSearchPathWouldFindInAnotherSchema() throws SQLException {
+    db.run(
+        "CREATE SCHEMA tenant",
+        "CREATE TABLE tenant.note (id bigint PRIMARY KEY)",
+        "CREATE TABLE note (id bigint PRIMARY KEY)",
+        "DELETE FROM note",
+        "SELECT set_config('search_path', 'tenant, public', false)");
+
+    assertThat(
+            List.of("DELETE FROM note", "TRUNCATE note", "CREATE TABLE memo (id bigint PRIMARY KEY)"))
+        .allSatisfy(sql -> assertThat(db.state(sql)).as(sql).isEqualTo("0A000"));
+    assertThat(db.run("SELECT count(*) FROM public.note")).containsExactly("0");
+  }
+
+  @Test
+  void tableWithoutKeyHasHiddenOneUntilItGetsItsOwn() throws SQLException {
+    db.run("CREATE TABLE visit (day integer)", "INSERT INTO visit VALUES (1), (2)");
+    String key = "SELECT sql FROM sqlite_schema WHERE name = 'visit'";
+
+    assertThat(db.run("SELECT * FROM visit ORDER BY day")).containsExactly("1", "2");
+    assertThat(db.run(key)).singleElement().asString().contains("vg_row_id");
+
+    db.run("ALTER TABLE visit ADD PRIMARY KEY (day)");
+
+    assertThat(db.run("SELECT * FROM visit ORDER BY day")).containsExactly("1", "2");
+    assertThat(db.run(key)).singleElement().asString().doesNotContain("vg_row_id");
+  }
+}
