@@ -8,6 +8,7 @@ import tempfile
 import time
 import tomllib
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -21,6 +22,7 @@ import postgresql
 from parts import Failure, Login
 
 HERE = Path(__file__).resolve().parent
+INSTALLERS_MAX = 3
 
 
 def main() -> int:
@@ -30,6 +32,10 @@ def main() -> int:
     with ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="applications-")))
         directory.chmod(0o711)  # PostgreSQL does not run as root.
+        # Installing mostly waits for the network, so it overlaps with the earlier applications.
+        installers = stack.enter_context(ThreadPoolExecutor(INSTALLERS_MAX))
+        folders = dict.fromkeys(known[name].folder for name in arguments.applications or known)
+        installed = {folder: installers.submit(clients.prepared, folder) for folder in folders}
         reference = stack.enter_context(postgresql.running(directory))
         login: Login
         if arguments.postgres:
@@ -44,6 +50,7 @@ def main() -> int:
         print(f"Applications on {login.server}, compared with {reference.server}", flush=True)
         for name in arguments.applications or known:
             start = time.monotonic()
+            installed[known[name].folder].result()
             results.append(_run(known[name], login, reference.variables(), directory))
             print(f"{time.monotonic() - start:4.0f} s  {matrix.line(results[-1])}", flush=True)
     print(matrix.summary(results))

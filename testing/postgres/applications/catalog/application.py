@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from database import comparable
+from database import clear, comparable
 from harness import run
 from libpq import Server, execute, psql
 
@@ -31,7 +31,19 @@ def compare(read: Callable[[Server], list[str]]) -> None:
 
 
 def schema_dump(server: Server) -> list[str]:
-    return comparable(execute(server, "pg_dump", "--schema-only", "--no-owner"))
+    """Omits the queries of views, which PostgreSQL reformats."""
+    dump = execute(server, "pg_dump", "--schema-only", "--no-owner")
+    return comparable(re.sub(r"(?ms)^(CREATE VIEW \S+) .*?;$", r"\1", dump))
+
+
+def restored_views() -> None:
+    def rows(server: Server) -> list[str]:
+        return psql(server, "SELECT who FROM cheerful; SELECT email, total, half FROM spending")
+
+    compare(rows)
+    clear(REFERENCE)
+    psql(REFERENCE, execute(NODE, "pg_dump", "--no-owner"))
+    compare(rows)
 
 
 cases: dict[str, Callable[[], None]] = {"create": create}
@@ -40,4 +52,5 @@ for name, script in re.findall(
 ):
     cases[name] = partial(compare, partial(psql, script=script))
 cases["dump"] = partial(compare, schema_dump)
+cases["restored-views"] = restored_views
 run(execute(NODE, "pg_dump", "--version").split()[2], cases, 120)

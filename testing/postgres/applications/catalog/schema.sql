@@ -48,8 +48,19 @@ CREATE TABLE line (
 
 CREATE TABLE event (id bigserial PRIMARY KEY, kind text);
 CREATE TABLE country (id bigint PRIMARY KEY, name text);
+CREATE TABLE visit (customer integer NOT NULL REFERENCES customer, day date);
+
+CREATE VIEW vip AS SELECT id, email FROM customer WHERE vip;
+CREATE VIEW spending AS
+SELECT c.email, sum(l.amount) AS total, max(c.balance) / 2 AS half
+FROM customer c JOIN "Order" o ON o."customerId" = c.id LEFT JOIN line l ON l."order" = o.id
+WHERE c.joined > now() - interval '1 day' AND c.email ILIKE '%@example.org'
+GROUP BY c.email;
+CREATE VIEW cheerful (who) AS SELECT v.email FROM vip v JOIN customer c USING (id)
+WHERE feeling > 'sad'::mood;
 
 INSERT INTO customer (email, score, wakes, seen, pause, raw, tags)
 VALUES ('ida@example.org', 0.1, '07:30', '2024-02-29 12:00:00.5', '1 day 2 hours', '{"b":  2}', '{"a b",NULL}');
 INSERT INTO "Order" ("customerId", "user") SELECT id, E'tab\t and \\' FROM customer;
+UPDATE customer SET vip = true, balance = 5;
 INSERT INTO line ("order", position, amount) SELECT id, 1, 4 FROM "Order";

@@ -1,7 +1,10 @@
 """Django's migrations, ORM, admin site and management commands."""
 
 import io
+import json
 import os
+import tempfile
+from collections.abc import Callable
 from datetime import timedelta
 from decimal import Decimal
 
@@ -52,10 +55,10 @@ def rows() -> None:
     expect(_code(lambda: Customer.objects.create(email="c@example.org", name=None)), "23502")
 
 
-def _code(work: object) -> object:
+def _code(work: Callable[[], object]) -> object:
     try:
         with transaction.atomic():
-            work()  # type: ignore[operator]
+            work()
     except DatabaseError as error:
         return getattr(error.__cause__, "sqlstate", None)
     return "no error"
@@ -143,10 +146,19 @@ def flush() -> None:
     eventually(lambda: [each.name[:3] for each in Customer.objects.using("second")], ["Tab"])
 
 
+def loaddata() -> None:
+    """Loads rows with explicit keys, after which Django resets the sequences."""
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as fixture:
+        json.dump([{"model": "auth.group", "pk": 1_900_000_000, "fields": {"name": "a"}}], fixture)
+        fixture.flush()
+        call_command("loaddata", fixture.name, verbosity=0)
+    expect(Group.objects.create(name="b").pk > 1_900_000_000, True, "greater key")
+
+
 def down() -> None:
     expect(_migrate("shop", "0001"), _migrate() - 1)
     _migrate("shop", "0001")
 
 
-CASES = (up, again, rows, queries, second_node, admin, inspectdb, down, flush)
+CASES = (up, again, rows, queries, second_node, admin, inspectdb, loaddata, down, flush)
 run(django.get_version(), {case.__name__.replace("_", "-"): case for case in CASES}, 120)

@@ -1,20 +1,23 @@
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Instant;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.internal.license.VersionPrinter;
 
 /// Flyway, with migrations in SQL.
 final class Migrate {
+  private static final int REPLICATION_SECONDS_MAX = 30;
+
   private interface Case {
     void run() throws Exception;
   }
 
-  private static String url() {
+  private static String url(String portVariable) {
     return "jdbc:postgresql://%s:%s/%s?sslmode=%s&sslrootcert=%s"
         .formatted(
             env("PGHOST"),
-            env("PGPORT"),
+            env(portVariable),
             env("PGDATABASE"),
             env("PGSSLMODE"),
             env("PGSSLROOTCERT"));
@@ -41,23 +44,33 @@ final class Migrate {
   }
 
   public static void main(String[] arguments) {
-    Flyway flyway =
-        Flyway.configure()
-            .dataSource(url(), env("PGUSER"), env("PGPASSWORD"))
-            .locations("filesystem:sql")
-            .baselineOnMigrate(true)
-            .baselineVersion("0") // other tools have tables here
-            .load();
+    Flyway flyway = flyway("PGPORT");
     System.out.println("version " + VersionPrinter.getVersion());
     report("up", () -> expect(flyway.migrate().migrationsExecuted, 2));
     report("again", () -> expect(flyway.migrate().migrationsExecuted, 0));
     report("rows", Migrate::rows);
-    System.out.println("unsupported down: only in editions that are paid for");
+    report("second-node", Migrate::validateSecondNode);
+  }
+
+  private static Flyway flyway(String portVariable) {
+    return Flyway.configure()
+        .dataSource(url(portVariable), env("PGUSER"), env("PGPASSWORD"))
+        .locations("filesystem:sql")
+        .load();
+  }
+
+  private static void validateSecondNode() throws InterruptedException {
+    Flyway second = flyway("SECOND_PGPORT");
+    Instant deadline = Instant.now().plusSeconds(REPLICATION_SECONDS_MAX);
+    while (second.info().pending().length > 0 && Instant.now().isBefore(deadline)) {
+      Thread.sleep(100);
+    }
+    second.validate();
   }
 
   private static void rows() throws SQLException {
     try (Connection connection =
-        DriverManager.getConnection(url(), env("PGUSER"), env("PGPASSWORD"))) {
+        DriverManager.getConnection(url("PGPORT"), env("PGUSER"), env("PGPASSWORD"))) {
       try (var insert =
           connection.prepareStatement(
               "INSERT INTO book (shelf_id, title, edition) SELECT id, ?, 2 FROM shelf")) {

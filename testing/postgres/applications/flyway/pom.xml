@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- Only says what the program needs, which Java runs from its source. -->
+  <!-- Lists only the program's dependencies; ../install-java compiles it. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.verdigris</groupId>
   <artifactId>verdigris-postgres-flyway</artifactId>

@@ -6,8 +6,10 @@ import { DataSource, EntitySchema, ILike } from 'typeorm';
 
 import { connection, eventually, run } from './harness.mjs';
 
-/** @type {EntitySchema<import('typeorm').ObjectLiteral>} */
-const Member = new EntitySchema({
+/** @param {import('typeorm').EntitySchemaOptions<import('typeorm').ObjectLiteral>} options */
+const entity = (options) => new EntitySchema(options);
+
+const Member = entity({
     name: 'member',
     columns: {
         id: { type: 'int', primary: true, generated: true },
@@ -23,8 +25,7 @@ const Member = new EntitySchema({
     },
 });
 
-/** @type {EntitySchema<import('typeorm').ObjectLiteral>} */
-const Photo = new EntitySchema({
+const Photo = entity({
     name: 'photo',
     columns: {
         id: { type: 'uuid', primary: true, generated: 'uuid' },

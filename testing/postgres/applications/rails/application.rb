@@ -9,6 +9,7 @@ REPLICATION_SECONDS_MAX = 30
 
 class Account < ActiveRecord::Base
   has_many :posts, dependent: :destroy
+  has_and_belongs_to_many :favorites, class_name: 'Post'
 end
 
 class Post < ActiveRecord::Base
@@ -83,14 +84,17 @@ test_case 'work' do
   row = { email: 'ida@example.org', admin: true, created_at: Time.now, updated_at: Time.now }
   Account.upsert_all([row], unique_by: :email)
   expect Account.where(admin: true).count, 1
+  ActiveRecord::Base.connection.reset_pk_sequence!('accounts')
 end
 
 test_case 'second-node' do
   connect 'SECOND_PGPORT'
   eventually([true]) { Account.pluck(:admin) }
   Account.create!(email: 'bo@example.org').posts.create!(title: 'Cocoa')
+  Account.find_by!(admin: true).favorites << Post.find_by!(title: 'Coffee')
   connect 'PGPORT'
   eventually('bo@example.org') { Post.find_by!(title: 'Cocoa').account.email }
+  eventually(['Coffee']) { Account.find_by!(admin: true).favorites.pluck(:title) }
 end
 
 test_case 'schema-dump' do

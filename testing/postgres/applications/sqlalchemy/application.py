@@ -117,7 +117,8 @@ def reflect() -> None:
     expect([each["sqltext"] for each in inspector.get_check_constraints("book")], ["pages > 0"])
     reflected = sa.MetaData()
     reflected.reflect(second)
-    expect(reflected.tables["book"].c.stage.type.enums, [stage.name for stage in Stage])
+    stages = reflected.tables["book"].c.stage.type
+    expect(isinstance(stages, sa.Enum) and stages.enums, [stage.name for stage in Stage])
 
 
 def unchanged() -> None:

@@ -52,7 +52,7 @@ def tried(
     client: Client, login: Login, folder: Path, wanted: Sequence[str] = matrix.CASES
 ) -> Result:
     """Installs the client if it is not there yet, and has it do all cases."""
-    if reason := _prepared(client.folder):
+    if reason := prepared(client.folder):
         return Result(client.name, cases=dict.fromkeys(wanted, ("failed", reason)))
     scratch = tempfile.mkdtemp(prefix=f"{client.name}-", dir=folder)
     variables = {**os.environ, **login.variables(), "SCRATCH": scratch}
@@ -93,7 +93,7 @@ def _note(line: str, result: Result, wanted: Sequence[str]) -> None:
 
 
 @cache
-def _prepared(folder: Path) -> str:
+def prepared(folder: Path) -> str:
     """Why the clients of a language could not be installed; nothing if they were."""
     script = tomllib.loads((folder / "clients.toml").read_text()).get("prepare", "")
     kept = _kept(folder)

@@ -15,5 +15,6 @@ class CreateBlog < ActiveRecord::Migration[6.1]
       t.references :account, null: false, foreign_key: true
       t.text :title, default: 'Untitled'
     end
+    create_join_table :accounts, :posts
   end
 end

@@ -1,3 +1,4 @@
+/** @param {import('knex').Knex} knex */
 export async function up(knex) {
     await knex('account').insert({ email: 'root@example.org' });
     await knex.schema.alterTable('issue', (table) => {
@@ -12,6 +13,7 @@ export async function up(knex) {
     });
 }
 
+/** @param {import('knex').Knex} knex */
 export async function down(knex) {
     await knex.schema.alterTable('issue', (table) => {
         table.dropUnique(['title', 'account_id']);
