@@ -1,6 +1,5 @@
 package dev.verdigris.schema;
 
-import dev.verdigris.sql.GeneratedDefault.Kind;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.ColumnDefinition;
@@ -8,6 +7,7 @@ import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
+import dev.verdigris.sql.GeneratedDefault.Kind;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Span;
@@ -135,14 +135,16 @@ final class AlterTableEvaluator {
     }
   }
 
-  private ColumnDefinition withDefault(ColumnDefinition column, Constraint.@Nullable Default value) {
+  private ColumnDefinition withDefault(
+      ColumnDefinition column, Constraint.@Nullable Default value) {
     ColumnDefinition plain =
         with(column, column.type(), without(column.constraints(), Constraint.Default.class));
     if (value != null && GeneratedDefault.is(value)) {
       return GeneratedDefault.withKind(
           with(plain, GeneratedDefault.of(Name.of(table))), Kind.SERIAL);
     }
-    boolean wasGeneratedKey = GeneratedDefault.kind(column) != null && column.type().equals("INTEGER");
+    boolean wasGeneratedKey =
+        GeneratedDefault.kind(column) != null && column.type().equals("INTEGER");
     return GeneratedDefault.withKind(
         value == null ? plain : with(plain, value), wasGeneratedKey ? Kind.NONE : null);
   }

@@ -1,13 +1,12 @@
 package dev.verdigris.schema;
 
-import java.util.stream.Collectors;
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.sql.Name;
 import dev.verdigris.sql.AlterTable;
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.HiddenKey;
-import dev.verdigris.sql.Command;
 import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the PostgreSQL statements that need several SQLite statements: `DROP TABLE a, b

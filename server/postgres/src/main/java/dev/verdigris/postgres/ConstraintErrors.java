@@ -456,7 +456,10 @@ final class ConstraintErrors {
                   added.addAll(rows(orphans, List.of()));
                 }));
     added.removeAll(rows(orphans, List.of())); // Merges can leave orphans.
-    return added.stream().limit(1).map(row -> stillReferenced(parent, child, entry, referenced, row)).toList();
+    return added.stream()
+        .limit(1)
+        .map(row -> stillReferenced(parent, child, entry, referenced, row))
+        .toList();
   }
 
   private PgException stillReferenced(
@@ -473,7 +476,9 @@ final class ConstraintErrors {
   private static boolean restricts(Constraint.ForeignKey key, String event) {
     return key.rules().stream()
         .noneMatch(
-            rule -> rule.startsWith("ON " + event + " CASCADE") || rule.startsWith("ON " + event + " SET"));
+            rule ->
+                rule.startsWith("ON " + event + " CASCADE")
+                    || rule.startsWith("ON " + event + " SET"));
   }
 
   /// Returns the error for the first row that violates one foreign key, if any does.

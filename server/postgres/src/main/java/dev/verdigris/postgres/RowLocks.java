@@ -68,7 +68,8 @@ final class RowLocks {
       var blockers = new HashSet<Holder>();
       boolean excludesRowLocks =
           lock.key().equals(Locking.WHOLE_TABLE) && lock.strength() == Strength.UPDATE;
-      for (String key : excludesRowLocks ? rows.keySet() : List.of(lock.key(), Locking.WHOLE_TABLE)) {
+      for (String key :
+          excludesRowLocks ? rows.keySet() : List.of(lock.key(), Locking.WHOLE_TABLE)) {
         for (Grant grant : rows.getOrDefault(key, List.of())) {
           if (grant.holder() != this && grant.strength().conflictsWith(lock.strength())) {
             blockers.add(grant.holder());

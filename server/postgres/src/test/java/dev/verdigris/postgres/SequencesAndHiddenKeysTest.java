@@ -99,7 +99,8 @@ class SequencesAndHiddenKeysTest {
         "SELECT set_config('search_path', 'tenant, public', false)");
 
     assertThat(
-            List.of("DELETE FROM note", "TRUNCATE note", "CREATE TABLE memo (id bigint PRIMARY KEY)"))
+            List.of(
+                "DELETE FROM note", "TRUNCATE note", "CREATE TABLE memo (id bigint PRIMARY KEY)"))
         .allSatisfy(sql -> assertThat(db.state(sql)).as(sql).isEqualTo("0A000"));
     assertThat(db.run("SELECT count(*) FROM public.note")).containsExactly("0");
   }

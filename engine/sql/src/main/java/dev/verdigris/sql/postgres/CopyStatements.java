@@ -1,10 +1,9 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.Objects;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.From;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
@@ -19,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// Parses `COPY`.
@@ -45,7 +45,8 @@ final class CopyStatements {
     }
     boolean binary = script.accept("BINARY");
     script.accept("main", ".");
-    String table = SearchPaths.readTable(script, Objects.requireNonNullElse(context.schema(), Schema.EMPTY));
+    String table =
+        SearchPaths.readTable(script, Objects.requireNonNullElse(context.schema(), Schema.EMPTY));
     List<String> columns = script.is("(") ? columns() : List.of();
     CreateTable definition = context.schema() == null ? null : context.schema().definition(table);
     if (columns.isEmpty()

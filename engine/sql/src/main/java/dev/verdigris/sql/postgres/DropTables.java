@@ -1,20 +1,20 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.With;
-import dev.verdigris.sql.Source;
-import dev.verdigris.sql.parser.Sql;
-import java.util.HashSet;
-import java.util.Set;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Command.Drop;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.With;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.PostgresCommand.NoOp;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.Script;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Gives `DROP TABLE` its meaning in the `postgres` dialect: views and the foreign keys of other
@@ -63,7 +63,8 @@ final class DropTables {
       }
     }
     // CASCADE keeps the foreign keys among the dropped tables from being checked.
-    steps.add(PostgresSql.run(new Command.DropTables(all.drops(), true, all.span()), true, context));
+    steps.add(
+        PostgresSql.run(new Command.DropTables(all.drops(), true, all.span()), true, context));
     return steps;
   }
 

@@ -1,6 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.function.Supplier;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

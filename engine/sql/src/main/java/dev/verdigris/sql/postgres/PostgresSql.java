@@ -1,10 +1,10 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Command;
+import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
@@ -185,7 +185,9 @@ public final class PostgresSql {
 
   private static Command withoutHiddenKey(Command command, TranslationContext context) {
     Schema schema = context.schema();
-    if (command instanceof Insert insert && schema != null && context.dialect() == Dialect.POSTGRES) {
+    if (command instanceof Insert insert
+        && schema != null
+        && context.dialect() == Dialect.POSTGRES) {
       CreateTable table = schema.definition(insert.table().name().text());
       return table == null ? insert : HiddenKey.withColumnList(insert, table);
     }

@@ -173,17 +173,18 @@ final class QueryDefinitions {
       columns.add(
           new ColumnDefinition(Name.of(output.name()), declaration, List.of(), Span.SYNTHETIC));
     }
-    var declared = new CreateTable(
-                false,
-                table.ifNotExists(),
-                table.schema(),
-                table.name(),
-                columns,
-                List.of(),
-                false,
-                false,
-                null,
-                table.span());
+    var declared =
+        new CreateTable(
+            false,
+            table.ifNotExists(),
+            table.schema(),
+            table.name(),
+            columns,
+            List.of(),
+            false,
+            false,
+            null,
+            table.span());
     Run create = PostgresSql.run(TypedDefinitions.withKey(declared, schema), true, context);
     if (schema.hasObject(table.name().text())) {
       return List.of(create);

@@ -74,7 +74,11 @@ record Sequence(
 
   private static Sequence of(String table, ColumnDefinition column) {
     return new Sequence(
-        Sequences.nameOf(table, column.name().text()), table, 1, GeneratedDefault.isInt32Key(column), column);
+        Sequences.nameOf(table, column.name().text()),
+        table,
+        1,
+        GeneratedDefault.isInt32Key(column),
+        column);
   }
 
   /// Returns whether this is the sequence of a column that is declared to be generated.

@@ -1,8 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.sql.Span;
-import java.util.List;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Expression;
@@ -15,10 +12,13 @@ import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
+import dev.verdigris.sql.Span;
 import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.PostgresScript;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Rewrites the ways in which a statement uses a [Sequence]: `nextval('s')`, `setval('s', n)`, and
 /// `SELECT last_value, is_called FROM s`, with which `pg_dump` reads its state.

@@ -80,7 +80,8 @@ final class SequenceStatements {
       return false;
     }
     int dot = owner.lastIndexOf('.');
-    Sequence own = Sequence.ofColumn(owner.substring(0, Math.max(0, dot)), owner.substring(dot + 1), schema);
+    Sequence own =
+        Sequence.ofColumn(owner.substring(0, Math.max(0, dot)), owner.substring(dot + 1), schema);
     return increment == 1 && own.name().equalsIgnoreCase(name);
   }
 
@@ -147,7 +148,8 @@ final class SequenceStatements {
     var steps = new ArrayList<PostgresCommand>();
     if (options.restart != null) {
       steps.add(restart(sequence, options.restart));
-      steps.add(new NoOp("", "later values are at least " + options.restart + ", but not consecutive"));
+      steps.add(
+          new NoOp("", "later values are at least " + options.restart + ", but not consecutive"));
     }
     if (isOwnedUnderItsName(sequence.name(), sequence.increment(), options)
         && sequence.column() == null) {

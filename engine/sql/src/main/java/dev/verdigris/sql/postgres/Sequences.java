@@ -1,12 +1,12 @@
 package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.ColumnDefinition;
-import dev.verdigris.sql.Span;
-import java.util.List;
-import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Span;
+import java.util.List;
 
 /// Defines how a free-standing sequence is stored: as an empty table, like the [UserTypes].
 ///

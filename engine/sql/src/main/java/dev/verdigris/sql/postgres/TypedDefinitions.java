@@ -1,7 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.parser.PostgresScript;
-import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
@@ -11,9 +9,11 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Binary;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.GeneratedDefault;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.Update;
+import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sql.postgres.PostgresCommand.Script;
 import java.util.ArrayList;
@@ -107,7 +107,10 @@ final class TypedDefinitions {
         table.schema(),
         table.name(),
         table.columns().stream()
-            .map(column -> column(table.name(), column, key.size() == 1 && key.getFirst().is(column.name())))
+            .map(
+                column ->
+                    column(
+                        table.name(), column, key.size() == 1 && key.getFirst().is(column.name())))
             .toList(),
         table.constraints().stream().map(constraint -> constraint(constraint, "")).toList(),
         table.withoutRowid(),
@@ -242,16 +245,19 @@ final class TypedDefinitions {
           boolean isKey =
               add.column().constraints().stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
           changes.add(
-              new AlterTable.AddColumn(add.ifNotExists(), column(alter.table(), add.column(), isKey), add.span()));
+              new AlterTable.AddColumn(
+                  add.ifNotExists(), column(alter.table(), add.column(), isKey), add.span()));
         }
         case AlterTable.AddConstraint add ->
             changes.add(
                 new AlterTable.AddConstraint(
                     add.constraints().stream().map(each -> constraint(each, "")).toList(),
                     add.span()));
-        case AlterTable.SetDefault set when set.value() != null && GeneratedDefault.is(set.value()) ->
+        case AlterTable.SetDefault set
+            when set.value() != null && GeneratedDefault.is(set.value()) ->
             setGenerated(alter.table(), set, set.value().span().text(), changes);
-        case AlterTable.SetIdentity set when current != null && !isIdentity(current, set.column()) ->
+        case AlterTable.SetIdentity set
+            when current != null && !isIdentity(current, set.column()) ->
             throw new UnsupportedSqlException(
                 "55000", "column \"" + set.column().text() + "\" is not an identity column");
         case AlterTable.SetDefault set when set.value() != null -> {

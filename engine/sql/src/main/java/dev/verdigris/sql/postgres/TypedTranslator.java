@@ -1,12 +1,12 @@
 package dev.verdigris.sql.postgres;
 
-import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
@@ -364,7 +364,8 @@ final class TypedTranslator extends Translator {
       return null;
     }
     var columns = new ArrayList<NamedValue>();
-    List<KnownColumn> visible = relation.columns().stream().filter(TypedTranslator::isVisible).toList();
+    List<KnownColumn> visible =
+        relation.columns().stream().filter(TypedTranslator::isVisible).toList();
     List<String> names =
         TypedQueries.uniqueNames(visible.stream().map(KnownColumn::addCte).toList());
     for (KnownColumn known : visible) {

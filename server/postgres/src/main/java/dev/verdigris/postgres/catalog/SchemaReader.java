@@ -1,16 +1,11 @@
 package dev.verdigris.postgres.catalog;
 
-import java.util.Objects;
-import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.ColumnDefinition;
-import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Rewriter;
-import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
 import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
@@ -23,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -36,9 +36,7 @@ enum Style {
 
   /// Returns a name with its schema, unless the schema is on the search path.
   String name(ObjectName name) {
-    return name.isPublic() && !isQualified()
-        ? Identifiers.quoted(name.name())
-        : name.qualified();
+    return name.isPublic() && !isQualified() ? Identifiers.quoted(name.name()) : name.qualified();
   }
 
   private static String jsonString(String text) {

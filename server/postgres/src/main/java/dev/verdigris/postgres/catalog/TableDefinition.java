@@ -1,11 +1,11 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
