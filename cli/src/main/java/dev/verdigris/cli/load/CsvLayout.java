@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How a CSV file is laid out, according to the options or else to its beginning.
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param firstLine the first line that is not Excel's `sep=` line
 /// @param isPadded whether spaces around unquoted fields are removed
 /// @param usesCrlf whether every line ends with CRLF, so that a CRLF in a field stands for LF
+/// @param quotesEverything whether every field is quoted, so that `""` is just an empty field
 /// @param sample the first records below the header
 record CsvLayout(
     char delimiter,
@@ -22,6 +25,7 @@ record CsvLayout(
     long firstLine,
     boolean isPadded,
     boolean usesCrlf,
+    boolean quotesEverything,
     List<CsvRecord> sample) {
   private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*(?=[\\r\\n])");
   private static final Pattern LONE_LINE_FEED = Pattern.compile("(?<!\\r)\\n");
@@ -63,6 +67,7 @@ record CsvLayout(
         hasSepLine ? 2 : 1,
         options.trim == null ? isPadded(quoted, delimiter, headerLine) : options.trim,
         !options.keepsCrlf && !LONE_LINE_FEED.matcher(text).find(),
+        quotesEverything(quoted, delimiter, headerLine),
         CsvDialect.sample(quoted, delimiter).stream()
             .filter(record -> record.getStartingLineNumber() > headerLine)
             .toList());
@@ -136,6 +141,17 @@ record CsvLayout(
     return !delimiter.equals(" ")
         && header.contains(delimiter + " ")
         && !header.replace(delimiter + " ", "").contains(delimiter);
+  }
+
+  private static boolean quotesEverything(String text, String delimiter, long headerLine) {
+    String table = text.lines().skip(Math.max(0, headerLine - 1)).collect(Collectors.joining("\n"));
+    // The last field of the sample may be cut off.
+    return table
+        .replaceAll("(?:\"[^\"]*+(?:\"|\\z))++", "\"")
+        .lines()
+        .filter(line -> !line.replace(delimiter, "").isBlank())
+        .flatMap(line -> Stream.of(line.split(Pattern.quote(delimiter), -1)))
+        .allMatch(field -> field.strip().equals("\""));
   }
 
   /// Returns whether a field has a value in any record of the sample.

@@ -6,6 +6,7 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.verdigris.cli.load.InputRecord.Blank;
 import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -33,9 +34,6 @@ final class CsvRecords implements RecordReader {
 
   /// The number of fields up to and including the last named one.
   private final int required;
-
-  /// Whether every field so far was quoted. Quotes then do not distinguish empty text from NULL.
-  private boolean quotesEverything = true;
 
   CsvRecords(Reader text, CsvLayout layout, InputOptions options, Consumer<String> notices) {
     this.layout = layout;
@@ -81,7 +79,6 @@ final class CsvRecords implements RecordReader {
     boolean hasTitle = false;
     while (record != null && record.line() < layout.headerLine()) {
       hasTitle = true;
-      quotesEverything = true;
       record = nextNonBlank();
     }
     if (record == null) {
@@ -196,11 +193,12 @@ final class CsvRecords implements RecordReader {
             return record;
           }
         }
-        quotesEverything |= header.isEmpty();
       }
       return null;
     } catch (CsvParseException malformed) {
       throw explain(malformed);
+    } catch (UncheckedIOException failure) {
+      throw LoadException.inLine(fields.line(), "cannot read the input: " + failure.getCause());
     }
   }
 
@@ -255,7 +253,6 @@ final class CsvRecords implements RecordReader {
         }
         throw LoadException.inLine(line(), "the row has more than " + FIELDS_MAX + " fields");
       }
-      quotesEverything &= quoted;
       values[count++] = value(new String(buffer, offset, length), quoted);
     }
 
@@ -264,11 +261,11 @@ final class CsvRecords implements RecordReader {
         String text = layout.isPadded() ? written.strip() : written;
         return options.nulls.contains(text) ? Blank.NULL : blankOr(text);
       }
-      if (quotesEverything && options.nulls.contains(written)) {
+      if (layout.quotesEverything() && options.nulls.contains(written)) {
         return Blank.NULL;
       }
       String text = layout.usesCrlf() ? written.replace("\r\n", "\n") : written;
-      return quotesEverything ? blankOr(text) : text;
+      return layout.quotesEverything() ? blankOr(text) : text;
     }
 
     /// With `--null`, an empty field is empty text.

@@ -12,6 +12,9 @@ enum DecimalMark {
   private static final char MINUS_SIGN = '\u2212';
   private static final int GROUP_DIGITS = 3;
 
+  /// Enough for any double without an exponent. Longer digit strings are slow to convert.
+  private static final int CHARS_MAX = 400;
+
   private final char mark;
   private final char separator;
 
@@ -28,6 +31,9 @@ enum DecimalMark {
   ///
   /// @return null if the text is not a number with this mark
   @Nullable String normalize(String text) {
+    if (text.length() > CHARS_MAX) {
+      return null;
+    }
     char first = text.isEmpty() ? ' ' : text.charAt(0);
     int start = first == '-' || first == '+' || first == MINUS_SIGN ? 1 : 0;
     int at = skipDigits(text, start);

@@ -9,7 +9,6 @@ import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
-import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.SqlType;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -257,7 +256,7 @@ public final class LoadCommand implements Callable<Integer> {
       TargetTable table, NumberReader.Context numbers, Map<String, DecimalMark> marks) {
     var specified = new HashMap<Integer, SqlType>();
     types.forEach(
-        (name, type) -> specified.put(table.require(name, "--type"), ColumnTypes.of(type, null)));
+        (name, type) -> specified.put(table.require(name, "--type"), TargetTable.type(type)));
     var converters = new ArrayList<ValueConverter>();
     for (Column column : table.columns()) {
       converters.add(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,9 +39,15 @@ final class Loader {
   /// Ends the wait for a node whose host has crashed.
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+  /// How long Ctrl-C waits for the outcome of the current transaction.
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /// The statuses with which a node rejects a statement or a value.
+  private static final Set<Integer> CAUSED_BY_ROWS = Set.of(400, 413, 500);
+
+  private static final String INTERRUPTED = "interrupted";
   private static final long POLL_MILLIS = 100;
   private static final int NO_RESPONSE = 0;
-  private static final int FORBIDDEN = 403;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int BAD_GATEWAY = 502;
   private static final int UNAVAILABLE = 503;
@@ -70,23 +77,22 @@ final class Loader {
   /// @param progress receives the number of committed rows
   Outcome run(List<Statement> preamble, BooleanSupplier isInterrupted, LongConsumer progress)
       throws InterruptedException {
-    // A daemon, because a read from a pipe may never return.
-    ExecutorService reader =
-        Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().name("load-reader").daemon().factory());
+    // Daemons, because a read from a pipe or from a stalled node may never return.
+    ExecutorService threads =
+        Executors.newFixedThreadPool(2, Thread.ofPlatform().name("load-", 1).daemon().factory());
     try {
-      Optional<Batch> batch = await(reader.submit(() -> read(preamble)), isInterrupted);
+      Optional<Batch> batch = nextBatch(threads.submit(() -> read(preamble)), isInterrupted);
       while (batch.isPresent()) {
-        Future<Optional<Batch>> next = reader.submit(() -> read(List.of()));
-        send(batch.get());
+        Future<Optional<Batch>> next = threads.submit(() -> read(List.of()));
+        send(batch.get(), threads, isInterrupted);
         progress.accept(loaded);
-        batch = await(next, isInterrupted);
+        batch = nextBatch(next, isInterrupted);
       }
       return new Outcome(loaded, last, inDoubt, null);
     } catch (LoadException failure) {
       return new Outcome(loaded, last, inDoubt, failure.problem());
     } finally {
-      reader.shutdown();
+      threads.shutdown();
     }
   }
 
@@ -105,36 +111,48 @@ final class Loader {
         : Optional.of(Batch.of(preamble, rows, statements));
   }
 
-  private static Optional<Batch> await(Future<Optional<Batch>> next, BooleanSupplier isInterrupted)
+  private static Optional<Batch> nextBatch(Future<Optional<Batch>> next, BooleanSupplier isInterrupted)
       throws InterruptedException {
-    while (!isInterrupted.getAsBoolean()) {
+    Optional<Batch> batch = await(next, isInterrupted, Duration.ZERO);
+    // Ctrl-C also ends the program that feeds a pipe, whose last row may then be incomplete.
+    if (batch.isPresent() && isInterrupted.getAsBoolean()) {
+      throw new LoadException(INTERRUPTED);
+    }
+    return batch;
+  }
+
+  /// @param grace how long to keep waiting after an interruption
+  private static <T> T await(Future<T> result, BooleanSupplier isInterrupted, Duration grace)
+      throws InterruptedException {
+    for (long left = grace.toMillis(); left >= 0; left -= isInterrupted.getAsBoolean() ? POLL_MILLIS : 0) {
       try {
-        Optional<Batch> batch = next.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        // Ctrl-C also ends the program that feeds a pipe, whose last row may then be incomplete.
-        if (!isInterrupted.getAsBoolean()) {
-          return batch;
-        }
+        return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException _) {
         // Check for an interruption again.
       } catch (ExecutionException failure) {
-        throw failure.getCause() instanceof LoadException invalid
-            ? invalid
-            : new LoadException("cannot read the input: " + failure.getCause());
+        throw switch (failure.getCause()) {
+          case LoadException invalid -> invalid;
+          case ClientException rejection -> rejection;
+          case null, default -> new LoadException("this is a bug in verdigris: " + failure.getCause());
+        };
       }
     }
-    throw new LoadException("interrupted");
+    throw new LoadException(INTERRUPTED);
   }
 
-  private void send(Batch batch) throws InterruptedException {
+  private void send(Batch batch, ExecutorService threads, BooleanSupplier isInterrupted)
+      throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        node.transact(batch.request(), TIMEOUT, notices);
+        inDoubt = batch.rows();
+        await(threads.submit(() -> node.transact(batch.request(), TIMEOUT, notices)), isInterrupted, GRACE);
+        inDoubt = List.of();
         break;
       } catch (ClientException failure) {
+        inDoubt = mayHaveCommitted(failure) ? batch.rows() : List.of();
         boolean isBusy = failure.status() == UNAVAILABLE || failure.status() == TOO_MANY_REQUESTS;
-        if (!isBusy || attempt == ATTEMPTS_MAX) {
-          throw new LoadException(
-              isBusy ? String.valueOf(failure.getMessage()) : explain(batch, failure));
+        if (!isBusy || attempt == ATTEMPTS_MAX || isInterrupted.getAsBoolean()) {
+          throw new LoadException(explain(batch, failure));
         }
         Thread.sleep(FIRST_DELAY.multipliedBy(1L << (attempt - 1)));
       }
@@ -143,15 +161,16 @@ final class Loader {
     last = batch.rows().isEmpty() ? last : batch.rows().getLast();
   }
 
+  /// A proxy in front of the node returns 502 or 504 if it gets no response.
+  private static boolean mayHaveCommitted(ClientException failure) {
+    return failure.status() == NO_RESPONSE
+        ? !String.valueOf(failure.getMessage()).endsWith(": Connection refused")
+        : failure.status() == BAD_GATEWAY || failure.status() == GATEWAY_TIMEOUT;
+  }
+
   private String explain(Batch batch, ClientException failure) {
-    String message = String.valueOf(failure.getMessage());
-    int status = failure.status();
-    if (status == NO_RESPONSE || status == BAD_GATEWAY || status == GATEWAY_TIMEOUT) {
-      inDoubt = message.endsWith(": Connection refused") ? List.of() : batch.rows();
-      return message;
-    }
-    if (status == FORBIDDEN) {
-      return message;
+    if (!CAUSED_BY_ROWS.contains(failure.status())) {
+      return String.valueOf(failure.getMessage());
     }
     Rejection rejection = new RejectionLocator(node, statements).locate(batch, failure);
     String cause = LoadException.printable(rejection.cause()) + remedy(batch, rejection.cause());

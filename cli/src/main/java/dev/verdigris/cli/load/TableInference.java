@@ -4,7 +4,6 @@ import dev.verdigris.cli.load.InputRecord.Blank;
 import dev.verdigris.cli.load.InputRecord.Json;
 import dev.verdigris.cli.load.TargetTable.Column;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.postgres.ColumnTypes;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -126,7 +125,7 @@ final class TableInference {
 
   private static Column column(String name, String declaration, boolean isKey) {
     return new Column(
-        name, declaration, ColumnTypes.of(declaration, null), isKey, isKey, false, false);
+        name, declaration, TargetTable.type(declaration), isKey, isKey, false, false);
   }
 
   private static String sql(String name, List<Column> columns, List<String> key) {
@@ -264,7 +263,7 @@ final class TableInference {
       return !hasText
           && booleans == 0
           && identifiers < count
-          && (specified == null || ColumnTypes.of(specified, null).isNumber());
+          && (specified == null || TargetTable.type(specified).isNumber());
     }
 
     Set<DecimalMark> provenMark() {

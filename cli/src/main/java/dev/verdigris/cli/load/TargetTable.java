@@ -81,7 +81,15 @@ record TargetTable(String name, List<Column> columns, List<ForeignKey> foreignKe
         }
       }
     }
-    return ColumnTypes.of(declaration, null);
+    return type(declaration);
+  }
+
+  /// Resolves a declaration as PostgreSQL clients see it.
+  static SqlType type(String declaration) {
+    if (declaration.equalsIgnoreCase("ANY")) {
+      return SqlType.DYNAMIC;
+    }
+    return declaration.matches("(?i)(NUMBER|MONEY)\\b.*") ? SqlType.NUMERIC : ColumnTypes.of(declaration, null);
   }
 
   private List<ForeignKey> readForeignKeys(VerdigrisClient node) {

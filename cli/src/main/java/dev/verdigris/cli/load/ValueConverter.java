@@ -13,6 +13,7 @@ import dev.verdigris.sql.postgres.SqlType;
 import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.NumberInput;
 
 /// Converts the fields of one column to the values that it stores. Types beyond SQLite's own get
 /// the form that PostgreSQL clients store, so that the values compare equal.
@@ -43,7 +44,7 @@ final class ValueConverter {
         !column
             .declaration()
             .toUpperCase(Locale.ROOT)
-            .matches("|ANY|(?!.*INT).*(CHAR|CLOB|TEXT|BLOB).*");
+            .matches("|(?!.*INT).*(CHAR|CLOB|TEXT|BLOB).*");
   }
 
   /// Learns the decimal mark from a field ahead of converting it.
@@ -58,23 +59,22 @@ final class ValueConverter {
   /// @throws LoadException without a location, if the column cannot store the value
   Object convert(Object field) {
     try {
-      return switch (field) {
-        case String text -> text(text);
-        case Json json -> json(json);
-        default -> field == Blank.EMPTY ? empty() : field;
-      };
+      if (field instanceof String text) {
+        return text(text);
+      }
+      return field instanceof Json json ? json(json) : field == Blank.EMPTY ? empty() : field;
     } catch (InvalidValueException invalid) {
       throw new LoadException(
           LoadException.printable(invalid.message())
-              + (type.isDateTime() ? "; write dates as 2026-12-31 or 2026-12-31 23:59:59" : ""));
+              + (type.isDateTime() ? "; write dates as 2026-12-31 or 2026-12-31 23:59:59" : "; correct it, or specify --type COLUMN=TEXT to store it unchecked"));
     }
   }
 
   private Object empty() {
-    if (!column.isNotNull() || column.isKey()) {
+    if (!column.isNotNull() && !column.isKey()) {
       return Blank.NULL;
     }
-    return type.isString() ? "" : column.hasDefault() ? Blank.ABSENT : Blank.NULL;
+    return type.isString() && !column.isKey() ? "" : column.hasDefault() ? Blank.ABSENT : Blank.NULL;
   }
 
   private Object json(Json json) {
@@ -99,11 +99,11 @@ final class ValueConverter {
     if (type.is(Kind.TEXT) || type.is(Kind.DYNAMIC)) {
       return hasNumericAffinity && !isSpecified ? requirePreserved(text) : text;
     }
-    if (type.isString()) {
-      return assign(text, SqlType.TEXT, type);
-    }
     if (type.is(Kind.INT8) && NumberReader.isPlainInteger(text)) {
       return Long.parseLong(text);
+    }
+    if (type.isString()) {
+      return type.is(Kind.VARCHAR) && text.length() <= type.precision() ? text : assign(text, SqlType.TEXT, type);
     }
     if (type.is(Kind.BYTEA)) {
       return Blobs.fromText(text);
@@ -180,7 +180,7 @@ final class ValueConverter {
   }
 
   private Double real(String number, String written) {
-    double value = Double.parseDouble(number);
+    double value = NumberInput.parseDouble(number, true);
     if (Double.isInfinite(value) || !isSpecified && NumberReader.isRoundedInteger(number)) {
       throw invalid(written, "has too many digits for a REAL", AS_TEXT);
     }

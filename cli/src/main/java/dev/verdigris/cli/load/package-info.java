@@ -2,8 +2,8 @@
 /// HTTP API. Start with `LoadCommand`, then read `Loader`.
 ///
 /// Bytes become characters in `DecodingReader`, records in a `RecordReader`, rows in `RowMapper`
-/// and statements in `Batch`. One thread runs all of these steps, while the command's thread sends
-/// the previous batch. Only immutable batches pass between the two.
+/// and statements in `Batch`. One task at a time runs all of these steps, while
+/// another sends the previous batch. The command's thread waits for both, and owns the counts.
 @NullMarked
 package dev.verdigris.cli.load;
 

@@ -217,6 +217,14 @@ class LoadCommandTest {
   }
 
   @Test
+  void quotedEmptyFieldIsTextIfOnlySomeFieldsAreQuoted() {
+    create("a TEXT, id INTEGER PRIMARY KEY, m MONEY, x ANY");
+    loadText("\"a\";\"id\";\"m\";\"x\"\n\"\";1;1,5;\"y\"\n");
+    assertThat(rows()).containsExactly("''|1|1.5|'y'");
+    assertFails("id,x\n2,007\n", "would lose digits");
+  }
+
+  @Test
   void fieldsAreMatchedRenamedOrSkipped() {
     create("id INTEGER PRIMARY KEY, first_name TEXT, twice INT AS (id * 2)");
     loadText("First Name,ID,twice,other\n\"a,1,0,x\n", "--ignore-unknown", "--quote=none");
