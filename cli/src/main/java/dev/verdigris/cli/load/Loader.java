@@ -111,8 +111,8 @@ final class Loader {
         : Optional.of(Batch.of(preamble, rows, statements));
   }
 
-  private static Optional<Batch> nextBatch(Future<Optional<Batch>> next, BooleanSupplier isInterrupted)
-      throws InterruptedException {
+  private static Optional<Batch> nextBatch(
+      Future<Optional<Batch>> next, BooleanSupplier isInterrupted) throws InterruptedException {
     Optional<Batch> batch = await(next, isInterrupted, Duration.ZERO);
     // Ctrl-C also ends the program that feeds a pipe, whose last row may then be incomplete.
     if (batch.isPresent() && isInterrupted.getAsBoolean()) {
@@ -124,7 +124,9 @@ final class Loader {
   /// @param grace how long to keep waiting after an interruption
   private static <T> T await(Future<T> result, BooleanSupplier isInterrupted, Duration grace)
       throws InterruptedException {
-    for (long left = grace.toMillis(); left >= 0; left -= isInterrupted.getAsBoolean() ? POLL_MILLIS : 0) {
+    for (long left = grace.toMillis();
+        left >= 0;
+        left -= isInterrupted.getAsBoolean() ? POLL_MILLIS : 0) {
       try {
         return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException _) {
@@ -133,7 +135,8 @@ final class Loader {
         throw switch (failure.getCause()) {
           case LoadException invalid -> invalid;
           case ClientException rejection -> rejection;
-          case null, default -> new LoadException("this is a bug in verdigris: " + failure.getCause());
+          case null, default ->
+              new LoadException("this is a bug in verdigris: " + failure.getCause());
         };
       }
     }
@@ -145,7 +148,10 @@ final class Loader {
     for (int attempt = 1; ; attempt++) {
       try {
         inDoubt = batch.rows();
-        await(threads.submit(() -> node.transact(batch.request(), TIMEOUT, notices)), isInterrupted, GRACE);
+        await(
+            threads.submit(() -> node.transact(batch.request(), TIMEOUT, notices)),
+            isInterrupted,
+            GRACE);
         inDoubt = List.of();
         break;
       } catch (ClientException failure) {

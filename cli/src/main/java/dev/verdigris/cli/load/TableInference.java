@@ -124,8 +124,7 @@ final class TableInference {
   }
 
   private static Column column(String name, String declaration, boolean isKey) {
-    return new Column(
-        name, declaration, TargetTable.type(declaration), isKey, isKey, false, false);
+    return new Column(name, declaration, TargetTable.type(declaration), isKey, isKey, false, false);
   }
 
   private static String sql(String name, List<Column> columns, List<String> key) {

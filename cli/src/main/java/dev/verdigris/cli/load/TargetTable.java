@@ -89,7 +89,9 @@ record TargetTable(String name, List<Column> columns, List<ForeignKey> foreignKe
     if (declaration.equalsIgnoreCase("ANY")) {
       return SqlType.DYNAMIC;
     }
-    return declaration.matches("(?i)(NUMBER|MONEY)\\b.*") ? SqlType.NUMERIC : ColumnTypes.of(declaration, null);
+    return declaration.matches("(?i)(NUMBER|MONEY)\\b.*")
+        ? SqlType.NUMERIC
+        : ColumnTypes.of(declaration, null);
   }
 
   private List<ForeignKey> readForeignKeys(VerdigrisClient node) {

@@ -66,7 +66,9 @@ final class ValueConverter {
     } catch (InvalidValueException invalid) {
       throw new LoadException(
           LoadException.printable(invalid.message())
-              + (type.isDateTime() ? "; write dates as 2026-12-31 or 2026-12-31 23:59:59" : "; correct it, or specify --type COLUMN=TEXT to store it unchecked"));
+              + (type.isDateTime()
+                  ? "; write dates as 2026-12-31 or 2026-12-31 23:59:59"
+                  : "; correct it, or specify --type COLUMN=TEXT to store it unchecked"));
     }
   }
 
@@ -74,7 +76,9 @@ final class ValueConverter {
     if (!column.isNotNull() && !column.isKey()) {
       return Blank.NULL;
     }
-    return type.isString() && !column.isKey() ? "" : column.hasDefault() ? Blank.ABSENT : Blank.NULL;
+    return type.isString() && !column.isKey()
+        ? ""
+        : column.hasDefault() ? Blank.ABSENT : Blank.NULL;
   }
 
   private Object json(Json json) {
@@ -103,7 +107,9 @@ final class ValueConverter {
       return Long.parseLong(text);
     }
     if (type.isString()) {
-      return type.is(Kind.VARCHAR) && text.length() <= type.precision() ? text : assign(text, SqlType.TEXT, type);
+      return type.is(Kind.VARCHAR) && text.length() <= type.precision()
+          ? text
+          : assign(text, SqlType.TEXT, type);
     }
     if (type.is(Kind.BYTEA)) {
       return Blobs.fromText(text);
