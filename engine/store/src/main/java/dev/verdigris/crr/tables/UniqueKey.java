@@ -102,13 +102,9 @@ public record UniqueKey(
     if (!isText && affinity != Affinity.TEXT) {
       return ColumnFormat.negativeNumber(hash(row, written, attempt));
     }
-    byte[] suffix =
-        (" (conflict " + keyLabel(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')')
-            .getBytes(StandardCharsets.UTF_8);
-    byte[] text =
-        written instanceof SqlValue.Text(var utf8)
-            ? utf8
-            : written.toString().getBytes(StandardCharsets.UTF_8);
+    byte[] text = written instanceof SqlValue.Text(var utf8) ? utf8 : written.toString().getBytes(StandardCharsets.UTF_8);
+    String label = looksLikeJson(text) ? whitespace(hash(row, written, attempt)) : " (conflict " + keyLabel(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')';
+    byte[] suffix = label.getBytes(StandardCharsets.UTF_8);
     byte[] extended = Arrays.copyOf(text, text.length + suffix.length);
     System.arraycopy(suffix, 0, extended, text.length, suffix.length);
     return new SqlValue.Text(extended);
@@ -118,6 +114,16 @@ public record UniqueKey(
   public boolean placeholdersMayCollide() {
     return !mayBeNull
         && (ColumnFormat.of(type) == ColumnFormat.DATE || ColumnFormat.narrowIntegerBits(type) > 0);
+  }
+
+  private static boolean looksLikeJson(byte[] text) {
+    return text.length > 0 && (text[0] == '{' || text[0] == '[');
+  }
+
+  /// Encodes a number as whitespace, which keeps a JSON document valid for the expressions that read
+  /// it.
+  private static String whitespace(long number) {
+    return Long.toBinaryString(number).replace('0', ' ').replace('1', '\t') + '\n';
   }
 
   private static SqlValue arrayOf(SqlValue element) {
