@@ -102,8 +102,14 @@ public record UniqueKey(
     if (!isText && affinity != Affinity.TEXT) {
       return ColumnFormat.negativeNumber(hash(row, written, attempt));
     }
-    byte[] text = written instanceof SqlValue.Text(var utf8) ? utf8 : written.toString().getBytes(StandardCharsets.UTF_8);
-    String label = looksLikeJson(text) ? whitespace(hash(row, written, attempt)) : " (conflict " + keyLabel(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')';
+    byte[] text =
+        written instanceof SqlValue.Text(var utf8)
+            ? utf8
+            : written.toString().getBytes(StandardCharsets.UTF_8);
+    String label =
+        looksLikeJson(text)
+            ? whitespace(hash(row, written, attempt))
+            : " (conflict " + keyLabel(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')';
     byte[] suffix = label.getBytes(StandardCharsets.UTF_8);
     byte[] extended = Arrays.copyOf(text, text.length + suffix.length);
     System.arraycopy(suffix, 0, extended, text.length, suffix.length);
