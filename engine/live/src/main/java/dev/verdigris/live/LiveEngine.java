@@ -702,7 +702,8 @@ final class LiveEngine implements AutoCloseable {
 
   private void endPause(LiveQuery query) {
     if (due.remove(query)) {
-      query.makeDue(now());
+      query.makeDue(lastMaintenanceNanos); // any time before this step began
+
       due.add(query);
     }
   }

@@ -233,9 +233,7 @@ final class LiveQuery {
   }
 
   /// Ends the pause after a full re-evaluation early.
-  void makeDue(long nowNanos) {
-    dueNanos = nowNanos;
-  }
+  void makeDue(long pastNanos) { dueNanos = pastNanos; }
 
   int nextRun() {
     run++;
