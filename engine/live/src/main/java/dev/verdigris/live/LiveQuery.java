@@ -233,7 +233,9 @@ final class LiveQuery {
   }
 
   /// Ends the pause after a full re-evaluation early.
-  void makeDue(long pastNanos) { dueNanos = pastNanos; }
+  void makeDue(long pastNanos) {
+    dueNanos = pastNanos;
+  }
 
   int nextRun() {
     run++;

@@ -102,6 +102,44 @@ class PostgresClusterTest {
             });
   }
 
+  @Test
+  void positionParametersCarryAWriteToAnotherNode() throws SQLException {
+    try (Connection writer = logIn(one, "writer");
+        Connection reader = logIn(other, "reader");
+        var writes = writer.createStatement();
+        var reads = reader.createStatement()) {
+      writes.execute("SET statement_timeout = '60s'; SET verdigris.replicas = 1");
+      writes.execute("INSERT INTO t VALUES (9001, 'replicated')");
+      assertThat(first(reads.executeQuery("SELECT a FROM t WHERE id = 9001")))
+          .isEqualTo("replicated");
+
+      writes.execute("SET statement_timeout = '2s'; SET verdigris.replicas = 2");
+      assertThatThrownBy(() -> writes.execute("BEGIN; DELETE FROM t WHERE id = 9001; COMMIT"))
+          .isInstanceOfSatisfying(
+              SQLException.class, failure -> assertThat(failure.getSQLState()).isEqualTo("40003"))
+          .hasMessageContaining("committed on this node");
+      writes.execute("SET statement_timeout = 0");
+      String token = first(writes.executeQuery("SHOW verdigris.position"));
+      reads.execute("SET statement_timeout = '60s'");
+      reads.execute("SELECT set_config('verdigris.after', '" + token + "', false)");
+      assertThat(first(reads.executeQuery("SELECT count(*) FROM t WHERE id = 9001")))
+          .isEqualTo("0");
+
+      assertThatThrownBy(() -> reads.execute("SELECT set_config('verdigris.after', 'x', false)"))
+          .hasMessageContaining("invalid position token");
+      reads.execute("SET statement_timeout = '200ms'");
+      assertThatThrownBy(() -> reads.execute("SET verdigris.after = '" + token + "000'"))
+          .hasMessageContaining("statement timeout");
+    }
+  }
+
+  private static String first(ResultSet rows) throws SQLException {
+    try (rows) {
+      assertThat(rows.next()).isTrue();
+      return rows.getString(1);
+    }
+  }
+
   private static VerdigrisClient http(Agent agent) {
     return new VerdigrisClient(
         URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort()), null);

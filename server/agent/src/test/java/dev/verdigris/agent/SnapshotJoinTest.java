@@ -1,16 +1,20 @@
 package dev.verdigris.agent;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Position;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.IdempotencyKeys;
 import dev.verdigris.store.Store;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +109,19 @@ class SnapshotJoinTest {
         start("old", null)) { // after a restart, it no longer broadcasts these rows
       try (Agent joining = start("fresh", existing)) {
         ActorId initialActor = joining.actor();
-        write(joining, "INSERT INTO t VALUES (-1, 'of the new node')");
+        var key = new IdempotencyKeys.Key("user", "key");
+        var entry = new IdempotencyKeys.Entry("request", "result", null);
+        Position position =
+            joining
+                .store()
+                .transact(
+                    Deadline.NONE,
+                    session -> {
+                      session.execute("INSERT INTO t VALUES (-1, 'of the new node')");
+                      IdempotencyKeys.save(session, key, entry, Instant.now());
+                      return requireNonNull(IdempotencyKeys.pendingPosition(session));
+                    })
+                .value();
         Thread failureWatcher = watchForFailure(joining);
         write(existing, "INSERT INTO t VALUES (-2, 'of the old node')");
         await().atMost(TIMEOUT).until(joining::actor, actor -> !actor.equals(initialActor));
@@ -114,6 +130,18 @@ class SnapshotJoinTest {
         assertThat(
                 read(joining, "SELECT count(*) FROM sqlite_schema" + " WHERE name = 'of_one_node'"))
             .isEqualTo("0");
+        for (Agent each : List.of(joining, existing)) {
+          each.node().positions().awaitApplied(List.of(position), Deadline.after(TIMEOUT));
+        }
+        assertThat(
+                joining
+                    .store()
+                    .transact(
+                        Deadline.NONE,
+                        session -> entry.equals(IdempotencyKeys.find(session, key, Instant.now())))
+                    .value())
+            .as("the idempotency key is kept")
+            .isTrue();
         write(joining, "UPDATE t SET a = 'later' WHERE id = 7");
         awaitEqual(joining, existing);
         assertThat(failureWatcher.isAlive()).as("the node has not failed").isTrue();

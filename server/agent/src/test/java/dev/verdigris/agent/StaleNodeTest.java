@@ -1,19 +1,25 @@
 package dev.verdigris.agent;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Position;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,13 +93,18 @@ class StaleNodeTest {
       awaitRows(cluster.agent(2), "1a,2a,3a");
       ActorId oldActor = cluster.agent(2).actor();
       cluster.stop(2);
+      var unreplicated = new ArrayList<Commit>();
       modifyOffline(
           2,
           replica ->
-              replica.transact(
-                  session ->
-                      session.execute("INSERT INTO t VALUES (4, 'b')")
-                          + session.execute("UPDATE t SET a = 'b' WHERE id > 1")));
+              unreplicated.add(
+                  requireNonNull(
+                      replica
+                          .transact(
+                              session ->
+                                  session.execute("INSERT INTO t VALUES (4, 'b')")
+                                      + session.execute("UPDATE t SET a = 'b' WHERE id > 1"))
+                          .commit())));
       write(cluster.agent(0), "DELETE FROM t WHERE id = 2");
       awaitRows(cluster.agent(1), "1a,3a");
       for (int node = 0; node < 2; node++) {
@@ -123,6 +134,16 @@ class StaleNodeTest {
       await()
           .atMost(TIMEOUT)
           .until(() -> directory.resolve("2/db.sqlite-behind-1-done").toFile().exists());
+      Commit replayed = unreplicated.getFirst();
+      var position = new Position(oldActor, replayed.epochId(), replayed.version().value());
+      assertThatNoException()
+          .isThrownBy(
+              () ->
+                  cluster
+                      .agent(0)
+                      .node()
+                      .positions()
+                      .awaitApplied(List.of(position), Deadline.after(Duration.ofSeconds(90))));
     }
   }
 }

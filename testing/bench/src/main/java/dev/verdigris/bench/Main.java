@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
       PostgresCommand.class,
       TortureCommand.class,
       VerifyCommand.class,
+      ReadYourWritesCommand.class,
       ChaosCommand.class
     })
 public final class Main implements Runnable {

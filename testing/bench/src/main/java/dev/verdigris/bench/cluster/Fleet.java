@@ -47,6 +47,10 @@ final class Fleet implements AutoCloseable {
     return cluster.nodes().stream().map(node -> node.files().database()).toList();
   }
 
+  String token() {
+    return cluster.token();
+  }
+
   TransactionClient api() {
     return new TransactionClient(cluster.token());
   }

@@ -1,0 +1,230 @@
+package dev.verdigris.position;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Position;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.ProgressBody;
+import dev.verdigris.protocol.ReleaseMark;
+import dev.verdigris.protocol.WaitGoal;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.wire.Decoded;
+import dev.verdigris.wire.MessageCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Drives the waits of one node. Every message passes through the codec.
+class PositionWaitsTest {
+  private static final long EPOCH = 100;
+  private static final Identity SELF = identity(0);
+  private static final ActorId WRITER = identity(1).actor();
+
+  private final List<Identity> members = new ArrayList<>(List.of(identity(1), identity(2)));
+  private final VersionVectorView versions = new VersionVectorView(new TreeMap<>());
+  private final ForkDetector forks =
+      new ForkDetector(
+          SELF.actor(),
+          EpochState.NONE,
+          versions,
+          members::size,
+          new HybridClock(() -> 1),
+          new SplittableRandom(1));
+  private final PositionWaits waits = new PositionWaits(new Cluster(), versions, forks);
+  private final List<Effect> effects = new ArrayList<>();
+
+  @Test
+  void positionNeedsItsEpochAndAllEarlierVersionsOfThatEpoch() {
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH, 5))), effects::add);
+    store(WRITER, 5, RangeSet.EMPTY);
+    assertThat(ended()).as("the versions may be those of another epoch").isEmpty();
+
+    store(WRITER, 5, RangeSet.of(4, 4));
+    learn(new Epoch(WRITER, EPOCH, 3, 5));
+    assertThat(ended()).isEmpty();
+
+    store(WRITER, 5, RangeSet.of(1, 2));
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
+  void contestedPositionNeedsEverythingThatTheMembersHaveAfterTheirRecovery() {
+    learn(new Epoch(WRITER, EPOCH, 1, 1));
+    learn(new Epoch(WRITER, EPOCH + 1, 1, 1));
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH + 1, 1))), effects::add);
+    tick();
+    assertThat(sent()).hasSize(2).allMatch(body -> body instanceof ProgressBody.RecoveryRequest);
+
+    var reissuer = new ActorId(9, 9);
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>()));
+    tick();
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>(Map.of(reissuer, 1L))));
+    tick();
+    assertThat(ended()).isEmpty();
+
+    store(reissuer, 1, RangeSet.EMPTY);
+    tick();
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
+  void peerIsAcknowledgedOnlyAfterTheCommit() {
+    var position = new Position(WRITER, EPOCH, 1);
+    receive(1, new ProgressBody.AckRequest(List.of(position)));
+    learn(new Epoch(WRITER, EPOCH, 1, 1));
+    assertThat(sent()).isEmpty();
+
+    store(WRITER, 1, RangeSet.EMPTY);
+    assertThat(sent()).containsExactly(new ProgressBody.Ack(List.of(position)));
+  }
+
+  @Test
+  void repeatedAcknowledgmentCountsOnceAndLostRequestIsRepeated() {
+    var position = new Position(SELF.actor(), EPOCH, 1);
+    waits.begin(1, new WaitGoal.Replicated(position, 2), effects::add);
+    receive(1, new ProgressBody.Ack(List.of(position)));
+    receive(1, new ProgressBody.Ack(List.of(position)));
+    for (int i = 0; i < ReplicaWait.REPEAT_TICKS; i++) {
+      tick();
+    }
+    assertThat(sent()).hasSize(3);
+
+    waits.cancel(1, effects::add);
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, false, 1));
+  }
+
+  @Test
+  void waitForAllEndsWhenTheLastUnconfirmedMemberIsDown() {
+    var position = new Position(SELF.actor(), EPOCH, 1);
+    waits.begin(1, new WaitGoal.Replicated(position, WaitGoal.Replicated.ALL_LIVE), effects::add);
+    receive(1, new ProgressBody.Ack(List.of(position)));
+    tick();
+    assertThat(ended()).isEmpty();
+
+    members.removeLast();
+    tick();
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 1));
+  }
+
+  @Test
+  void nodeWithoutWaitsHasNoEffects() {
+    store(WRITER, 1, RangeSet.EMPTY);
+    assertThat(effects).isEmpty();
+  }
+
+  private static Identity identity(int index) {
+    return new Identity(
+        new ActorId(1, index),
+        NodeAddress.of(new byte[] {127, 0, 0, 1}, 1000 + index),
+        ReleaseMark.after(new Timestamp(1)),
+        ClusterId.DEFAULT);
+  }
+
+  private void store(ActorId actor, long head, RangeSet gaps) {
+    versions.update(actor, new ActorVersions(new DbVersion(head), gaps, new TreeMap<>()));
+    waits.flush(effects::add);
+  }
+
+  private void learn(Epoch epoch) {
+    forks.onEpochs(List.of(epoch), Moment.START, _ -> {});
+    waits.flush(effects::add);
+  }
+
+  private void tick() {
+    waits.tick(effects::add);
+    waits.flush(effects::add);
+  }
+
+  private void receive(int from, ProgressBody body) {
+    waits.onMessage(
+        identity(from), roundTrip(new Message.Progress(identity(from), body)), effects::add);
+    waits.flush(effects::add);
+  }
+
+  private List<Effect> ended() {
+    return effects.stream().filter(effect -> effect instanceof Effect.WaitEnded).toList();
+  }
+
+  private List<ProgressBody> sent() {
+    var bodies = new ArrayList<ProgressBody>();
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Send(_, Message.Progress message)) {
+        bodies.add(roundTrip(message));
+      }
+    }
+    return bodies;
+  }
+
+  private static ProgressBody roundTrip(Message.Progress message) {
+    byte[] frame = MessageCodec.encode(message);
+    assertThatThrownBy(() -> MessageCodec.decode(Arrays.copyOf(frame, frame.length - 1)))
+        .isInstanceOf(MalformedMessageException.class);
+    try {
+      assertThat(MessageCodec.decode(frame)).isEqualTo(new Decoded.Known<>(message, 0));
+    } catch (MalformedMessageException malformed) {
+      throw new AssertionError(malformed);
+    }
+    return message.body();
+  }
+
+  private final class Cluster implements ClusterView {
+    @Override
+    public Identity self() {
+      return SELF;
+    }
+
+    @Override
+    public List<Peer> peers() {
+      return members.stream()
+          .map(member -> new Peer(member.actor(), member.address(), null))
+          .toList();
+    }
+
+    @Override
+    public List<Identity> liveIdentities() {
+      return members;
+    }
+
+    @Override
+    public boolean mayReturn(ActorId member) {
+      return false;
+    }
+
+    @Override
+    public boolean isJoining() {
+      return false;
+    }
+
+    @Override
+    public boolean isIsolated() {
+      return false;
+    }
+
+    @Override
+    public SortedMap<ActorId, ActorVersions> versionVector() {
+      return new TreeMap<>();
+    }
+  }
+}
