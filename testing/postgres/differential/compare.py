@@ -1,6 +1,7 @@
 """Runs generated statements on a node and on PostgreSQL, and reports where they differ."""
 
 import argparse
+import re
 import signal
 import sys
 from collections import Counter
@@ -12,6 +13,7 @@ from wire import Connection, Result
 
 REJECTED_SHARE_MAX = 0.05
 FAILURES = ("different", "failed")
+COMPARED_AS_TEXT = re.compile(r"\bjson\b|character varying\[\]")
 
 
 def outcome(expected: Result, actual: Result) -> str:
@@ -19,8 +21,8 @@ def outcome(expected: Result, actual: Result) -> str:
         return "failed" if actual.state == "XX000" else "same"
     if actual.state:
         return "rejected" if actual.state == "0A000" else "failed"
-    if expected.state == "42883" and " json" in expected.message:
-        return "SQLite only"  # PostgreSQL cannot compare json, and SQLite compares its text
+    if expected.state == "42883" and COMPARED_AS_TEXT.search(expected.message):
+        return "SQLite only"
     return "same" if expected == actual else "different"
 
 
@@ -58,6 +60,8 @@ class Pair:
         results = self.run(statement.sql, tuple(statement.parameters), statement.oids())
         if outcome(*results) == "same" and not results[0].state:
             results = self.run(statement.check)
+            for row in results[0].rows:
+                row[:] = ["0" if value == "-0" else value for value in row]  # as SQLite stores it
         self.require("ROLLBACK")
         return results
 

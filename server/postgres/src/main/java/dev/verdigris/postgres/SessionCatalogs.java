@@ -21,6 +21,7 @@ final class SessionCatalogs implements SessionInfo {
   private final Variables variables;
   private final AdvisoryLocks.SessionLocks locks;
   private final UncommittedTables uncommitted;
+  private boolean hasFunctions;
   private boolean isRegistered;
   private InsertedKeys keys = InsertedKeys.NONE;
 
@@ -57,14 +58,25 @@ final class SessionCatalogs implements SessionInfo {
         throw failure;
       }
     }
+    if (!hasFunctions) { // they are much cheaper than the catalogs, and usually suffice
+      registerFunctions();
+      return compile(false, compiler);
+    }
     attach();
     return compiler.get();
+  }
+
+  private void registerFunctions() {
+    if (!hasFunctions) {
+      Functions.register(connection, services.store().statements());
+      hasFunctions = true;
+    }
   }
 
   /// Attaches catalogs that match the current schema to the session's connection.
   private void attach() {
     if (!isRegistered) {
-      Functions.register(connection, services.store().statements());
+      registerFunctions();
       Catalogs.register(connection, this);
       InsertedKeys.register(connection, this::keys);
       locks.register(connection);

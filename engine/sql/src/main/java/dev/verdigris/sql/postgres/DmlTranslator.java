@@ -238,7 +238,7 @@ final class DmlTranslator {
       return insert.columns().stream().map(Name::text).toList();
     }
     List<KnownColumn> columns = translator.columns(insert.table().name().text());
-    return columns == null ? List.of() : columns.stream().map(KnownColumn::addCte).toList();
+    return columns == null ? List.of() : columns.stream().map(KnownColumn::name).toList();
   }
 
   private static List<TypeHint> types(Source.Table table, List<String> columns) {

@@ -89,7 +89,7 @@ final class Expressions {
     if (name.is("tableoid") && translator.usesCatalogs()) {
       for (Scope.Relation relation : translator.scope().relations()) {
         if (relation.table() != null
-            && (column.table() == null || column.table().is(relation.addCte()))) {
+            && (column.table() == null || column.table().is(relation.name()))) {
           translator.markChanged();
           return types.record(
               Casts.call("regclassin", Literal.text(relation.table())), new TypeHint.Named("oid"));

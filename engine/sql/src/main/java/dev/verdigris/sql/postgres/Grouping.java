@@ -44,7 +44,7 @@ final class Grouping {
   }
 
   private static Column reference(Relation relation, String column) {
-    return new Column(null, relation.addCte(), Name.of(Name.folded(column)));
+    return new Column(null, relation.name(), Name.of(Name.folded(column)));
   }
 
   void check(Node translated) {
@@ -59,7 +59,7 @@ final class Grouping {
           }
           Relation owner = value instanceof Column column ? translator.ownerOf(column) : null;
           if (owner != null && relations.contains(owner) && !isGroupedByPrimaryKey(owner)) {
-            Name table = owner.addCte();
+            Name table = owner.name();
             throw new UnsupportedSqlException(
                 "42803",
                 "column \""

@@ -216,7 +216,7 @@ final class IndexedExpressions {
   }
 
   private static Expression ofRelation(Key key) {
-    return qualified(key.expression, key.relation.addCte());
+    return qualified(key.expression, key.relation.name());
   }
 
   private static Expression qualified(Expression key, @Nullable Name table) {

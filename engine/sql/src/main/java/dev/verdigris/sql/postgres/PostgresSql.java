@@ -227,7 +227,10 @@ public final class PostgresSql {
     var dml = new DmlTranslator(translator);
     Command translated =
         isQueryOrDml
-            ? dml.command(command)
+            ? dml.command(
+                isTyped && context.schema() instanceof Schema schema
+                    ? TimeDefaults.rewrite(command, schema)
+                    : command)
             : DdlTranslator.translate(command, postgresOnly, translator);
     List<Output> outputs =
         translated instanceof Select select ? translator.outputs(select) : dml.outputs();

@@ -45,15 +45,15 @@ final class Scope {
 
   /// A row source under its name in this scope.
   ///
-  /// @param addCte null if it has no name
+  /// @param name null if it has no name
   /// @param table the database table; null for a query or function
   /// @param columns null if they are unknown
   record Relation(
-      @Nullable Name addCte, @Nullable String table, @Nullable List<KnownColumn> columns) {
+      @Nullable Name name, @Nullable String table, @Nullable List<KnownColumn> columns) {
     @Nullable KnownColumn column(Name column) {
       if (columns != null) {
         for (KnownColumn known : columns) {
-          if (column.is(known.addCte)) {
+          if (column.is(known.name)) {
             return known;
           }
         }
@@ -65,7 +65,7 @@ final class Scope {
   /// A column.
   ///
   /// @param replacement the expression to use for it in SQLite; null to use its name
-  record KnownColumn(String addCte, TypeHint type, @Nullable Expression replacement) {
+  record KnownColumn(String name, TypeHint type, @Nullable Expression replacement) {
     KnownColumn(String name, TypeHint type) {
       this(name, type, null);
     }
@@ -106,13 +106,13 @@ final class Scope {
   List<Output> all(ResultColumn star) {
     var all = new ArrayList<Output>();
     for (Relation relation : relations) {
-      if (star instanceof ResultColumn.AllOf of && !of.table().is(relation.addCte)) {
+      if (star instanceof ResultColumn.AllOf of && !of.table().is(relation.name)) {
         continue;
       }
       if (relation.columns == null) {
         return List.of(ANY);
       }
-      relation.columns.forEach(known -> all.add(new Output(known.addCte, known.type)));
+      relation.columns.forEach(known -> all.add(new Output(known.name, known.type)));
     }
     return merged || all.isEmpty() ? List.of(ANY) : all;
   }
@@ -162,8 +162,8 @@ final class Scope {
   private @Nullable KnownColumn singleColumnOf(Name source) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       for (Relation relation : scope.relations) {
-        if (relation.addCte != null
-            && relation.addCte.is(source)
+        if (relation.name != null
+            && relation.name.is(source)
             && relation.columns != null
             && relation.columns.size() == 1) {
           scope.uses++;
@@ -173,7 +173,7 @@ final class Scope {
               : new KnownColumn(
                   source.text(),
                   only.type,
-                  new Expression.Column(null, relation.addCte, Name.of(only.addCte)));
+                  new Expression.Column(null, relation.name, Name.of(only.name)));
         }
       }
     }
@@ -182,7 +182,7 @@ final class Scope {
 
   private @Nullable KnownColumn qualified(Expression.Column column) {
     for (Relation relation : relations) {
-      if (relation.addCte != null && relation.addCte.is(column.table())) {
+      if (relation.name != null && relation.name.is(column.table())) {
         return columnOf(relation, column.name());
       }
     }

@@ -381,7 +381,7 @@ final class Sources {
                       BinaryOperator.JSON_VALUE,
                       Literal.integer(results.size())),
                   column.type()),
-              Name.of(column.addCte())));
+              Name.of(column.name())));
     }
     return addCorrelatedSource(
         alias,
@@ -430,7 +430,7 @@ final class Sources {
         continue;
       }
       for (Relation relation : translator.scope().relations()) {
-        Name name = relation.addCte();
+        Name name = relation.name();
         if (name == null) {
           throw new UnsupportedSqlException(
               "cannot expand * because a subquery in FROM has no alias; add one");
@@ -458,7 +458,7 @@ final class Sources {
         .<ResultColumn>map(
             known ->
                 new ResultColumn.Single(
-                    new Column(null, name, Name.of(known.addCte())), Name.of(known.addCte())))
+                    new Column(null, name, Name.of(known.name())), Name.of(known.name())))
         .toList();
   }
 }

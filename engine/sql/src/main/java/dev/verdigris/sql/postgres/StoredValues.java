@@ -146,7 +146,8 @@ final class StoredValues {
     if (isConstant(written)) {
       return literal(written, declaration);
     }
-    var modifiers = new ArrayList<>(List.of("'now'"));
+    var modifiers =
+        new ArrayList<>(List.of(isTransactionTime(written) ? TimeDefaults.SESSION_TIME : "'now'"));
     if (!(type.isDateTime() || type.is(Kind.TIME)) || !isCurrentTime(written, modifiers)) {
       requireNoIntervals(written);
       requireNoRandomFraction(written, type);
@@ -164,6 +165,17 @@ final class StoredValues {
       text = "substr(" + text + ", 1, " + (seconds + type.precision()) + ')';
     }
     return Sql.parseExpression("rtrim(rtrim(" + text + ", '0'), '.')");
+  }
+
+  /// Returns whether a current time is the start of the transaction in the session's time zone.
+  private static boolean isTransactionTime(Expression written) {
+    var isOther = new boolean[1];
+    written.walk(
+        node ->
+            !(isOther[0] |=
+                node instanceof Call call
+                    && call.function().folded().matches("timezone|(clock|statement)_timestamp")));
+    return !isOther[0];
   }
 
   /// Returns whether an expression is the current time, possibly shifted or truncated.

@@ -236,7 +236,7 @@ final class TypedQueries {
       List<Name> names =
           columns == null || table.columns().isEmpty() || table.columns().size() > columns.size()
               ? table.columns()
-              : uniqueNames(columns.stream().map(KnownColumn::addCte).toList()).stream()
+              : uniqueNames(columns.stream().map(KnownColumn::name).toList()).stream()
                   .map(Name::of)
                   .toList();
       tables.add(new With.Table(table.name(), names, table.materialized(), select, table.span()));
@@ -426,7 +426,7 @@ final class TypedQueries {
             case ResultColumn.All _ -> star;
             case ResultColumn.AllOf all ->
                 translator.scope().relations().stream()
-                    .filter(relation -> all.table().is(relation.addCte()))
+                    .filter(relation -> all.table().is(relation.name()))
                     .findFirst()
                     .map(translator::columnsOf)
                     .orElse(null);

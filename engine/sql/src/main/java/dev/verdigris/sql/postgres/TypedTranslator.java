@@ -194,7 +194,7 @@ final class TypedTranslator extends Translator {
     for (ResultColumn column : written) {
       boolean isStar =
           column instanceof ResultColumn.All
-              || column instanceof ResultColumn.AllOf all && all.table().is(table.addCte());
+              || column instanceof ResultColumn.AllOf all && all.table().is(table.name());
       if (isStar && table.columns() != null) {
         table.columns().stream()
             .filter(TypedTranslator::isVisible)
@@ -202,7 +202,7 @@ final class TypedTranslator extends Translator {
                 known ->
                     columns.add(
                         new ResultColumn.Single(
-                            new Column(null, null, Name.inQuotes(known.addCte())), null)));
+                            new Column(null, null, Name.inQuotes(known.name())), null)));
       } else {
         columns.add(column);
       }
@@ -292,7 +292,7 @@ final class TypedTranslator extends Translator {
   @Nullable Relation owner(Column column) {
     for (Scope level = scope(); ; level = level.enclosing()) {
       for (Relation relation : level.relations()) {
-        if ((column.table() == null || column.table().is(relation.addCte()))
+        if ((column.table() == null || column.table().is(relation.name()))
             && relation.column(column.name()) != null) {
           return relation;
         }
@@ -331,7 +331,7 @@ final class TypedTranslator extends Translator {
       return null;
     }
     for (Relation relation : scope().relations()) {
-      List<NamedValue> columns = column.name().is(relation.addCte()) ? columnsOf(relation) : null;
+      List<NamedValue> columns = column.name().is(relation.name()) ? columnsOf(relation) : null;
       if (columns != null) {
         var members = new ArrayList<Expression>();
         Expression allNull = null;
@@ -366,23 +366,22 @@ final class TypedTranslator extends Translator {
     var columns = new ArrayList<NamedValue>();
     List<KnownColumn> visible =
         relation.columns().stream().filter(TypedTranslator::isVisible).toList();
-    List<String> names =
-        TypedQueries.uniqueNames(visible.stream().map(KnownColumn::addCte).toList());
+    List<String> names = TypedQueries.uniqueNames(visible.stream().map(KnownColumn::name).toList());
     for (KnownColumn known : visible) {
       Name name = Name.inQuotes(names.get(columns.size()));
       owners.put(name, relation);
       columns.add(
           new NamedValue(
-              known.addCte(),
+              known.name(),
               known.replacement() != null
                   ? replacement(known)
-                  : types.record(new Column(null, relation.addCte(), name), known.type())));
+                  : types.record(new Column(null, relation.name(), name), known.type())));
     }
     return columns;
   }
 
   private static boolean isVisible(KnownColumn column) {
-    return !column.addCte().equals(HiddenKey.COLUMN);
+    return !column.name().equals(HiddenKey.COLUMN);
   }
 
   /// Records a call of an aggregate function.

@@ -248,7 +248,7 @@ final class Arithmetic {
   }
 
   /// Returns the position of the first digit in base 10,000.
-  private static int weight(BigDecimal number) {
+  static int weight(BigDecimal number) {
     return number.signum() == 0
         ? 0
         : Math.floorDiv(number.precision() - number.scale() - 1, GROUP_DIGITS);

@@ -107,7 +107,9 @@ final class Logarithms {
           "cannot take logarithm of " + (number.signum() == 0 ? "zero" : "a negative number"));
     }
     if (!isCloseToOne(number)) {
-      return (int) Math.log10(Math.abs(ln(number, ESTIMATE).doubleValue()));
+      // PostgreSQL estimates from the first two groups of four digits.
+      BigDecimal leading = number.setScale(4 * (1 - Arithmetic.weight(number)), RoundingMode.DOWN);
+      return (int) Math.log10(Math.abs(ln(leading, ESTIMATE).doubleValue()));
     }
     BigDecimal excess = number.subtract(BigDecimal.ONE);
     return excess.signum() == 0 ? 0 : magnitude(excess);

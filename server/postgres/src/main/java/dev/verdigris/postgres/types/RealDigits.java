@@ -1,5 +1,9 @@
 package dev.verdigris.postgres.types;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+
 /// Formats floating-point numbers as PostgreSQL does, with the fewest digits that round-trip. It
 /// uses an exponent below 1e-4, and when the integer part exceeds the type's precision.
 ///
@@ -29,6 +33,9 @@ final class RealDigits {
       String shorter = String.format("%.0e", value);
       javaText = Double.parseDouble(shorter) == value ? shorter.replace("e", ".0E") : javaText;
     }
+    if (Math.abs(value) > 0x1p53 && Math.abs(value) < Double.MAX_VALUE) {
+      javaText = withoutTie(javaText, value, Math.nextDown(value), Math.nextUp(value));
+    }
     return reformat(javaText, DOUBLE_DIGITS);
   }
 
@@ -41,7 +48,25 @@ final class RealDigits {
       String shorter = String.format("%.0e", value);
       javaText = Float.parseFloat(shorter) == value ? shorter.replace("e", ".0E") : javaText;
     }
+    if (Math.abs(value) > 0x1p24 && Math.abs(value) < Float.MAX_VALUE) {
+      javaText = withoutTie(javaText, value, Math.nextDown(value), Math.nextUp(value));
+    }
     return reformat(javaText, FLOAT_DIGITS);
+  }
+
+  /// Adds digits to a decimal that is exactly halfway to a neighboring value, which PostgreSQL never
+  /// prints. Only large integers have such short decimals.
+  private static String withoutTie(String javaText, double value, double below, double above) {
+    var exact = new BigDecimal(value);
+    BigDecimal low = exact.add(new BigDecimal(below)).divide(BigDecimal.TWO);
+    BigDecimal high = exact.add(new BigDecimal(above)).divide(BigDecimal.TWO);
+    BigDecimal decimal = new BigDecimal(javaText).stripTrailingZeros();
+    for (int digits = decimal.precision();
+        decimal.compareTo(low) <= 0 || decimal.compareTo(high) >= 0;
+        digits++) {
+      decimal = exact.round(new MathContext(digits, RoundingMode.HALF_EVEN));
+    }
+    return decimal.unscaledValue() + ".0E" + -decimal.scale();
   }
 
   /// Returns whether the value is printed like a `long`.
