@@ -1,0 +1,3 @@
+module verdigris.dev/clients/go
+
+go 1.23
