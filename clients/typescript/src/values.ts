@@ -22,7 +22,7 @@ export function encodeStatement(statement: Statement): unknown {
     if (Array.isArray(params)) {
         return [sql, Array.from(params, encodeValue)];
     }
-    if (typeof params !== "object" || params === null) {
+    if (Object.prototype.toString.call(params) !== "[object Object]") {
         throw new TypeError(
             `parameters must be an array or an object, but got ${params}`,
         );
