@@ -406,9 +406,9 @@ final class Commands {
     var cursor = new Portal(declare.query(), List.of(), Formats.TEXT, columns, declare.hold());
     open(declare.name(), cursor);
     if (declare.hold()) {
-      NativeGrowth growth = NativeGrowth.start();
+      cursor.startMeasuring();
       cursor.start(start(cursor, false));
-      cursor.setNativeBytes(growth.bytes());
+      cursor.stopMeasuring();
     }
     return Execution.done("DECLARE CURSOR");
   }
@@ -422,18 +422,18 @@ final class Commands {
     Portal cursor = portal(name);
     Execution execution = cursor.execution();
     if (execution == null) {
-      NativeGrowth growth = NativeGrowth.start();
       execution =
           start(
               new Portal(cursor.command(), cursor.parameters(), formats, cursor.described()),
               false);
       cursor.start(execution);
-      cursor.setNativeBytes(growth.bytes());
     }
     return execution;
   }
 
   private Execution fetch(PostgresCommand.Fetch fetch, Formats formats) throws IOException {
+    Portal portal = portal(fetch.name());
+    portal.startMeasuring();
     Execution cursor = cursor(fetch.name(), formats);
     Rows next =
         new Rows() {
@@ -442,6 +442,7 @@ final class Commands {
           @Override
           public long send(MessageWriter out, long max) throws IOException {
             long sent = cursor.rows().send(out, Math.min(remaining, max));
+            portal.stopMeasuring();
             remaining -= sent;
             return sent;
           }

@@ -255,7 +255,8 @@ final class Executor {
             portal.described(),
             tables,
             catalogs.keys(),
-            transactionStart());
+            transactionStart(),
+            session::availableBytes);
     WriterStep.Result result =
         reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
     catalogs.setKeys(result.keys());

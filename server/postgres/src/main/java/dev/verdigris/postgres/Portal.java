@@ -17,6 +17,8 @@ final class Portal implements AutoCloseable {
   private final boolean isHeld;
   private @Nullable Execution execution;
   private long nativeBytes;
+  private @Nullable NativeGrowth growth;
+  private int measurementsLeft = 2;
 
   /// The state of a portal that has started to execute.
   ///
@@ -102,9 +104,18 @@ final class Portal implements AutoCloseable {
     execution = newExecution;
   }
 
-  /// Records the memory that SQLite keeps while this portal is suspended.
-  void setNativeBytes(long bytes) {
-    nativeBytes = bytes;
+  /// Starts to measure the memory that SQLite keeps while this portal is suspended. A measurement can
+  /// take a millisecond, so only the first steps are measured, in which a query sorts or groups.
+  void startMeasuring() {
+    growth = measurementsLeft > 0 ? NativeGrowth.start() : null;
+  }
+
+  void stopMeasuring() {
+    if (growth != null) {
+      nativeBytes += growth.bytes();
+      measurementsLeft--;
+      growth = null;
+    }
   }
 
   /// Estimates the memory that is held until the portal is closed.

@@ -450,15 +450,13 @@ final class Session implements SessionState {
       out.begin('I').end();
       return;
     }
-    // Any number of named portals can stay suspended, each with its memory in SQLite.
-    NativeGrowth growth =
-        maxRows > 0 && !name.isEmpty() && portal.execution() == null ? NativeGrowth.start() : null;
+    if (maxRows > 0 && !name.isEmpty()) { // Any number of named portals can stay suspended.
+      portal.startMeasuring();
+    }
     try (StatementTracker.Scope _ = tracker.track(command, portal.text())) {
       execute(portal, max);
     }
-    if (growth != null) {
-      portal.setNativeBytes(growth.bytes());
-    }
+    portal.stopMeasuring();
   }
 
   private void execute(Portal portal, long max) throws IOException {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// data. After that, all its statements run on the writer thread, where they see its uncommitted
 /// writes.
 final class Transaction {
+  private static final int SAVEPOINT_NAME_CHARS_MAX = 255;
+
   private enum State {
     /// No transaction is active.
     NONE('I'),
@@ -233,6 +235,10 @@ final class Transaction {
   }
 
   void savepoint(String name) {
+    if (name.length() > SAVEPOINT_NAME_CHARS_MAX) {
+      throw new PgException(
+          "42622", "a savepoint name is limited to " + SAVEPOINT_NAME_CHARS_MAX + " characters");
+    }
     if (writeTransaction == null) {
       earlySavepoints.add(name);
     } else {

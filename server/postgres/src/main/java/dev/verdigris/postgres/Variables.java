@@ -78,6 +78,9 @@ final class Variables {
           "integer_datetimes",
           "standard_conforming_strings");
 
+  /// The total size of the names and values that a session may set.
+  private static final int CHARS_MAX = 256 << 10;
+
   private final Map<String, String> fixed = newCaseInsensitiveMap();
   private final Map<String, String> startupValues = newCaseInsensitiveMap();
   private final Map<String, String> sessionValues = newCaseInsensitiveMap();
@@ -257,6 +260,7 @@ final class Variables {
     boolean isZone = dialect == Dialect.POSTGRES && name.equalsIgnoreCase(TIME_ZONE);
     String normalized =
         value == null ? null : isZone ? TimeZones.normalize(value) : normalize(name, value);
+    requireCapacity(name, normalized);
     if (isLocal || isTransactionScoped(name)) {
       localValues.put(name, normalized == null ? startupValue(name) : normalized);
     } else {
@@ -269,6 +273,25 @@ final class Variables {
       }
     }
     updateDerivedFields();
+  }
+
+  private void requireCapacity(String name, @Nullable String value) {
+    long chars = name.length() + (value == null ? 0 : value.length());
+    for (Map<String, String> values : List.of(sessionValues, localValues)) {
+      for (Map.Entry<String, String> each : values.entrySet()) {
+        chars +=
+            each.getKey().equalsIgnoreCase(name)
+                ? 0
+                : each.getKey().length() + each.getValue().length();
+      }
+    }
+    if (value != null && chars > CHARS_MAX) {
+      throw new PgException(
+          SqlStates.TOO_LARGE,
+          "the settings of a session are limited to "
+              + CHARS_MAX
+              + " characters; RESET some of them");
+    }
   }
 
   private void requireSupported(String name, String value) {

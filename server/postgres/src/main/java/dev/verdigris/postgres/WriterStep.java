@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that runs on the writer thread, because it writes or must see its transaction's
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param described the columns already described to the client; null if none were described
 /// @param keys the keys generated earlier in the session
+/// @param availableBytes the size of the result that the memory budget allows
 record WriterStep(
     Run run,
     List<Value> parameters,
@@ -26,7 +28,8 @@ record WriterStep(
     @Nullable List<Column> described,
     TableColumnCache tables,
     InsertedKeys keys,
-    Instant transactionStart)
+    Instant transactionStart,
+    LongSupplier availableBytes)
     implements InteractiveTransaction.Step<WriterStep.Result> {
   private static final int OVERHEAD_BYTES = 200;
 
@@ -54,7 +57,7 @@ record WriterStep(
       List<Column> columns =
           described != null ? described : Columns.of(statement, run.outputs(), tables, false);
       RowEncoder encoder = encoderFactory.of(columns);
-      var buffer = new BufferedRows.Buffer();
+      var buffer = new BufferedRows.Buffer(availableBytes.getAsLong());
       while (statement.step()) {
         encoder.write(buffer.messages(), statement);
       }

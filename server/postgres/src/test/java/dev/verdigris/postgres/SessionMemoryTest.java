@@ -3,6 +3,7 @@ package dev.verdigris.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.sqlite.NativeMemory;
 import dev.verdigris.store.StatementLimits;
 import dev.verdigris.store.StatementRegistry;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +103,23 @@ class SessionMemoryTest {
                 + i);
     client.query("ROLLBACK");
     assertThat(client.query("SELECT 6 * 7").toString()).contains("42");
+  }
+
+  @Test
+  @EnabledIf("canMeasureMemory")
+  void suspendedCursorsCountWhatSqliteKeeps() {
+    client.query("BEGIN");
+    registry.setLimits(new StatementLimits(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1L << 30));
+    for (int i = 0; i < 20; i++) {
+      client.query(
+          "DECLARE c%d CURSOR FOR SELECT g FROM generate_series(1, 3) g, (SELECT randomblob(5000000) b LIMIT 1) s WHERE length(b) > g; FETCH 1 FROM c%<d"
+              .formatted(i));
+    }
+    await().atMost(Duration.ofSeconds(60)).until(() -> registry.usedBytes() > 20 << 20);
+  }
+
+  static boolean canMeasureMemory() {
+    return NativeMemory.allocatedBytes() != NativeMemory.UNKNOWN;
   }
 
   private void repeatUntilRejected(IntFunction<String> sql) {

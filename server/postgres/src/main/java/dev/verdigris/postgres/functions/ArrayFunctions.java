@@ -105,6 +105,7 @@ final class ArrayFunctions {
     for (Object element : Json.array(arguments, 0)) {
       if (element != null || nullString != null) {
         joined.add(element == null ? nullString : elementText(element));
+        StringFunctions.requireSize(joined.length(), arguments);
       }
     }
     return joined.toString();

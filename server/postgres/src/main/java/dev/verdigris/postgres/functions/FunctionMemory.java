@@ -16,7 +16,9 @@ final class FunctionMemory {
   static final int OBJECT_BYTES = 64;
 
   /// A string is copied as UTF-8 and as UTF-16, both as an argument and as a result.
-  private static final int BYTES_PER_INPUT_BYTE = 6;
+  private static final int BYTES_PER_TEXT_BYTE = 6;
+
+  private static final int BYTES_PER_BLOB_BYTE = 3;
 
   /// A call with smaller arguments reserves nothing.
   private static final int SMALL_ARGUMENTS_BYTES = 8 << 10;
@@ -63,10 +65,13 @@ final class FunctionMemory {
   static long decodedBytes(Arguments arguments, int first) {
     long bytes = 2 * OBJECT_BYTES; // the list of values
     for (int i = first; i < arguments.count(); i++) {
-      bytes += OBJECT_BYTES + (long) BYTES_PER_INPUT_BYTE * arguments.lengthAt(i);
-      if (arguments.type(i) == ValueType.TEXT) {
-        bytes += OBJECT_BYTES * countSeparators(arguments.bytesAt(i));
-      }
+      long length = arguments.lengthAt(i);
+      bytes +=
+          OBJECT_BYTES
+              + (arguments.type(i) == ValueType.TEXT
+                  ? BYTES_PER_TEXT_BYTE * length
+                      + OBJECT_BYTES * countSeparators(arguments.bytesAt(i))
+                  : BYTES_PER_BLOB_BYTE * length);
     }
     return bytes;
   }
@@ -85,7 +90,8 @@ final class FunctionMemory {
     if (reservation != null && !reservation.tryResize(reservedBytes + bytes)) {
       throw TextValues.error(
           "53200",
-          reservation.describeShortage("the function " + name, "process less data at once"));
+          reservation.describeShortage(
+              "the function " + name.replace("$", ""), "process less data at once"));
     }
     reservedBytes += bytes;
   }

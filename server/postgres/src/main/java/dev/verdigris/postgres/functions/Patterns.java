@@ -175,6 +175,11 @@ final class Patterns {
     String replacement = PatternSyntax.replacement(Registrar.string(arguments, 2));
     boolean all = arguments.count() > 3 && Registrar.string(arguments, 3).indexOf('g') >= 0;
     Matcher matcher = matcher(arguments, 3);
-    result.setText(all ? matcher.replaceAll(replacement) : matcher.replaceFirst(replacement));
+    var text = new StringBuilder();
+    for (boolean found = matcher.find(); found; found = all && matcher.find()) {
+      matcher.appendReplacement(text, replacement);
+      StringFunctions.requireSize(text.length(), arguments);
+    }
+    result.setText(matcher.appendTail(text).toString());
   }
 }

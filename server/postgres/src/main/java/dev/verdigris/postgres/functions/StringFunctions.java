@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.ValueType;
 import java.nio.charset.StandardCharsets;
@@ -149,10 +150,17 @@ final class StringFunctions {
     return bytes == null ? new byte[0] : bytes;
   }
 
-  private static void requireSize(long chars) {
+  /// Rejects a result that has outgrown both the limit and the input from which it is built.
+  static void requireSize(long chars, Arguments arguments) {
+    if (chars > arguments.lengthAt(0)) {
+      requireSize(chars);
+    }
+  }
+
+  static void requireSize(long chars) {
     if (chars > CHARS_MAX) {
-      throw new IllegalArgumentException(
-          "the resulting string would be longer than " + CHARS_MAX + " characters");
+      throw TextValues.error(
+          "54000", "the resulting string would be longer than " + CHARS_MAX + " characters");
     }
   }
 

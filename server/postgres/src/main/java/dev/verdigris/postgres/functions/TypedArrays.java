@@ -173,6 +173,7 @@ final class TypedArrays {
               : TypedValues.output(element, a.type(0).requireElement(), a.zone());
       if (part != null) {
         text.add(part);
+        StringFunctions.requireSize(text.length());
       }
     }
     return text.toString();
