@@ -81,7 +81,10 @@ final class Columns {
       return key == PgType.INT4 ? key : Catalogs.typeOf(statement.columnDatabase(column), declared);
     }
     PgType hinted = output == null ? null : tables.type(output.type());
-    return hinted != null || statement.columnOrigin(column) == null
+    // The columns of pragma functions have no declared type, but do not hold blobs.
+    return hinted != null
+            || statement.columnOrigin(column) == null
+            || String.valueOf(statement.columnTable(column)).startsWith("pragma_")
         ? hinted
         : PgType.ofDeclared(null);
   }

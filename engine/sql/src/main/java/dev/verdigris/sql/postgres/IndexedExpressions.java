@@ -7,7 +7,6 @@ import dev.verdigris.sql.Expression.Call;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
-import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Rewriter;
@@ -42,14 +41,6 @@ final class IndexedExpressions {
           "length",
           "substring",
           "substr");
-
-  private static final Set<String> VOLATILE =
-      Set.of(
-          "random",
-          "gen_random_uuid",
-          "uuid_generate_v4",
-          "clock_timestamp",
-          GeneratedDefault.FUNCTION);
 
   /// The keys and positions that select the same member in both dialects.
   private static final Pattern MEMBER = Pattern.compile("\\d{1,9}|'[A-Za-z_][\\w -]*'");
@@ -234,12 +225,8 @@ final class IndexedExpressions {
   private static boolean isRepeatable(Expression written) {
     var isRepeatable = new boolean[] {true};
     written.walk(
-        node ->
-            isRepeatable[0] &=
-                !(node instanceof Select
-                    || node instanceof Expression.Collate
-                    || node instanceof Call call && VOLATILE.contains(call.function().folded())));
-    return isRepeatable[0];
+        node -> isRepeatable[0] &= !(node instanceof Select || node instanceof Expression.Collate));
+    return isRepeatable[0] && !TypedCalls.isVolatile(written);
   }
 
   // Comparison of expressions.

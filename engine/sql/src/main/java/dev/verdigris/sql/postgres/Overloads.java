@@ -34,6 +34,16 @@ final class Overloads {
             return match;
           }
         }
+        if (known.is(Kind.TIME)
+            && overloads
+                .getFirst()
+                .name()
+                .equals("+")) { // of the types that add to a time, it converts only to interval
+          return resolve(
+              overloads,
+              arguments.stream().map(type -> type.is(Kind.TIME) ? type : SqlType.INTERVAL).toList(),
+              true);
+        }
       }
     }
     List<Match> matches = candidates(overloads, arguments);

@@ -229,7 +229,7 @@ public final class PostgresSql {
         isQueryOrDml
             ? dml.command(
                 isTyped && context.schema() instanceof Schema schema
-                    ? TimeDefaults.rewrite(command, schema)
+                    ? TypedWrites.rewrite(command, schema)
                     : command)
             : DdlTranslator.translate(command, postgresOnly, translator);
     List<Output> outputs =

@@ -373,6 +373,11 @@ final class Sources {
     }
     var results = new ArrayList<ResultColumn>();
     for (KnownColumn column : columns) {
+      if (translator instanceof TypedTranslator
+          && new Coercions(translator).typeOf(column.type()).is(SqlType.Kind.BYTEA)) {
+        throw new UnsupportedSqlException(
+            "a LATERAL subquery cannot return bytea; return encode(value, 'hex') instead");
+      }
       results.add(
           new ResultColumn.Single(
               types.record(

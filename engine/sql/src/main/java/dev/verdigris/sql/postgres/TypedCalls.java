@@ -3,7 +3,9 @@ package dev.verdigris.sql.postgres;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Over;
 import dev.verdigris.sql.Span;
@@ -37,6 +39,11 @@ final class TypedCalls {
           "sum avg total group_concat json_group_array json_group_object jsonb_group_array"
               + " jsonb_group_object median percentile");
 
+  private static final Set<String> VOLATILE =
+      words(
+          "random randomblob gen_random_uuid uuid_generate_v4 clock_timestamp nextval "
+              + GeneratedDefault.FUNCTION);
+
   private static final Set<String> ROW_CONSUMERS =
       words(
           "row_to_json to_json to_jsonb json_agg jsonb_agg json_build_object jsonb_build_object"
@@ -57,6 +64,17 @@ final class TypedCalls {
 
   private static Set<String> words(String text) {
     return Set.of(text.split("\\s+"));
+  }
+
+  /// Returns whether an untranslated tree calls a function whose result changes with each call.
+  static boolean isVolatile(Node written) {
+    var found = new boolean[1];
+    written.walk(
+        node ->
+            !(found[0] |=
+                node instanceof Expression.Call call
+                    && VOLATILE.contains(call.function().folded())));
+    return found[0];
   }
 
   Expression call(Expression.Call written) {

@@ -79,6 +79,10 @@ final class TypedQueries {
     List<Expression> values() {
       return rows.getFirst();
     }
+
+    boolean hasVolatileValue() {
+      return written.stream().anyMatch(TypedCalls::isVolatile);
+    }
   }
 
   /// A query in an expression.
@@ -291,11 +295,20 @@ final class TypedQueries {
             ? simple(written, first, use, isAssignedInPlace(written) ? targets : List.of())
             : compound(written, cores, use, isAssignedInPlace(written) ? targets : List.of());
     translator.enter(queryScope);
-    Select select =
-        query
-            .select
-            .withWith(with)
-            .withLimit(written.limit() == null ? null : limit(written.limit()));
+    Select.Limit limit = written.limit() == null ? null : limit(written.limit());
+    if (use == Use.SOURCE
+        && (limit == null || limit.offset() == null)
+        && cores.stream().anyMatch(Core::hasVolatileValue)
+        && cores.getLast().clauses != null) {
+      // An offset keeps SQLite from evaluating a column once for each reference to it.
+      limit =
+          new Select.Limit(
+              limit == null ? Literal.integer(-1) : limit.count(),
+              Literal.integer(0),
+              false,
+              Span.SYNTHETIC);
+    }
+    Select select = query.select.withWith(with).withLimit(limit);
     outputs.put(select, outputs(query.select));
     translator.enter(outerScope);
     current = outerCore;
@@ -453,8 +466,17 @@ final class TypedQueries {
   }
 
   /// Returns a column's name. PostgreSQL folds an alias unless it is quoted.
-  private static String name(ResultColumn.Single column) {
+  private String name(ResultColumn.Single column) {
     Name alias = column.alias();
+    // A column that SQLite declares with capitals keeps the spelling of the query.
+    if (alias == null
+        && column.expression() instanceof Column reference
+        && reference.name().quotes() == Name.Quotes.NONE
+        && translator.owner(reference) instanceof Scope.Relation owner
+        && owner.column(reference.name()) instanceof Scope.KnownColumn known
+        && known.name().equals(reference.name().folded())) {
+      return known.name();
+    }
     return alias != null && alias.quotes() == Name.Quotes.NONE
         ? alias.folded()
         : ResultNames.of(column);

@@ -116,7 +116,9 @@ record ExpressionPrinter(Table table, Style style) {
     if (sql.startsWith("strftime('%Y-%m-%d %H:%M:%f', 'now')") || sql.equals("datetime('now')")) {
       return "now()";
     }
-    return sql.equals("date('now')") ? "CURRENT_DATE" : null;
+    return sql.equals("date('now')") || sql.equals("date('now', 'start of day')")
+        ? "CURRENT_DATE"
+        : null;
   }
 
   private static Printed primary(String sql, ColumnType type) {

@@ -65,11 +65,22 @@ final class PatternSyntax {
 
   private void escape(char c) {
     switch (c) {
-      case 'y' -> out.append("\\b");
-      case 'Y' -> out.append("\\B");
-      case 'm' -> out.append("\\b(?=\\w)");
-      case 'M' -> out.append("\\b(?<=\\w)");
+      case 'y' -> out.append("(?U:\\b)");
+      case 'Y' -> out.append("(?U:\\B)");
+      case 'm' -> out.append("(?U:\\b(?=\\w))");
+      case 'M' -> out.append("(?U:\\b(?<=\\w))");
       case 'Z' -> out.append("\\z");
+      default -> characterEscape(c);
+    }
+  }
+
+  /// Translates an escape that is also valid in a bracket expression.
+  private void characterEscape(char c) {
+    switch (c) {
+      case 'w' -> out.append("[\\p{IsAlphabetic}0-9_]");
+      case 'W' -> out.append("[^\\p{IsAlphabetic}0-9_]");
+      case 'b' -> out.append("\\x08");
+      case 'B' -> out.append("\\\\");
       default -> out.append('\\').append(c);
     }
   }
@@ -95,7 +106,7 @@ final class PatternSyntax {
         out.append(CLASSES.getOrDefault(name, name));
         at = end + 2;
       } else if (c == '\\' && at < source.length()) {
-        out.append(c).append(source.charAt(at++));
+        characterEscape(source.charAt(at++));
       } else {
         out.append(c == '[' || c == '&' ? "\\" : "").append(c);
       }
