@@ -1,8 +1,10 @@
 // Drives the console as a user would. The tests run in order, and the last ones stop nodes.
 
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import axe from "axe-core";
 import { chromium } from "playwright-core";
 import { TIMEOUT_MS, TOKENS, createCluster, until } from "./cluster.js";
@@ -15,8 +17,8 @@ const ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)
 
 const { ams, fra, lon, start, stop } = await createCluster();
 const browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM,
-    args: ["--host-resolver-rules=MAP console.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+  executablePath: process.env.CHROMIUM,
+  args: ["--host-resolver-rules=MAP console.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
 });
 before(start);
 after(() => Promise.all([browser.close(), stop()]));
@@ -28,32 +30,32 @@ after(() => Promise.all([browser.close(), stop()]));
  * @param {(page: Page) => Promise<void>} body
  */
 function browserTest(name, body) {
-    test(name, async () => {
-        const context = await browser.newContext({ viewport: { width: 1360, height: 860 }, ignoreHTTPSErrors: true });
-        context.setDefaultTimeout(20000);
-        /** @type {string[]} */
-        const faults = [];
-        await context.exposeFunction("reportFault", (/** @type {string} */ fault) => faults.push(fault));
-        await context.addInitScript(
-            `addEventListener("securitypolicyviolation", (event) => reportFault(event.violatedDirective + " " + event.blockedURI))`,
-        );
-        const page = await context.newPage();
-        page.on("pageerror", (error) => faults.push(String(error.stack)));
-        page.on("request", (request) => {
-            if (!request.isNavigationRequest() && new URL(request.url()).origin !== new URL(page.url()).origin)
-                faults.push(request.url());
-        });
-        try {
-            await body(page);
-        } catch (cause) {
-            await screenshot(page, `failed ${name}`);
-            const content = await page.locator("body").innerText();
-            throw new Error(`${cause}\nfaults: ${faults}\npage: ${content.slice(0, 2000)}`, { cause });
-        } finally {
-            await context.close();
-        }
-        assert.deepEqual(faults, []);
+  test(name, async () => {
+    const context = await browser.newContext({ viewport: { width: 1360, height: 860 }, ignoreHTTPSErrors: true });
+    context.setDefaultTimeout(TIMEOUT_MS);
+    /** @type {string[]} */
+    const faults = [];
+    await context.exposeFunction("reportFault", (/** @type {string} */ fault) => faults.push(fault));
+    await context.addInitScript(
+      `addEventListener("securitypolicyviolation", (event) => reportFault(event.violatedDirective + " " + event.blockedURI))`,
+    );
+    const page = await context.newPage();
+    page.on("pageerror", (error) => faults.push(String(error.stack)));
+    page.on("request", (request) => {
+      if (!request.isNavigationRequest() && new URL(request.url()).origin !== new URL(page.url()).origin)
+        faults.push(request.url());
     });
+    try {
+      await body(page);
+    } catch (cause) {
+      await screenshot(page, `failed ${name}`);
+      const content = await page.locator("body").innerText();
+      throw new Error(`${cause}\nfaults: ${faults}\npage: ${content.slice(0, 2000)}`, { cause });
+    } finally {
+      await context.close();
+    }
+    assert.deepEqual(faults, []);
+  });
 }
 
 /**
@@ -62,12 +64,12 @@ function browserTest(name, body) {
  * @param {string} view
  */
 async function open(page, node, view, token = TOKENS.admin) {
-    await page.goto(`${node.url}/ui#/${view}`);
-    if (!node.isOpen) {
-        await page.getByLabel("Token").fill(token);
-        await page.keyboard.press("Enter");
-    }
-    await page.getByRole("navigation", { name: "Views" }).waitFor();
+  await page.goto(`${node.url}/ui#/${view}`);
+  if (!node.isOpen) {
+    await page.getByLabel("Token").fill(token);
+    await page.keyboard.press("Enter");
+  }
+  await page.getByRole("navigation", { name: "Views" }).waitFor();
 }
 
 /**
@@ -75,7 +77,7 @@ async function open(page, node, view, token = TOKENS.admin) {
  * @param {string} name
  */
 async function screenshot(page, name) {
-    if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
 }
 
 /**
@@ -84,20 +86,20 @@ async function screenshot(page, name) {
  * @param {string} name
  */
 async function review(page, name) {
-    if (await page.evaluate(() => !("axe" in window))) await page.evaluate(`${axe.source}; null`);
-    for (const colorScheme of /** @type {const} */ (["dark", "light"])) {
-        await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-        await screenshot(page, `${name}-${colorScheme}`);
-        const rules = colorScheme === "dark" ? ["color-contrast"] : ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa"];
-        /** @type {import("axe-core").AxeResults} */
-        const { violations } = await page.evaluate(
-            `axe.run({ runOnly: ${JSON.stringify(rules)}, preload: false, resultTypes: ["violations"] })`,
-        );
-        assert.deepEqual(
-            violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)),
-            [],
-        );
-    }
+  if (await page.evaluate(() => !("axe" in window))) await page.evaluate(`${axe.source}; null`);
+  for (const colorScheme of /** @type {const} */ (["dark", "light"])) {
+    await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
+    await screenshot(page, `${name}-${colorScheme}`);
+    const rules = colorScheme === "dark" ? ["color-contrast"] : ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa"];
+    /** @type {import("axe-core").AxeResults} */
+    const { violations } = await page.evaluate(
+      `axe.run({ runOnly: ${JSON.stringify(rules)}, preload: false, resultTypes: ["violations"] })`,
+    );
+    assert.deepEqual(
+      violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)),
+      [],
+    );
+  }
 }
 
 /** @type {(scope: Page | Locator, text: string | RegExp) => Promise<void>} */
@@ -121,356 +123,361 @@ const rows = (scope) => scope.locator("tbody tr");
  * @param {RegExp[]} patterns
  */
 function seeAll(elements, ...patterns) {
-    return until(async () => {
-        const texts = await elements.allTextContents();
-        assert.equal(texts.length, patterns.length, String(texts));
-        patterns.forEach((pattern, i) => assert.match(texts[i] ?? "", pattern));
-        return true;
-    });
+  return until(async () => {
+    const texts = await elements.allTextContents();
+    assert.equal(texts.length, patterns.length, String(texts));
+    patterns.forEach((pattern, i) => assert.match(texts[i] ?? "", pattern));
+    return true;
+  });
 }
 
 /** @type {(page: Page, sql: string) => Promise<void>} */
 async function runSql(page, sql) {
-    await page.getByLabel("SQL", { exact: true }).fill(sql);
-    await page.keyboard.press("Control+Enter");
+  await page.getByLabel("SQL", { exact: true }).fill(sql);
+  await page.keyboard.press("Control+Enter");
 }
 
 browserTest("signing in needs a valid token, which lasts until signing out", async (page) => {
-    await page.goto(`${ams.url}/ui`);
-    await see(page, "Sign in to Verdigris");
-    await review(page, "sign-in");
-    await page.getByLabel("Token").fill("wrong");
-    await press(page, "Sign in");
-    await see(page.getByRole("alert"), "does not accept this token");
-    await screenshot(page, "sign-in-rejected");
-    await page.getByLabel("Token").fill(` ${TOKENS.admin} `);
-    await press(page, "Sign in");
-    await region(page, "Members").waitFor();
-    await page.reload();
-    await press(page, "Sign out");
-    await page.reload();
-    await see(page, "Sign in to Verdigris");
+  await page.goto(`${ams.url}/ui`);
+  await see(page, "Sign in to Verdigris");
+  await review(page, "sign-in");
+  await page.getByLabel("Token").fill("wrong");
+  await press(page, "Sign in");
+  await see(page.getByRole("alert"), "does not accept this token");
+  await screenshot(page, "sign-in-rejected");
+  await page.getByLabel("Token").fill(` ${TOKENS.admin} `);
+  await press(page, "Sign in");
+  await region(page, "Members").waitFor();
+  await page.reload();
+  await press(page, "Sign out");
+  await page.reload();
+  await see(page, "Sign in to Verdigris");
 });
 
 browserTest("the cluster view lists the members and charts their writes", async (page) => {
-    await open(page, ams, "cluster");
-    await seeAll(rows(region(page, "Members")), /^amsthis node/, /^fra.*≥ 0\.2\.0.*\d m?s$/, /^lon.*\d m?s$/);
-    // The screenshot needs a chart that is full.
-    const end = performance.now() + (process.env.SCREENSHOTS ? 62_000 : 0);
-    await until(async () => {
-        const burst = 3 + Math.round(2 * Math.sin(performance.now() / 5000));
-        for (const node of [ams, fra, lon, fra, ams].slice(0, burst))
-            await node.write("INSERT INTO events (kind) VALUES ('view')");
-        const legends = await page.locator(".legend strong").allTextContents();
-        return legends.length === 4 && legends.every((value) => /[1-9]/.test(value)) && performance.now() > end;
-    });
+  await open(page, ams, "cluster");
+  await seeAll(rows(region(page, "Members")), /^amsthis node/, /^fra.*≥ 0\.2\.0.*\d m?s$/, /^lon.*\d m?s$/);
+  let isWriting = true;
+  const writers = [ams, fra, lon].map(async (node, i) => {
+    while (isWriting) {
+      await node.write("INSERT INTO events (kind) VALUES ('view')");
+      await pause(150 + 70 * Math.sin(performance.now() / 4000 + i));
+    }
+  });
+  try {
+    await seeAll(page.locator(".legend strong"), /[1-9].*\/s$/, /[1-9].*\/s$/, /\d m?s$/, /\d m?s$/);
+    if (process.env.SCREENSHOTS) await pause(60_000); // Fills the charts.
     await review(page, "cluster");
+  } finally {
+    isWriting = false;
+    await Promise.all(writers);
+  }
 });
 
 browserTest("the cluster view handles 1,000 members", async (page) => {
-    const members = Array.from({ length: 999 }, (_, i) => ({
-        actor_id: `${String(i).padStart(8, "0")}-0000-4000-8000-000000000000`,
-        address: `10.0.${i >> 8}.${i & 255}:8787`,
-        state: i === 900 ? "down" : i % 400 === 7 ? "suspect" : "alive",
-        outdated: i === 7,
-        rtt_ms: i === 555 ? 480 : 1 + (i % 90),
-        head: i * 13,
-        missing_versions: i === 407 ? 5 : 0,
-        behind_versions: i === 807 ? 1200 : 0,
-        behind_ms: i === 807 ? 42_000 : 0,
-    }));
-    await page.route("**/api/members", (route) => route.fulfill({ json: { members, unreachable: [] } }));
-    await open(page, fra, "cluster");
-    const table = region(page, "Members");
-    await see(table, "1–50 of 1,000");
-    assert.equal(await table.locator(".overview span").count(), 1000);
-    await seeAll(rows(table).first(), /^00000900Down/);
-    await table.locator(".overview").evaluate((element) => element.scrollIntoView({ block: "center" }));
-    await screenshot(page, "cluster-1000");
-    await press(table, "Round trip");
-    await seeAll(rows(table).first(), /^00000555.*480 ms/);
-    await press(table, "Next");
-    await see(table, "51–100 of 1,000");
-    await press(table, "Suspect");
-    await seeAll(rows(table), /^00000807.*1,200 versionsfor 42 s/, /^00000407.*5 missing here/, /^00000007.*0\.1\.0/);
-    await page.getByLabel("Filter members").fill("10.0.1.151");
-    await seeAll(rows(table), /^00000407/);
+  const members = Array.from({ length: 999 }, (_, i) => ({
+    actor_id: `${String(i).padStart(8, "0")}-0000-4000-8000-000000000000`,
+    address: `10.0.${i >> 8}.${i & 255}:8787`,
+    state: i === 900 ? "down" : i % 400 === 7 ? "suspect" : "alive",
+    outdated: i === 7,
+    rtt_ms: i === 555 ? 480 : 1 + (i % 90),
+    head: i * 13,
+    missing_versions: i === 407 ? 5 : 0,
+    behind_versions: i === 807 ? 1200 : 0,
+    report_age_ms: 42_000,
+  }));
+  await page.route("**/api/members", (route) => route.fulfill({ json: { members, unreachable: [] } }));
+  await open(page, fra, "cluster");
+  const table = region(page, "Members");
+  await see(table, "1–50 of 1,000");
+  assert.equal(await table.locator(".overview span").count(), 1000);
+  await seeAll(rows(table).first(), /^00000900Down/);
+  await table.locator(".overview").evaluate((element) => element.scrollIntoView({ block: "center" }));
+  await screenshot(page, "cluster-1000");
+  await press(table, "Round trip");
+  await seeAll(rows(table).first(), /^00000555.*480 ms/);
+  await press(table, "Next");
+  await see(table, "51–100 of 1,000");
+  await press(table, "Alive");
+  await see(table, /^1–50 of 996$/);
+  await press(table, "Suspect");
+  await seeAll(rows(table), /^00000807.*1,200 versions 42 s ago/, /^00000407.*5 missing/, /^00000007.*0\.1\.0/);
+  await page.getByLabel("Filter members").fill("10.0.1.151");
+  await seeAll(rows(table), /^00000407/);
 });
 
 browserTest("the services view puts failing instances first, filters them and updates live", async (page) => {
-    await open(page, ams, "services");
-    await seeAll(
-        rows(page),
-        /^Criticalweb-2.*503/,
-        /^Warningcheckout-3/,
-        /cache-1/,
-        /checkout-1/,
-        /checkout-2/,
-        /web-1/,
-        /web-3/,
-    );
-    await review(page, "services");
-    await press(page, "Checks");
-    await press(page, "Failing");
-    await seeAll(rows(page), /web-2.*503/, /checkout-3.*Payment/);
-    await review(page, "services-checks");
-    await press(page, "Instances");
-    await fra.setHealth("web-2", "passing", "OK");
-    await lon.setHealth("web-3", "critical", MARKUP);
-    await seeAll(rows(page), /^Criticalweb-3.*<img src/, /checkout-3/);
-    await lon.setHealth("web-3", "passing", "OK");
-    await press(page, "All");
-    await follow(page, "web");
-    await seeAll(rows(page), /^Passingweb-1/, /^Passingweb-2/, /^Passingweb-3/);
-    await page.getByLabel("Filter by name").fill("canary");
-    await seeAll(rows(page), /web-3/);
-    await page.getByLabel("Filter by name").fill("nothing");
-    await see(page, "No matching instances");
-    await screenshot(page, "services-no-match");
+  await open(page, ams, "services");
+  await seeAll(
+    rows(page),
+    /^Criticalweb-2.*503/,
+    /^Warningcheckout-3/,
+    /cache-1/,
+    /checkout-1/,
+    /checkout-2/,
+    /web-1/,
+    /web-3/,
+  );
+  await review(page, "services");
+  await press(page, "Checks");
+  await press(page, "Failing");
+  await seeAll(rows(page), /web-2.*503/, /checkout-3.*Payment/);
+  await review(page, "services-checks");
+  await press(page, "Instances");
+  await fra.setHealth("web-2", "passing", "OK");
+  await lon.setHealth("web-3", "critical", MARKUP);
+  await seeAll(rows(page), /^Criticalweb-3.*<img src/, /checkout-3/);
+  await lon.setHealth("web-3", "passing", "OK");
+  await press(page, "All");
+  await follow(page, "web");
+  await seeAll(rows(page), /^Passingweb-1/, /^Passingweb-2/, /^Passingweb-3/);
+  await page.getByLabel("Filter by name").fill("canary");
+  await seeAll(rows(page), /web-3/);
+  await page.getByLabel("Filter by name").fill("nothing");
+  await see(page, "No matching instances");
+  await screenshot(page, "services-no-match");
 });
 
 browserTest("a table shows its rows, its schema and the writer of a cell", async (page) => {
-    await fra.write("UPDATE orders SET status = 'shipped' WHERE id = 3");
-    await until(async () => (await ams.query("SELECT status FROM orders WHERE id = 3")).includes("shipped"));
-    await open(page, ams, "data");
-    await follow(page, "orders");
-    await see(page, "1–50 of 120");
-    const panel = page.getByRole("complementary");
-    await rows(page).nth(2).getByText("Copper kettle").click();
-    await seeAll(panel.locator("dd").first(), /^ams \(this node\)$/);
-    await page.getByRole("gridcell", { name: "shipped" }).click();
-    await seeAll(panel.locator("dd").first(), /^fra$/);
-    await review(page, "data-rows");
-    await page.getByLabel("WHERE").fill("id = 4");
-    await page.getByRole("switch", { name: "Live" }).check();
-    await seeAll(rows(page), /^4LeslieBrass lamp30\.0open$/);
-    await page.getByRole("gridcell", { name: "open" }).click();
-    await lon.write("UPDATE orders SET status = 'paid' WHERE id = 4");
-    await seeAll(panel.locator("dd").first(), /^lon$/);
-    await press(page, "Schema");
-    await see(page, "orders_by_status");
-    await review(page, "data-schema");
-    await press(page, "Open in editor");
-    await press(page, "Run");
-    await see(page, "100 rows in");
+  await fra.write("UPDATE orders SET status = 'shipped' WHERE id = 3");
+  await until(async () => (await ams.query("SELECT status FROM orders WHERE id = 3")).includes("shipped"));
+  await open(page, ams, "data");
+  await follow(page, "orders");
+  await see(page, "1–50 of 120");
+  const panel = page.getByRole("complementary");
+  await rows(page).nth(2).getByText("Copper kettle").click();
+  await seeAll(panel.locator("dd").first(), /^ams \(this node\)$/);
+  await page.getByRole("gridcell", { name: "shipped" }).click();
+  await seeAll(panel.locator("dd").first(), /^fra$/);
+  await review(page, "data-rows");
+  await page.getByLabel("WHERE").fill("id = 4");
+  await page.getByRole("switch", { name: "Live" }).check();
+  await seeAll(rows(page), /^4LeslieBrass lamp30\.0open$/);
+  await page.getByRole("gridcell", { name: "open" }).click();
+  await lon.write("UPDATE orders SET status = 'paid' WHERE id = 4");
+  await seeAll(panel.locator("dd").first(), /^lon$/);
+  await press(page, "Schema");
+  await see(page, "orders_by_status");
+  await review(page, "data-schema");
+  await press(page, "Open in editor");
+  await press(page, "Run");
+  await see(page, "100 rows in");
 });
 
 browserTest("the live mode of the editor highlights inserts, updates and deletes", async (page) => {
-    await page.clock.install();
-    await open(page, fra, "data");
-    await see(page, "Run a statement");
-    await screenshot(page, "editor-empty");
-    await page.getByRole("switch", { name: "Live" }).check();
-    await runSql(
-        page,
-        "-- Large orders\nSELECT id, customer, item, total, status\nFROM orders\nWHERE total > 850 AND status <> 'canceled'",
-    );
-    await see(page, "7 rows, 0 changes");
-    // The test moves the page's clock, so that the highlights cannot end before it has seen them.
-    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 10_000));
-    await ams.write(
-        "INSERT INTO orders VALUES (121, 'Tony', 'Weather vane', 990.5, 'open')",
-        "UPDATE orders SET status = 'shipped' WHERE id = 116",
-        "DELETE FROM orders WHERE id = 118",
-    );
-    await until(async () => (await fra.query("SELECT item FROM orders WHERE id = 121")).includes("vane"));
-    await until(async () => {
-        await page.clock.runFor(20);
-        return page.getByText("3 changes").isVisible();
-    });
-    await seeAll(page.locator("tr.insert"), /^121Tony/);
-    await seeAll(page.locator("td.changed"), /^shipped$/);
-    await seeAll(page.locator("tr.delete"), /^118/);
-    await page.emulateMedia({ colorScheme: "dark" });
-    await screenshot(page, "editor-live-dark");
-    await page.emulateMedia({ colorScheme: "light" });
-    await screenshot(page, "editor-live-light");
-    await page.clock.resume();
-    await seeAll(page.locator("tr.insert, td.changed, tr.delete"));
-    assert.equal(await rows(page).count(), 7);
+  await page.clock.install();
+  await open(page, fra, "data");
+  await see(page, "Run a statement");
+  await screenshot(page, "editor-empty");
+  await page.getByRole("switch", { name: "Live" }).check();
+  await runSql(
+    page,
+    "-- Large orders\nSELECT id, customer, item, total, status\nFROM orders\nWHERE total > 850 AND status <> 'canceled'",
+  );
+  await see(page, "7 rows, 0 changes");
+  // The test moves the page's clock, so that the highlights cannot end before it has seen them.
+  await page.clock.pauseAt(await page.evaluate(() => Date.now() + 10_000));
+  await ams.write(
+    "INSERT INTO orders VALUES (121, 'Tony', 'Weather vane', 990.5, 'open')",
+    "UPDATE orders SET status = 'shipped' WHERE id = 116",
+    "DELETE FROM orders WHERE id = 118",
+  );
+  await until(async () => (await fra.query("SELECT item FROM orders WHERE id = 121")).includes("vane"));
+  await until(async () => {
+    await page.clock.runFor(20);
+    return page.getByText("3 changes").isVisible();
+  });
+  await seeAll(page.locator("tr.insert"), /^121Tony/);
+  await seeAll(page.locator("td.changed"), /^shipped$/);
+  await seeAll(page.locator("tr.delete"), /^118/);
+  await page.emulateMedia({ colorScheme: "dark" });
+  await screenshot(page, "editor-live-dark");
+  await page.emulateMedia({ colorScheme: "light" });
+  await screenshot(page, "editor-live-light");
+  await page.clock.resume();
+  await seeAll(page.locator("tr.insert, td.changed, tr.delete"));
+  assert.equal(await rows(page).count(), 7);
+  await runSql(page, "DELETE FROM orders");
+  await see(page, "Live mode needs a SELECT");
 });
 
 browserTest("the editor reports errors, limits its rows, and writes only after confirmation", async (page) => {
-    await open(page, fra, "data");
-    await runSql(page, "SELECT nothing_here FROM orders");
-    await see(page.getByRole("alert"), "no such column: nothing_here");
-    await review(page, "editor-error");
-    await runSql(page, "SELECT value FROM generate_series(1, 1000000)");
-    await see(page, "First 10,000 rows");
-    await runSql(page, "DELETE FROM orders WHERE id = 1 RETURNING item");
-    await see(page, "This statement writes");
-    await screenshot(page, "editor-confirm");
-    assert.match(await fra.query("SELECT item FROM orders WHERE id = 1"), /Brass lamp/);
-    await press(page, "Run as a transaction");
-    await see(page, "1 row changed");
-    await seeAll(rows(page), /^Brass lamp$/);
-    assert.doesNotMatch(await fra.query("SELECT item FROM orders WHERE id = 1"), /Brass lamp/);
-    await runSql(page, "CREATE VIEW open_orders AS SELECT * FROM orders WHERE status = 'open'");
-    await press(page, "Run as a transaction");
-    await follow(page, "open_orders");
-    await see(page, "Copper kettle");
+  await open(page, fra, "data");
+  await runSql(page, "SELECT nothing_here FROM orders");
+  await see(page.getByRole("alert"), "no such column: nothing_here");
+  await review(page, "editor-error");
+  await runSql(page, "SELECT value FROM generate_series(1, 1000000)");
+  await see(page, "First 10,000 rows");
+  await runSql(page, "DELETE FROM orders WHERE id = 1 RETURNING item");
+  await see(page, "This statement writes");
+  await screenshot(page, "editor-confirm");
+  assert.match(await fra.query("SELECT item FROM orders WHERE id = 1"), /Brass lamp/);
+  await press(page, "Run as a transaction");
+  await see(page, "1 row changed");
+  await seeAll(rows(page), /^Brass lamp$/);
+  assert.doesNotMatch(await fra.query("SELECT item FROM orders WHERE id = 1"), /Brass lamp/);
+  await runSql(page, "CREATE VIEW open_orders AS SELECT * FROM orders WHERE status = 'open'");
+  await press(page, "Run as a transaction");
+  await follow(page, "open_orders");
+  await see(page, "Copper kettle");
 });
 
 browserTest("markup in values and names stays text, and values are exact", async (page) => {
-    const table = `<img src=x>/"#%`;
-    await fra.write(
-        ["INSERT INTO notes VALUES (?, x'00ff', ?)", ["it's & #1", MARKUP]],
-        "INSERT INTO notes VALUES ('max', x'', 9223372036854775807), ('none', x'', NULL)",
-        `CREATE VIEW "${table.replaceAll('"', '""')}" AS SELECT body AS "<img src=y>" FROM notes`,
-    );
-    await open(page, fra, "data/tables/notes");
-    await seeAll(rows(page), /^it's & #1x'00ff'<img src="x".*<\/script>$/, /9223372036854775807$/, /NULL$/);
-    await page.getByRole("gridcell", { name: MARKUP }).click();
-    await seeAll(page.getByRole("complementary").locator("dd").first(), /^fra/);
-    assert.equal(await page.getByRole("complementary").locator("pre").textContent(), MARKUP);
-    assert.equal(await page.locator("main img, main script").count(), 0);
-    await follow(page, table);
-    await seeAll(page.getByRole("columnheader"), /^<img src=y>$/);
-    assert.equal(await page.locator("main img, main script").count(), 0);
-    assert.equal(await page.title(), "Data · Verdigris");
+  const table = `<img src=x>/"#%`;
+  await fra.write(
+    ["INSERT INTO notes VALUES (?, x'00ff', ?)", ["it's & #1", MARKUP]],
+    "INSERT INTO notes VALUES ('max', x'', 9223372036854775807), ('none', x'', NULL)",
+    `CREATE VIEW "${table.replaceAll('"', '""')}" AS SELECT body AS "<img src=y>" FROM notes`,
+  );
+  await open(page, fra, "data/tables/notes");
+  await seeAll(rows(page), /^it's & #1x'00ff'<img src="x".*<\/script>$/, /9223372036854775807$/, /NULL$/);
+  await page.getByRole("gridcell", { name: MARKUP }).click();
+  await seeAll(page.getByRole("complementary").locator("dd").first(), /^fra/);
+  assert.equal(await page.getByRole("complementary").locator("pre").textContent(), MARKUP);
+  assert.equal(await page.locator("main img, main script").count(), 0);
+  await follow(page, table);
+  await seeAll(page.getByRole("columnheader"), /^<img src=y>$/);
+  assert.equal(await page.locator("main img, main script").count(), 0);
+  assert.equal(await page.title(), "Data · Verdigris");
 });
 
 test("the content security policy forbids markup from strings, and other origins", async () => {
-    const other = await browser.newPage();
-    await other.goto(`${fra.url}/ui/`);
-    await assert.rejects(other.evaluate(`document.body.innerHTML = "<b></b>"`), /TrustedHTML/);
-    await assert.rejects(other.evaluate(`fetch("${ams.url}/ui/api/access", { mode: "no-cors" })`), /Failed to fetch/);
-    await other.close();
+  const other = await browser.newPage();
+  await other.goto(`${fra.url}/ui/`);
+  await assert.rejects(other.evaluate(`document.body.innerHTML = "<b></b>"`), /TrustedHTML/);
+  await assert.rejects(other.evaluate(`fetch("${ams.url}/ui/api/access", { mode: "no-cors" })`), /Failed to fetch/);
+  await other.close();
 });
 
 browserTest("conflicts are listed until they are resolved", async (page) => {
-    await open(page, ams, "data/conflicts");
-    await seeAll(rows(page), /^Uniquecustomers.*emailada@example\.com/);
-    await review(page, "conflicts");
-    await fra.write("DELETE FROM customers");
-    await see(page, "No conflicts");
-    await screenshot(page, "conflicts-empty");
+  await open(page, ams, "data/conflicts");
+  await seeAll(rows(page), /^Uniquecustomers.*emailada@example\.com/);
+  await review(page, "conflicts");
+  await fra.write("DELETE FROM customers");
+  await see(page, "No conflicts");
+  await screenshot(page, "conflicts-empty");
 });
 
 browserTest("the activity view lists live queries and cancels a statement", async (page) => {
-    const other = await page.context().newPage();
-    await open(other, ams, "services");
-    await see(other, "web-1");
-    await open(page, ams, "activity");
-    await see(page, "No statements are running");
-    await screenshot(page, "activity-empty");
-    await see(region(page, "Live queries"), "discovery_checks");
-    const outcome = ams.query(ENDLESS).catch(String);
-    const row = rows(region(page, "Running statements")).filter({ hasText: "RECURSIVE" });
-    await seeAll(row, /admin/);
-    await screenshot(page, "activity-light");
-    await row.getByRole("button").click();
-    await see(page, "was canceled");
-    assert.match(await outcome, /cancel/);
-    await review(page, "activity-canceled");
+  const other = await page.context().newPage();
+  await open(other, ams, "services");
+  await see(other, "web-1");
+  await open(page, ams, "activity");
+  await see(page, "No statements are running");
+  await screenshot(page, "activity-empty");
+  await see(region(page, "Live queries"), "discovery_checks");
+  const outcome = ams.query(ENDLESS).catch(String);
+  const row = rows(region(page, "Running statements")).filter({ hasText: "RECURSIVE" });
+  await seeAll(row, /admin/);
+  await screenshot(page, "activity-light");
+  await row.getByRole("button").click();
+  await see(page, "was canceled");
+  assert.match(await outcome, /cancel/);
+  await review(page, "activity-canceled");
 });
 
 browserTest("a user with grants sees only what they allow, until the token is revoked", async (page) => {
-    await open(page, lon, "data", TOKENS.shop);
-    await seeAll(
-        page.getByRole("navigation", { name: "Data" }).getByRole("link"),
-        /SQL editor/,
-        /Conflicts/,
-        /^orders$/,
-    );
-    await runSql(page, "SELECT * FROM customers");
-    await see(page, "no grant to read it");
-    await runSql(page, "DELETE FROM orders");
-    await see(page, /role read|no grant to write/);
-    await follow(page, "Conflicts");
-    await see(region(page, "Conflicts"), "You do not have access");
-    await follow(page, "Services");
-    await see(page, "You do not have access");
-    await review(page, "services-forbidden");
-    await follow(page, "Activity");
-    await see(page, "For admins only");
-    await screenshot(page, "activity-restricted");
-    lon.configure({ peer: ams, tokens: { admin: TOKENS.admin } });
-    await see(page, "does not accept this token");
+  await open(page, lon, "data", TOKENS.shop);
+  await seeAll(page.getByRole("navigation", { name: "Data" }).getByRole("link"), /SQL editor/, /Conflicts/, /^orders$/);
+  await runSql(page, "SELECT * FROM customers");
+  await see(page, "no grant to read it");
+  await runSql(page, "DELETE FROM orders");
+  await see(page, /role read|no grant to write/);
+  await follow(page, "Conflicts");
+  await see(region(page, "Conflicts"), "You do not have access");
+  await follow(page, "Services");
+  await see(page, "You do not have access");
+  await review(page, "services-forbidden");
+  await follow(page, "Activity");
+  await see(page, "For admins only");
+  await screenshot(page, "activity-restricted");
+  lon.configure({ peer: ams, tokens: { admin: TOKENS.admin } });
+  await see(page, "does not accept this token");
 });
 
 browserTest("the keyboard reaches the views, the filter, the rows and the theme", async (page) => {
-    const focused = () => page.locator(":focus");
-    /** @param {Locator} target */
-    const tabTo = (target) =>
-        until(async () => {
-            await page.keyboard.press("Tab");
-            return (await target.and(focused()).count()) > 0;
-        });
-    await open(page, fra, "cluster");
-    await page.keyboard.press("Tab");
-    await seeAll(focused(), /Skip to content/);
-    await tabTo(page.getByRole("link", { name: "Data" }));
-    await page.keyboard.press("Enter");
-    await see(page, "orders");
-    await page.keyboard.press("/");
-    await page.keyboard.type("notes");
-    await tabTo(page.getByRole("link", { name: "notes" }));
-    await page.keyboard.press("Enter");
-    await tabTo(page.getByRole("gridcell").first());
-    await page.keyboard.press("ArrowDown");
-    await seeAll(focused(), /^max$/);
-    for (const key of ["ArrowRight", "ArrowRight", "Enter"]) await page.keyboard.press(key);
-    await seeAll(page.getByRole("complementary").locator("pre"), /^9223372036854775807$/);
-    await page.keyboard.press("Escape");
-    await page.getByRole("complementary").waitFor({ state: "detached" });
-    await seeAll(focused(), /^9223372036854775807$/);
-    await tabTo(page.getByRole("button", { name: "Switch to the dark theme" }));
-    await page.keyboard.press("Enter");
-    await page.reload();
-    await page.getByRole("button", { name: "Switch to the light theme" }).waitFor();
-    assert.equal(await page.evaluate(() => getComputedStyle(document.body).backgroundColor), "rgb(14, 20, 21)");
+  const focused = () => page.locator(":focus");
+  /** @param {Locator} target */
+  const tabTo = (target) =>
+    until(async () => {
+      await page.keyboard.press("Tab");
+      return (await target.and(focused()).count()) > 0;
+    });
+  await open(page, fra, "cluster");
+  await page.keyboard.press("Tab");
+  await seeAll(focused(), /Skip to content/);
+  await tabTo(page.getByRole("link", { name: "Data" }));
+  await page.keyboard.press("Enter");
+  await see(page, "orders");
+  await page.keyboard.press("/");
+  await page.keyboard.type("notes");
+  await tabTo(page.getByRole("link", { name: "notes" }));
+  await page.keyboard.press("Enter");
+  await tabTo(page.getByRole("gridcell").first());
+  await page.keyboard.press("ArrowDown");
+  await seeAll(focused(), /^max$/);
+  for (const key of ["ArrowRight", "ArrowRight", "Enter"]) await page.keyboard.press(key);
+  await seeAll(page.getByRole("complementary").locator("pre"), /^9223372036854775807$/);
+  await page.keyboard.press("Escape");
+  await page.getByRole("complementary").waitFor({ state: "detached" });
+  await seeAll(focused(), /^9223372036854775807$/);
+  await tabTo(page.getByRole("button", { name: "Switch to the dark theme" }));
+  await page.keyboard.press("Enter");
+  await page.reload();
+  await page.getByRole("button", { name: "Switch to the light theme" }).waitFor();
+  assert.equal(await page.evaluate(() => getComputedStyle(document.body).backgroundColor), "rgb(14, 20, 21)");
 });
 
 browserTest("a node without tokens explains why it rejects a page at a host name", async (page) => {
-    await page.goto(`${fra.url.replace("127.0.0.1", "console.test")}/ui`);
-    await see(page, "api.cors_origins");
-    await review(page, "origin-rejected");
+  await page.goto(`${fra.url.replace("127.0.0.1", "console.test")}/ui`);
+  await see(page, "api.cors_origins");
+  await review(page, "origin-rejected");
 });
 
 browserTest("the services view has states for loading, no services and no discovery", async (page) => {
-    await page.route("**/v1/subscriptions?*", () => {});
-    await open(page, fra, "services");
-    await page.getByRole("status", { name: "Loading" }).waitFor();
-    await screenshot(page, "services-loading");
-    await page.route("**/v1/subscriptions?*", (route) =>
-        route.fulfill({ body: '{"columns":[]}\n{"eoq":{"time":0}}\n' }),
-    );
-    await page.reload();
-    await see(page, "No services are registered");
-    await screenshot(page, "services-empty");
-    await page.route("**/v1/subscriptions?*", (route) =>
-        route.continue({ postData: route.request().postData()?.replaceAll("discovery_", "absent_") }),
-    );
-    await page.reload();
-    await see(page, "Service discovery is not enabled");
-    await page.setViewportSize({ width: 420, height: 860 });
-    await follow(page, "Cluster");
-    await see(page, "this node");
-    await screenshot(page, "cluster-narrow");
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 420);
+  await page.route("**/v1/subscriptions?*", () => {});
+  await open(page, fra, "services");
+  await page.getByRole("status", { name: "Loading" }).waitFor();
+  await screenshot(page, "services-loading");
+  await page.route("**/v1/subscriptions?*", (route) => route.fulfill({ body: '{"columns":[]}\n{"eoq":{"time":0}}\n' }));
+  await page.reload();
+  await see(page, "No services are registered");
+  await screenshot(page, "services-empty");
+  await page.route("**/v1/subscriptions?*", (route) =>
+    route.continue({ postData: route.request().postData()?.replaceAll("discovery_", "absent_") }),
+  );
+  await page.reload();
+  await see(page, "Service discovery is not enabled");
+  await page.setViewportSize({ width: 420, height: 860 });
+  await follow(page, "Cluster");
+  await see(page, "this node");
+  await screenshot(page, "cluster-narrow");
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 420);
 });
 
-browserTest("a failed node appears as down, and its instances as critical", async (page) => {
-    await open(page, ams, "services/web");
-    await see(page, "web-3");
-    await lon.kill();
-    await seeAll(rows(page).first(), /^Criticalweb-3.*The node is down/);
-    await screenshot(page, "services-node-down");
-    await follow(page, "Cluster");
-    await seeAll(rows(region(page, "Members")).first(), /^lonDown/);
-    await review(page, "cluster-node-down");
+browserTest("a failed node, its instances and the problems of this node are shown", async (page) => {
+  await open(page, ams, "services/web");
+  await see(page, "web-3");
+  await lon.kill();
+  await seeAll(rows(page).first(), /^Criticalweb-3.*The node is down/);
+  await screenshot(page, "services-node-down");
+  await follow(page, "Cluster");
+  await seeAll(rows(region(page, "Members")).first(), /^lonDown/);
+  writeFileSync(join(ams.directory, "services", "broken.json"), "{");
+  await see(region(page, "Problems"), "broken.json");
+  await see(page.getByRole("banner"), "Degraded");
+  await review(page, "cluster-problems");
 });
 
 browserTest("the page reports that its node is gone, and continues after a restart", async (page) => {
-    await open(page, fra, "services/cache");
-    await seeAll(rows(page), /^Passingcache-1/);
-    await fra.kill();
-    await see(page, "Reconnecting");
-    await see(page.getByRole("alert"), "The node does not respond");
-    await screenshot(page, "disconnected");
-    await ams.setHealth("cache-1", "critical", "Out of memory");
-    await fra.start();
-    await seeAll(rows(page), /^Criticalcache-1.*Out of memory/);
-    await page.getByRole("alert").waitFor({ state: "detached" });
+  await open(page, fra, "services/cache");
+  await seeAll(rows(page), /^Passingcache-1/);
+  await fra.kill();
+  await see(page, "Reconnecting");
+  await see(page.getByRole("alert"), "The node does not respond");
+  await screenshot(page, "disconnected");
+  await ams.setHealth("cache-1", "critical", "Out of memory");
+  await fra.start();
+  await seeAll(rows(page), /^Criticalcache-1.*Out of memory/);
+  await page.getByRole("alert").waitFor({ state: "detached" });
 });

@@ -44,7 +44,7 @@ final class DevProcess implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile())
             .start();
-    String ready = "Its data is in";
+    String ready = "The web console is at http://" + api + "/ui\n";
     Polling.until(
         () -> log().contains(ready) || !child.isAlive(), Duration.ofMillis(20), START_TIMEOUT);
     assertThat(log()).contains(ready);

@@ -1,5 +1,7 @@
 package dev.verdigris.cli.agent;
 
+import dev.verdigris.http.component.ApiSettings;
+import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.output.Terminal;
@@ -114,6 +116,14 @@ public record NodeLauncher(
                 flag,
                 AddressText.of(agent.gossipAddress()),
                 DevNode.dataDirectory(Path.of("")).toAbsolutePath()));
+    if (config.get(ConsoleConfig.class).isEnabled()) {
+      out.print(
+          "The web console is at "
+              + (config.get(ApiSettings.class).tls() == null ? "http://" : "https://")
+              + AddressText.of(agent.apiAddresses().getFirst())
+              + ConsoleConfig.PATH
+              + "\n");
+    }
     if (!DevNode.hasSchema(Path.of(""))) {
       out.print(
           "There is no ./schema directory. Only tables defined in a file there, such as"

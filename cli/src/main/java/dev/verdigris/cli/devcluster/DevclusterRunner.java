@@ -1,5 +1,6 @@
 package dev.verdigris.cli.devcluster;
 
+import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeFiles;
@@ -115,6 +116,9 @@ public final class DevclusterRunner implements AutoCloseable {
                   .append(String.join(" ", members.stream().map(NodeProcess::name).toList()))
                   .append('\n'));
     }
+    text.append("The web console is at ")
+        .append(first.getFirst().api().resolve(ConsoleConfig.PATH))
+        .append(nodes.size() == 1 ? "\n" : " and on every other node.\n");
     text.append(
         """
         Each directory contains the node's configuration (%s), admin socket (%s), log (%s)

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.net.tls.TlsException;
@@ -60,6 +61,11 @@ public final class InitCommand implements Callable<Integer> {
     ConfigText config = setup.prepare(first, force);
     JoinToken created = Enrollment.init(setup.layout().pki(), first, limits);
     setup.writeConfig(config.render(first.endpoint(), List.of()));
+    setup.report(
+        "The web console is at https://"
+            + config.api().replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:")
+            + ConsoleConfig.PATH
+            + " once the node runs. Sign in with that token.");
     setup.report(
         "Created a cluster with the node "
             + first.name()

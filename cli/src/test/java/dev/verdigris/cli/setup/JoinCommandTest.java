@@ -48,6 +48,12 @@ class JoinCommandTest {
   }
 
   @Test
+  void initPrintsAddressOfConsole() {
+    String[] init = {"init", "--no-start", "--advertise", "127.0.0.1:1", "--api-addr", "0.0.0.0:2"};
+    assertThat(execute("a", 0, init).err()).contains("web console is at https://127.0.0.1:2/ui ");
+  }
+
+  @Test
   void joinedNodesReplicateRenewAndExcludeARevokedNode() throws Exception {
     String token = setUp("a", "init", "--uses", "2").strip().replace("verdigris join ", "");
     start("a");

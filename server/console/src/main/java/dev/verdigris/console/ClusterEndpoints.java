@@ -112,7 +112,7 @@ final class ClusterEndpoints {
       json.put("head", head(versions, actor));
       json.put("missing_versions", missing.getOrDefault(actor, 0L));
       json.put("behind_versions", lag == null ? null : lag.versions());
-      json.put("behind_ms", lag == null ? null : millis(lag.age()));
+      json.put("report_age_ms", lag == null ? null : millis(lag.reportAge()));
       members.add(json);
     }
     return Map.of(

@@ -28,39 +28,36 @@ export const UNREACHABLE = 0;
 export const UNAUTHENTICATED_EVENT = "verdigris:unauthenticated";
 
 export class ApiError extends Error {
-    /**
-     * @param {number} status the HTTP status, which is 200 for an error at the end of a stream
-     * @param {string} message
-     */
-    constructor(status, message) {
-        super(message);
-        this.status = status;
-    }
+  /**
+   * @param {number} status the HTTP status, which is 200 for an error at the end of a stream
+   * @param {string} message
+   */
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
 
-    /** @param {unknown} thrown */
-    static from(thrown) {
-        return thrown instanceof ApiError
-            ? thrown
-            : new ApiError(
-                  UNREACHABLE,
-                  "The node does not respond. Check that it is running and that you can reach it.",
-              );
-    }
+  /** @param {unknown} thrown */
+  static from(thrown) {
+    return thrown instanceof ApiError
+      ? thrown
+      : new ApiError(UNREACHABLE, "The node does not respond. Check that it is running and that you can reach it.");
+  }
 }
 
 /** The token lasts as long as the tab. Unlike a cookie, it is never sent on another site's behalf. */
 export const token = {
-    get: () => sessionStorage.getItem(TOKEN_KEY),
-    /** @param {string} value */
-    set: (value) => sessionStorage.setItem(TOKEN_KEY, value),
-    clear: () => sessionStorage.removeItem(TOKEN_KEY),
+  get: () => sessionStorage.getItem(TOKEN_KEY),
+  /** @param {string} value */
+  set: (value) => sessionStorage.setItem(TOKEN_KEY, value),
+  clear: () => sessionStorage.removeItem(TOKEN_KEY),
 };
 
 /** @returns {Promise<boolean>} */
 export async function isTokenRequired() {
-    const response = await fetch("api/access", { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-    if (!response.ok) throw await errorOf(response);
-    return (await response.json()).token_required;
+  const response = await fetch("api/access", { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+  if (!response.ok) throw await errorOf(response);
+  return (await response.json()).token_required;
 }
 
 /**
@@ -70,7 +67,7 @@ export async function isTokenRequired() {
  * @returns {Promise<T>}
  */
 export async function call(route) {
-    return (await post(`api/${route}`, {}, AbortSignal.timeout(REQUEST_TIMEOUT_MS))).json();
+  return (await post(`api/${route}`, {}, AbortSignal.timeout(REQUEST_TIMEOUT_MS))).json();
 }
 
 /**
@@ -80,8 +77,8 @@ export async function call(route) {
  * @returns {Promise<WriteResult>}
  */
 export async function write(sql, signal) {
-    const response = await post("../v1/transactions?values=lossless", [sql], signal);
-    return parse(await response.text()).results[0];
+  const response = await post("../v1/transactions?values=lossless", [sql], signal);
+  return parse(await response.text()).results[0];
 }
 
 /**
@@ -92,32 +89,32 @@ export async function write(sql, signal) {
  * @returns {AsyncGenerator<Line>}
  */
 export async function* stream(sql, isLive, signal) {
-    const url = isLive
-        ? `../v1/subscriptions?values=lossless&heartbeat=${HEARTBEAT_SECONDS}`
-        : "../v1/queries?values=lossless";
-    const { body } = await post(url, sql, signal);
-    if (!body) return;
-    const reader = body.pipeThrough(new TextDecoderStream()).getReader();
-    const close = () => reader.cancel().catch(() => {}); // Fails if the connection is already broken.
-    let unfinished = "";
-    try {
-        for (;;) {
-            const silence = isLive ? setTimeout(close, 3 * HEARTBEAT_SECONDS * 1000) : undefined;
-            const { value, done } = await reader.read().finally(() => clearTimeout(silence));
-            if (done) return;
-            const texts = value.split("\n");
-            texts[0] = unfinished + texts[0];
-            unfinished = texts.pop() ?? "";
-            for (const text of texts.filter((each) => each.trim())) {
-                /** @type {Line} */
-                const line = parse(text);
-                if (line.error) throw new ApiError(200, messageOf(line.error));
-                yield line;
-            }
-        }
-    } finally {
-        void close();
+  const url = isLive
+    ? `../v1/subscriptions?values=lossless&heartbeat=${HEARTBEAT_SECONDS}`
+    : "../v1/queries?values=lossless";
+  const { body } = await post(url, sql, signal);
+  if (!body) return;
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
+  const close = () => reader.cancel().catch(() => {}); // Fails if the connection is already broken.
+  let unfinished = "";
+  try {
+    for (;;) {
+      const silence = isLive ? setTimeout(close, 3 * HEARTBEAT_SECONDS * 1000) : undefined;
+      const { value, done } = await reader.read().finally(() => clearTimeout(silence));
+      if (done) return;
+      const texts = value.split("\n");
+      texts[0] = unfinished + texts[0];
+      unfinished = texts.pop() ?? "";
+      for (const text of texts.filter((each) => each.trim())) {
+        /** @type {Line} */
+        const line = parse(text);
+        if (line.error) throw new ApiError(200, messageOf(line.error));
+        yield line;
+      }
     }
+  } finally {
+    void close();
+  }
 }
 
 /**
@@ -125,13 +122,13 @@ export async function* stream(sql, isLive, signal) {
  * @param {string} text
  */
 function parse(text) {
-    /** @type {(this: unknown, key: string, value: unknown, context?: { source?: string }) => unknown} */
-    const keepReal = function (_key, value, context) {
-        return Array.isArray(this) && Number.isInteger(value) && context?.source?.includes(".")
-            ? { $real: context.source }
-            : value;
-    };
-    return /\.0[,\]]/.test(text) ? JSON.parse(text, keepReal) : JSON.parse(text);
+  /** @type {(this: unknown, key: string, value: unknown, context?: { source?: string }) => unknown} */
+  const keepReal = function (_key, value, context) {
+    return Array.isArray(this) && Number.isInteger(value) && context?.source?.includes(".")
+      ? { $real: context.source }
+      : value;
+  };
+  return /\.0[,\]]/.test(text) ? JSON.parse(text, keepReal) : JSON.parse(text);
 }
 
 /**
@@ -140,24 +137,24 @@ function parse(text) {
  * @param {AbortSignal} signal
  */
 async function post(url, body, signal) {
-    const headers = new Headers({ "content-type": "application/json", "verdigris-errors": "structured" });
-    const secret = token.get();
-    if (secret) headers.set("authorization", `Bearer ${secret}`);
-    const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body), signal });
-    if (response.status === 401) dispatchEvent(new Event(UNAUTHENTICATED_EVENT));
-    if (!response.ok) throw await errorOf(response);
-    return response;
+  const headers = new Headers({ "content-type": "application/json", "verdigris-errors": "structured" });
+  const secret = token.get();
+  if (secret) headers.set("authorization", `Bearer ${secret}`);
+  const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body), signal });
+  if (response.status === 401) dispatchEvent(new Event(UNAUTHENTICATED_EVENT));
+  if (!response.ok) throw await errorOf(response);
+  return response;
 }
 
 /** @param {Response} response */
 async function errorOf(response) {
-    const text = await response.text();
-    const isJson = response.headers.get("content-type")?.startsWith("application/json");
-    const message = isJson ? messageOf(JSON.parse(text).error ?? text) : text;
-    return new ApiError(response.status, message || `The node responded with status ${response.status}.`);
+  const text = await response.text();
+  const isJson = response.headers.get("content-type")?.startsWith("application/json");
+  const message = isJson ? messageOf(JSON.parse(text).error ?? text) : text;
+  return new ApiError(response.status, message || `The node responded with status ${response.status}.`);
 }
 
 /** @param {ErrorBody} error */
 function messageOf(error) {
-    return typeof error === "string" ? error : error.message;
+  return typeof error === "string" ? error : error.message;
 }

@@ -8,7 +8,7 @@ import { a, button, code, div, form, icon, input, label, nav, p, span, strong } 
 import { Editor, sqlFailure } from "./editor.js";
 import { count, identifier, literal, matches } from "./format.js";
 import { href, usePolled } from "./hooks.js";
-import { results, summary } from "./results.js";
+import { ROWS_MAX, results, summary } from "./results.js";
 import { useQuery } from "./rows.js";
 import { sqlBlock } from "./sql.js";
 import { card, chip, empty, list, loading, pageHeader, pending, searchField, segmented, toggle } from "./widgets.js";
@@ -21,168 +21,165 @@ const BROWSED_ROWS_MAX = 1000;
 
 /** @type {import("./widgets.js").Column<TableColumn>[]} */
 const SCHEMA_COLUMNS = [
-    { name: "Column", cell: (column) => strong("mono", column.name) },
-    { name: "Type", cell: (column) => span("mono", column.type) },
-    {
-        name: "Constraints",
-        cell: (column) =>
-            div("inline", column.key_position > 0 && chip("primary key"), column.not_null && chip("not null")),
-    },
-    { name: "Default", kind: "wide", cell: (column) => span("mono", column.default) },
+  { name: "Column", cell: (column) => strong("mono", column.name) },
+  { name: "Type", cell: (column) => span("mono", column.type) },
+  {
+    name: "Constraints",
+    cell: (column) =>
+      div("inline", column.key_position > 0 && chip("primary key"), column.not_null && chip("not null")),
+  },
+  { name: "Default", kind: "wide", cell: (column) => span("mono", column.default) },
 ];
 
 /** @param {{ path: string[], session: import("./api.js").Session, draft: string, setDraft: (sql: string) => void }} props */
 export function DataView({ path: [page, name], session, draft, setDraft }) {
-    /** @type {import("./hooks.js").Polled<Table[]>} */
-    const { data: tables, error, refresh } = usePolled("tables", POLL_PAUSE_MS);
-    const [filter, setFilter] = useState("");
-    const content = () => {
-        if (page === "conflicts") return h(Conflicts, {});
-        if (page !== "tables") return h(Editor, { session, draft, setDraft, onWritten: refresh });
-        if (!tables) return div("card", pending(error));
-        const table = tables.find((each) => each.name === name);
-        return table
-            ? h(TablePage, { key: JSON.stringify(table), table, setDraft })
-            : div(
-                  "card",
-                  empty(
-                      "table",
-                      "No such table",
-                      code("", name),
-                      " does not exist on this node, or you have no grant to read it.",
-                  ),
-              );
-    };
-    /** @type {(target: string, isCurrent: boolean, symbol: import("./dom.js").IconName, text: string) => import("./dom.js").Element} */
-    const link = (target, isCurrent, symbol, text) =>
-        a(
-            { key: target, href: target, title: text, "aria-current": isCurrent ? "page" : undefined },
-            icon(symbol),
-            span("name", text),
+  /** @type {import("./hooks.js").Polled<Table[]>} */
+  const { data: tables, error, refresh } = usePolled("tables", POLL_PAUSE_MS);
+  const [filter, setFilter] = useState("");
+  const content = () => {
+    if (page === "conflicts") return h(Conflicts, {});
+    if (page !== "tables") return h(Editor, { session, draft, setDraft, onWritten: refresh });
+    if (!tables) return div("card", pending(error));
+    const table = tables.find((each) => each.name === name);
+    return table
+      ? h(TablePage, { key: JSON.stringify(table), table, setDraft })
+      : div(
+          "card",
+          empty(
+            "table",
+            "No such table",
+            code("", name),
+            " does not exist on this node, or you have no grant to read it.",
+          ),
         );
-    const shown = tables?.filter((table) => matches(filter, table.name));
-    return div(
-        "stack",
-        pageHeader("Data", "This node's copy of the database"),
-        div(
-            "split",
-            nav(
-                { class: "card sidebar", "aria-label": "Data" },
-                link(href("data"), page !== "conflicts" && page !== "tables", "editor", "SQL editor"),
-                link(href("data", "conflicts"), page === "conflicts", "alert", "Conflicts"),
-                strong("", "Tables"),
-                searchField("Find a table", filter, setFilter),
-                shown?.map((table) =>
-                    link(
-                        href("data", "tables", table.name),
-                        page === "tables" && table.name === name,
-                        table.kind === "view" ? "view" : "table",
-                        table.name,
-                    ),
-                ),
-                shown?.length === 0 &&
-                    span("muted small", filter ? "No table matches." : "There is no table that you can read."),
-                !shown && (error ? span("critical small", error.message) : loading()),
-            ),
-            content(),
-        ),
+  };
+  /** @type {(target: string, isCurrent: boolean, symbol: import("./dom.js").IconName, text: string) => import("./dom.js").Element} */
+  const link = (target, isCurrent, symbol, text) =>
+    a(
+      { key: target, href: target, title: text, "aria-current": isCurrent ? "page" : undefined },
+      icon(symbol),
+      span("name", text),
     );
+  const shown = tables?.filter((table) => matches(filter, table.name));
+  return div(
+    "stack",
+    pageHeader("Data", "This node's copy of the database"),
+    div(
+      "split",
+      nav(
+        { class: "card sidebar", "aria-label": "Data" },
+        link(href("data"), page !== "conflicts" && page !== "tables", "editor", "SQL editor"),
+        link(href("data", "conflicts"), page === "conflicts", "alert", "Conflicts"),
+        strong("", "Tables"),
+        searchField("Find a table", filter, setFilter),
+        shown?.map((table) =>
+          link(
+            href("data", "tables", table.name),
+            page === "tables" && table.name === name,
+            table.kind === "view" ? "view" : "table",
+            table.name,
+          ),
+        ),
+        shown?.length === 0 &&
+          span("muted small", filter ? "No table matches." : "There is no table that you can read."),
+        !shown && (error ? span("critical small", error.message) : loading()),
+      ),
+      content(),
+    ),
+  );
 }
 
 /** @param {{ table: Table, setDraft: (sql: string) => void }} props */
 function TablePage({ table, setDraft }) {
-    const [tab, setTab] = useState(/** @type {"rows" | "schema"} */ ("rows"));
-    const openEditor = () => {
-        setDraft(`SELECT *\nFROM ${identifier(table.name)}\nLIMIT 100`);
-        location.hash = href("data");
-    };
-    return card(
-        table.name,
+  const [tab, setTab] = useState(/** @type {"rows" | "schema"} */ ("rows"));
+  const openEditor = () => {
+    setDraft(`SELECT *\nFROM ${identifier(table.name)}\nLIMIT 100`);
+    location.hash = href("data");
+  };
+  return card(
+    table.name,
+    [
+      chip({ replicated: "Replicated", local: "On this node only", view: "View" }[table.kind]),
+      segmented(
+        "Page",
         [
-            chip({ replicated: "Replicated", local: "On this node only", view: "View" }[table.kind]),
-            segmented(
-                "Page",
-                [
-                    ["rows", "Rows"],
-                    ["schema", "Schema"],
-                ],
-                tab,
-                setTab,
-            ),
-            button({ onClick: openEditor }, "Open in editor"),
+          ["rows", "Rows"],
+          ["schema", "Schema"],
         ],
-        tab === "rows"
-            ? h(TableRows, { table })
-            : [
-                  list(SCHEMA_COLUMNS, table.columns, (column) => column.name),
-                  div("definition", sqlBlock(table.statements.map((sql) => `${sql};`).join("\n\n"))),
-              ],
-    );
+        tab,
+        setTab,
+      ),
+      button({ onClick: openEditor }, "Open in editor"),
+    ],
+    tab === "rows"
+      ? h(TableRows, { table })
+      : [
+          list(SCHEMA_COLUMNS, table.columns, (column) => column.name),
+          div("definition", sqlBlock(table.statements.map((sql) => `${sql};`).join("\n\n"))),
+        ],
+  );
 }
 
 /** @param {{ table: Table }} props */
 function TableRows({ table }) {
-    const [text, setText] = useState("");
-    const [request, setRequest] = useState({ condition: "", isLive: false });
-    const query = useMemo(() => {
-        const where = request.condition.trim() ? ` WHERE ${request.condition}\n` : " ";
-        // The extra row reveals that there are more.
-        const limit = BROWSED_ROWS_MAX + (request.isLive ? 0 : 1);
-        return {
-            sql: `SELECT * FROM ${identifier(table.name)}${where}LIMIT ${limit}`,
-            isLive: request.isLive,
-            rowsMax: BROWSED_ROWS_MAX,
-        };
-    }, [table.name, request]);
-    const state = useQuery(query);
-    const { result, error } = state;
+  const [text, setText] = useState("");
+  const [request, setRequest] = useState({ condition: "", isLive: false });
+  const query = useMemo(() => {
+    const where = request.condition.trim() ? ` WHERE ${request.condition}\n` : " ";
+    // The extra row reveals that there are more.
+    const limit = BROWSED_ROWS_MAX + (request.isLive ? 0 : 1);
+    return {
+      sql: `SELECT * FROM ${identifier(table.name)}${where}LIMIT ${limit}`,
+      isLive: request.isLive,
+      rowsMax: request.isLive ? ROWS_MAX : BROWSED_ROWS_MAX,
+    };
+  }, [table.name, request]);
+  const state = useQuery(query);
+  const { result, error } = state;
 
-    /** @type {import("./results.js").Details} */
-    const writers = (row, column) => {
-        const keys = table.columns
-            .filter((each) => each.key_position > 0)
-            .sort((x, y) => x.key_position - y.key_position);
-        const parameters = new URLSearchParams({ table: table.name });
-        for (const key of keys) parameters.append("key", literal(row.values[result?.columns.indexOf(key.name) ?? -1]));
-        const route = `blame?${parameters}`;
-        return h(Blame, { key: route, route, column, revision: row.values });
-    };
-    /** @param {Event} event */
-    const onSubmit = (event) => {
-        event.preventDefault();
-        setRequest({ ...request, condition: text });
-    };
-    const isReplicated = table.kind === "replicated";
-    return div(
+  /** @type {import("./results.js").Details} */
+  const writers = (row, column) => {
+    const keys = table.columns.filter((each) => each.key_position > 0).sort((x, y) => x.key_position - y.key_position);
+    const parameters = new URLSearchParams({ table: table.name });
+    for (const key of keys) parameters.append("key", literal(row.values[result?.columns.indexOf(key.name) ?? -1]));
+    const route = `blame?${parameters}`;
+    return h(Blame, { key: route, route, column, revision: row.values });
+  };
+  /** @param {Event} event */
+  const onSubmit = (event) => {
+    event.preventDefault();
+    setRequest({ ...request, condition: text });
+  };
+  const isReplicated = table.kind === "replicated";
+  return div(
+    "",
+    form(
+      { class: "condition", onSubmit },
+      label(
         "",
-        form(
-            { class: "condition", onSubmit },
-            label(
-                "",
-                span("mono sql-keyword", "WHERE"),
-                input({
-                    class: "mono",
-                    placeholder: "condition",
-                    spellcheck: false,
-                    value: text,
-                    onInput: (event) => setText(event.currentTarget.value),
-                }),
-            ),
-            button({}, "Apply"),
-            table.kind !== "local" &&
-                toggle("Live", request.isLive, (isLive) => setRequest({ condition: text, isLive })),
-            summary(state, request.isLive),
-        ),
-        result
-            ? results(result, request.isLive, isReplicated ? writers : undefined)
-            : error
-              ? sqlFailure(error)
-              : loading(),
-        !!result?.rows.length &&
-            p(
-                "footnote muted small",
-                isReplicated && "Select a cell to see which node wrote it. ",
-                `At most ${count(BROWSED_ROWS_MAX)} rows are listed.`,
-            ),
-    );
+        span("mono sql-keyword", "WHERE"),
+        input({
+          class: "mono",
+          placeholder: "condition",
+          spellcheck: false,
+          value: text,
+          onInput: (event) => setText(event.currentTarget.value),
+        }),
+      ),
+      button({}, "Apply"),
+      table.kind !== "local" && toggle("Live", request.isLive, (isLive) => setRequest({ condition: text, isLive })),
+      summary(state, request.isLive),
+    ),
+    result
+      ? results(result, request.isLive, isReplicated ? writers : undefined)
+      : error
+        ? sqlFailure(error)
+        : loading(),
+    !!result?.rows.length &&
+      p(
+        "footnote muted small",
+        isReplicated && "Select a cell to see which node wrote it. ",
+        `At most ${count(BROWSED_ROWS_MAX)} rows are listed.`,
+      ),
+  );
 }

@@ -7,12 +7,12 @@ const SHORT = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
 
 /** @param {number} value */
 export function count(value) {
-    return INTEGER.format(value);
+  return INTEGER.format(value);
 }
 
 /** @param {number} value */
 export function short(value) {
-    return SHORT.format(value);
+  return SHORT.format(value);
 }
 
 /**
@@ -21,22 +21,22 @@ export function short(value) {
  * @param {string} many
  */
 export function plural(value, one, many = `${one}s`) {
-    return `${count(value)} ${value === 1 ? one : many}`;
+  return `${count(value)} ${value === 1 ? one : many}`;
 }
 
 /** @param {number} ms */
 export function duration(ms) {
-    if (ms < 1000) return `${short(Math.round(ms * 100) / 100)} ms`;
-    if (ms < 120_000) return `${short(ms / 1000)} s`;
-    if (ms < 7_200_000) return `${count(ms / 60_000)} min`;
-    if (ms < 172_800_000) return `${count(ms / 3_600_000)} h`;
-    return `${count(ms / 86_400_000)} days`;
+  if (ms < 1000) return `${short(Math.round(ms * 100) / 100)} ms`;
+  if (ms < 120_000) return `${short(ms / 1000)} s`;
+  if (ms < 7_200_000) return `${count(ms / 60_000)} min`;
+  if (ms < 172_800_000) return `${count(ms / 3_600_000)} h`;
+  return `${count(ms / 86_400_000)} days`;
 }
 
 /** @param {number} value */
 export function bytes(value) {
-    const exponent = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
-    return `${short(value / 1024 ** exponent)} ${["B", "KiB", "MiB", "GiB", "TiB"][exponent]}`;
+  const exponent = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
+  return `${short(value / 1024 ** exponent)} ${["B", "KiB", "MiB", "GiB", "TiB"][exponent]}`;
 }
 
 /**
@@ -44,12 +44,12 @@ export function bytes(value) {
  * @param {string | number} time RFC 3339 text, or Unix milliseconds
  */
 export function dateTime(time) {
-    return new Date(time).toLocaleString("sv-SE");
+  return new Date(time).toLocaleString("sv-SE");
 }
 
 /** @param {string} text */
 export function capitalize(text) {
-    return text.charAt(0).toUpperCase() + text.slice(1);
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /**
@@ -57,34 +57,34 @@ export function capitalize(text) {
  * @param {number} charsMax
  */
 export function truncate(text, charsMax) {
-    return text.length > charsMax ? `${text.slice(0, charsMax)}…` : text;
+  return text.length > charsMax ? `${text.slice(0, charsMax)}…` : text;
 }
 
 /** @param {Value | undefined} value */
 export function typeOf(value) {
-    if (value === null || value === undefined) return "null";
-    if (typeof value === "string") return "text";
-    return typeof value === "object" && "$blob" in value ? "blob" : "number";
+  if (value === null || value === undefined) return "null";
+  if (typeof value === "string") return "text";
+  return typeof value === "object" && "$blob" in value ? "blob" : "number";
 }
 
 /** @param {Value | undefined} value */
 export function display(value) {
-    if (value === null || value === undefined) return "NULL";
-    if (typeof value !== "object") return String(value);
-    if ("$int" in value) return value.$int;
-    if ("$real" in value) return value.$real;
-    const hex = Array.from(atob(value.$blob), (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0"));
-    return `x'${hex.join("")}'`;
+  if (value === null || value === undefined) return "NULL";
+  if (typeof value !== "object") return String(value);
+  if ("$int" in value) return value.$int;
+  if ("$real" in value) return value.$real;
+  const hex = Array.from(atob(value.$blob), (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0"));
+  return `x'${hex.join("")}'`;
 }
 
 /** @param {Value | undefined} value */
 export function literal(value) {
-    return typeof value === "string" ? `'${value.replaceAll("'", "''")}'` : display(value);
+  return typeof value === "string" ? `'${value.replaceAll("'", "''")}'` : display(value);
 }
 
 /** @param {string} name */
 export function identifier(name) {
-    return `"${name.replaceAll('"', '""')}"`;
+  return `"${name.replaceAll('"', '""')}"`;
 }
 
 /**
@@ -93,10 +93,10 @@ export function identifier(name) {
  * @param {string[]} texts
  */
 export function matches(filter, ...texts) {
-    if (!filter) return true;
-    const all = texts.join("\n").toLowerCase();
-    return filter
-        .toLowerCase()
-        .split(/\s+/)
-        .every((word) => all.includes(word));
+  if (!filter) return true;
+  const all = texts.join("\n").toLowerCase();
+  return filter
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => all.includes(word));
 }

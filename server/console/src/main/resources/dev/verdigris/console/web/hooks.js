@@ -10,36 +10,42 @@ import { ApiError, call } from "./api.js";
  * @param {() => T} read
  */
 function useBrowserState(target, event, read) {
-    const [value, setValue] = useState(read);
-    useEffect(() => {
-        const update = () => setValue(read());
-        update();
-        target.addEventListener(event, update);
-        return () => target.removeEventListener(event, update);
-    }, [target, event, read]);
-    return value;
+  const [value, setValue] = useState(read);
+  useEffect(() => {
+    const update = () => setValue(read());
+    update();
+    target.addEventListener(event, update);
+    return () => target.removeEventListener(event, update);
+  }, [target, event, read]);
+  return value;
 }
 
 const isVisible = () => !document.hidden;
+const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+const prefersDark = () => darkScheme.matches;
 const hash = () => location.hash;
 
+export function usePrefersDark() {
+  return useBrowserState(darkScheme, "change", prefersDark);
+}
+
 export function useVisible() {
-    return useBrowserState(document, "visibilitychange", isVisible);
+  return useBrowserState(document, "visibilitychange", isVisible);
 }
 
 /** Returns the segments of the address after `#/`. */
 export function usePath() {
-    const segments = useBrowserState(window, "hashchange", hash).split("/").slice(1);
-    try {
-        return segments.map(decodeURIComponent);
-    } catch {
-        return [];
-    }
+  const segments = useBrowserState(window, "hashchange", hash).split("/").slice(1);
+  try {
+    return segments.map(decodeURIComponent);
+  } catch {
+    return [];
+  }
 }
 
 /** @param {string[]} segments */
 export function href(...segments) {
-    return `#/${segments.map(encodeURIComponent).join("/")}`;
+  return `#/${segments.map(encodeURIComponent).join("/")}`;
 }
 
 /**
@@ -56,27 +62,27 @@ export function href(...segments) {
  * @returns {Polled<T>}
  */
 export function usePolled(route, pauseMs) {
-    const [state, setState] = useState(/** @type {{ data?: T, error?: ApiError }} */ ({}));
-    const [round, setRound] = useState(0);
-    const isActive = useVisible();
-    useEffect(() => {
-        let isCurrent = isActive;
-        /** @type {ReturnType<typeof setTimeout> | undefined} */
-        let timer;
-        const poll = async () => {
-            const next = await call(route).then(
-                (data) => ({ data: /** @type {T} */ (data), error: undefined }),
-                (thrown) => ({ error: ApiError.from(thrown) }),
-            );
-            if (!isCurrent) return;
-            setState((previous) => ({ ...previous, ...next }));
-            timer = setTimeout(poll, pauseMs);
-        };
-        if (isActive) void poll();
-        return () => {
-            isCurrent = false;
-            clearTimeout(timer);
-        };
-    }, [route, pauseMs, isActive, round]);
-    return { ...state, refresh: () => setRound((previous) => previous + 1) };
+  const [state, setState] = useState(/** @type {{ data?: T, error?: ApiError }} */ ({}));
+  const [round, setRound] = useState(0);
+  const isActive = useVisible();
+  useEffect(() => {
+    let isCurrent = isActive;
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    let timer;
+    const poll = async () => {
+      const next = await call(route).then(
+        (data) => ({ data: /** @type {T} */ (data), error: undefined }),
+        (thrown) => ({ error: ApiError.from(thrown) }),
+      );
+      if (!isCurrent) return;
+      setState((previous) => ({ ...previous, ...next }));
+      timer = setTimeout(poll, pauseMs);
+    };
+    if (isActive) void poll();
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [route, pauseMs, isActive, round]);
+  return { ...state, refresh: () => setRound((previous) => previous + 1) };
 }

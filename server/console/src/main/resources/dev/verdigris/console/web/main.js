@@ -7,7 +7,7 @@ import { ApiError, UNAUTHENTICATED_EVENT, call, isTokenRequired, token } from ".
 import { ClusterView } from "./cluster.js";
 import { DataView } from "./data.js";
 import { a, button, div, header, icon, img, main, nav, span } from "./dom.js";
-import { href, usePath } from "./hooks.js";
+import { href, usePath, usePrefersDark } from "./hooks.js";
 import { ServicesView } from "./services.js";
 import { SignIn, unavailable } from "./sign-in.js";
 import { healthOf, useStatus } from "./status.js";
@@ -18,130 +18,125 @@ import { badge, chip, loading, notice } from "./widgets.js";
 const THEME_KEY = "verdigris.theme";
 
 const VIEWS = /** @type {const} */ ([
-    ["cluster", "Cluster"],
-    ["services", "Services"],
-    ["data", "Data"],
-    ["activity", "Activity"],
+  ["cluster", "Cluster"],
+  ["services", "Services"],
+  ["data", "Data"],
+  ["activity", "Activity"],
 ]);
 
 function App() {
-    const [state, setState] = useState(
-        /** @type {{ session?: Session, error?: ApiError, needsToken?: boolean }} */ ({}),
-    );
-    const connect = async () => {
-        try {
-            const isRequired = await isTokenRequired();
-            if (!isRequired) token.clear();
-            setState(isRequired && !token.get() ? { needsToken: true } : { session: await call("session") });
-        } catch (thrown) {
-            const error = ApiError.from(thrown);
-            const needsToken = error.status === 401 || error.status === 429;
-            if (needsToken) token.clear();
-            setState({ error, needsToken });
-        }
-    };
-    useEffect(() => {
-        const onRejected = () => {
-            token.clear();
-            setState({ needsToken: true, error: new ApiError(401, "") });
-        };
-        addEventListener(UNAUTHENTICATED_EVENT, onRejected);
-        void connect();
-        return () => removeEventListener(UNAUTHENTICATED_EVENT, onRejected);
-    }, []);
-
-    if (state.session) {
-        const signOut = () => {
-            token.clear();
-            setState({ needsToken: true });
-        };
-        return h(Console, { session: state.session, signOut });
+  const [state, setState] = useState(/** @type {{ session?: Session, error?: ApiError, needsToken?: boolean }} */ ({}));
+  const connect = async () => {
+    try {
+      const isRequired = await isTokenRequired();
+      if (!isRequired) token.clear();
+      setState(isRequired && !token.get() ? { needsToken: true } : { session: await call("session") });
+    } catch (thrown) {
+      const error = ApiError.from(thrown);
+      const needsToken = error.status === 401 || error.status === 429;
+      if (needsToken) token.clear();
+      setState({ error, needsToken });
     }
-    if (state.needsToken) return h(SignIn, { error: state.error, connect });
-    return state.error ? unavailable(state.error, connect) : main("gate", div("card", loading()));
+  };
+  useEffect(() => {
+    const onRejected = () => {
+      token.clear();
+      setState({ needsToken: true, error: new ApiError(401, "") });
+    };
+    addEventListener(UNAUTHENTICATED_EVENT, onRejected);
+    void connect();
+    return () => removeEventListener(UNAUTHENTICATED_EVENT, onRejected);
+  }, []);
+
+  if (state.session) {
+    const signOut = () => {
+      token.clear();
+      setState({ needsToken: true });
+    };
+    return h(Console, { session: state.session, signOut });
+  }
+  if (state.needsToken) return h(SignIn, { error: state.error, connect });
+  return state.error ? unavailable(state.error, connect) : main("gate", div("card", loading()));
 }
 
 /** @param {{ session: Session, signOut: () => void }} props */
 function Console({ session, signOut }) {
-    const [first, ...path] = usePath();
-    const [view, title] = VIEWS.find(([name]) => name === first) ?? VIEWS[0];
-    const status = useStatus();
-    const [draft, setDraft] = useState("");
-    useEffect(() => {
-        document.title = `${title} · Verdigris`;
-    }, [title]);
+  const [first, ...path] = usePath();
+  const [view, title] = VIEWS.find(([name]) => name === first) ?? VIEWS[0];
+  const status = useStatus();
+  const [draft, setDraft] = useState("");
+  useEffect(() => {
+    document.title = `${title} · Verdigris`;
+  }, [title]);
 
-    const content = {
-        cluster: () => h(ClusterView, { status, session }),
-        services: () => h(ServicesView, { service: path[0] ?? "" }),
-        data: () => h(DataView, { path, session, draft, setDraft }),
-        activity: () => h(ActivityView, { session }),
-    }[view]();
-    const health = status.error ? badge("critical", "Disconnected") : status.data && badge(...healthOf(status.data));
-    return div(
-        "",
-        button({ class: "skip", onClick: () => document.querySelector("main")?.focus() }, "Skip to content"),
-        header(
-            "top",
-            span("brand", img({ src: "icon.svg", alt: "" }), "Verdigris"),
-            nav(
-                { "aria-label": "Views" },
-                VIEWS.map(([name, text]) =>
-                    a({ href: href(name), "aria-current": name === view ? "page" : undefined }, icon(name), text),
-                ),
-            ),
-            div(
-                "toolbar",
-                span({ class: "mono muted", title: "The node that serves this page" }, location.host),
-                health,
-                h(ThemeButton, {}),
-                token.get() && [span("", session.user), chip(session.role), button({ onClick: signOut }, "Sign out")],
-            ),
+  const content = {
+    cluster: () => h(ClusterView, { status, session }),
+    services: () => h(ServicesView, { service: path[0] ?? "" }),
+    data: () => h(DataView, { path, session, draft, setDraft }),
+    activity: () => h(ActivityView, { session }),
+  }[view]();
+  const health = status.error ? badge("critical", "Disconnected") : status.data && badge(...healthOf(status.data));
+  return div(
+    "",
+    button({ class: "skip", onClick: () => document.querySelector("main")?.focus() }, "Skip to content"),
+    header(
+      "top",
+      span("brand", img({ src: "icon.svg", alt: "" }), "Verdigris"),
+      nav(
+        { "aria-label": "Views" },
+        VIEWS.map(([name, text]) =>
+          a({ href: href(name), "aria-current": name === view ? "page" : undefined }, icon(name), text),
         ),
-        main(
-            { tabIndex: -1 },
-            status.error &&
-                status.data &&
-                notice(
-                    "critical",
-                    span(
-                        "",
-                        `${status.error.message} The page shows the last data that it received, and keeps trying.`,
-                    ),
-                ),
-            content,
+      ),
+      div(
+        "toolbar",
+        span({ class: "mono muted", title: "The node that serves this page" }, location.host),
+        health,
+        h(ThemeButton, {}),
+        token.get() && [span("", session.user), chip(session.role), button({ onClick: signOut }, "Sign out")],
+      ),
+    ),
+    main(
+      { tabIndex: -1 },
+      status.error &&
+        status.data &&
+        notice(
+          "critical",
+          span("", `${status.error.message} The page shows the last data that it received, and keeps trying.`),
         ),
-    );
+      content,
+    ),
+  );
 }
 
 /** Switches between the system's theme and the other one. */
 function ThemeButton() {
-    const prefersDark = matchMedia("(prefers-color-scheme: dark)").matches;
-    const [chosen, setChosen] = useState(localStorage.getItem(THEME_KEY));
-    const isDark = chosen ? chosen === "dark" : prefersDark;
-    const other = isDark ? "light" : "dark";
-    const onClick = () => {
-        if (isDark === prefersDark) localStorage.setItem(THEME_KEY, other);
-        else localStorage.removeItem(THEME_KEY);
-        setChosen(applyTheme());
-    };
-    const name = `Switch to the ${other} theme`;
-    return button({ class: "plain", "aria-label": name, title: name, onClick }, icon(isDark ? "sun" : "moon"));
+  const prefersDark = usePrefersDark();
+  const [chosen, setChosen] = useState(localStorage.getItem(THEME_KEY));
+  const isDark = chosen ? chosen === "dark" : prefersDark;
+  const other = isDark ? "light" : "dark";
+  const onClick = () => {
+    if (isDark === prefersDark) localStorage.setItem(THEME_KEY, other);
+    else localStorage.removeItem(THEME_KEY);
+    setChosen(applyTheme());
+  };
+  const name = `Switch to the ${other} theme`;
+  return button({ class: "plain", "aria-label": name, title: name, onClick }, icon(isDark ? "sun" : "moon"));
 }
 
 function applyTheme() {
-    const chosen = localStorage.getItem(THEME_KEY);
-    document.documentElement.style.colorScheme = chosen ?? "";
-    return chosen;
+  const chosen = localStorage.getItem(THEME_KEY);
+  document.documentElement.style.colorScheme = chosen ?? "";
+  return chosen;
 }
 
 addEventListener("keydown", (event) => {
-    const isTyping = event.target instanceof Element && event.target.matches("input, textarea, select");
-    const search = [...document.querySelectorAll("input[type=search]")].at(-1);
-    if (event.key === "/" && !isTyping && search instanceof HTMLElement) {
-        event.preventDefault();
-        search.focus();
-    }
+  const isTyping = event.target instanceof Element && event.target.matches("input, textarea, select");
+  const search = [...document.querySelectorAll("input[type=search]")].at(-1);
+  if (event.key === "/" && !isTyping && search instanceof HTMLElement) {
+    event.preventDefault();
+    search.focus();
+  }
 });
 
 applyTheme();

@@ -11,9 +11,9 @@ const NAMES = { sql: "SELECT actor, name FROM discovery_nodes", isLive: true, ro
  * @returns {(actorId: string) => string | undefined}
  */
 export function useNodeNames() {
-    const { result } = useQuery(NAMES);
-    return useMemo(() => {
-        const names = new Map(existingRows(result).map(({ values: [actor, name] }) => [actor, String(name)]));
-        return (actorId) => names.get(actorId.replaceAll("-", ""));
-    }, [result]);
+  const { result } = useQuery(NAMES);
+  return useMemo(() => {
+    const names = new Map(existingRows(result).map(({ values: [actor, name] }) => [actor, String(name)]));
+    return (actorId) => names.get(actorId.replaceAll("-", ""));
+  }, [result]);
 }

@@ -38,57 +38,60 @@ const RECONNECT_PAUSE_MS = 2000;
 
 /** The rows of one response. Inserted rows come first, so that they appear on the first page. */
 class RowSet {
-    /** @type {string[]} */
-    columns = [];
-    /** @type {Map<number, Row & { position: number }>} */
-    rows = new Map();
-    /** @type {Map<number, number>} the time at which each highlight ends, by row ID */
-    highlights = new Map();
-    changes = 0;
-    /** @type {number | undefined} */
-    seconds;
+  /** @type {string[]} */
+  columns = [];
+  /** @type {Map<number, Row & { position: number }>} */
+  rows = new Map();
+  /** @type {Map<number, number>} the time at which each highlight ends, by row ID */
+  highlights = new Map();
+  changes = 0;
+  /** The number of rows, without the deleted ones that are still shown. */
+  size = 0;
+  /** @type {number | undefined} */
+  seconds;
 
-    /** @param {import("./api.js").Line} line */
-    apply({ columns, row, eoq, change }) {
-        if (columns) this.columns = columns;
-        if (row) this.rows.set(row[0], { id: row[0], values: row[1], position: this.rows.size });
-        if (eoq) this.seconds = eoq.time;
-        if (!change) return;
-        const [kind, id, values] = change;
-        const old = this.rows.get(id);
-        this.changes++;
-        this.rows.set(id, {
-            id,
-            values,
-            position: old?.position ?? -this.changes,
-            change: kind,
-            changedColumns: values.map(
-                (value, i) =>
-                    kind === "update" &&
-                    (old?.changedColumns?.[i] || JSON.stringify(value) !== JSON.stringify(old?.values[i])),
-            ),
-        });
-        this.highlights.set(id, performance.now() + HIGHLIGHT_MS);
-    }
+  /** @param {import("./api.js").Line} line */
+  apply({ columns, row, eoq, change }) {
+    if (columns) this.columns = columns;
+    if (row) this.rows.set(row[0], { id: row[0], values: row[1], position: this.rows.size });
+    if (row || change?.[0] === "insert") this.size++;
+    if (change?.[0] === "delete") this.size--;
+    if (eoq) this.seconds = eoq.time;
+    if (!change) return;
+    const [kind, id, values] = change;
+    const old = this.rows.get(id);
+    this.changes++;
+    this.rows.set(id, {
+      id,
+      values,
+      position: old?.position ?? -this.changes,
+      change: kind,
+      changedColumns: values.map(
+        (value, i) =>
+          kind === "update" && (old?.changedColumns?.[i] || JSON.stringify(value) !== JSON.stringify(old?.values[i])),
+      ),
+    });
+    this.highlights.set(id, performance.now() + HIGHLIGHT_MS);
+  }
 
-    /** Removes the highlights that have ended, with the rows that were deleted. */
-    expire() {
-        const before = this.highlights.size;
-        for (const [id, end] of this.highlights) {
-            const row = this.rows.get(id);
-            if (!row || end > performance.now()) continue;
-            this.highlights.delete(id);
-            if (row.change === "delete") this.rows.delete(id);
-            else this.rows.set(id, { id, values: row.values, position: row.position });
-        }
-        return this.highlights.size < before;
+  /** Removes the highlights that have ended, with the rows that were deleted. */
+  expire() {
+    const before = this.highlights.size;
+    for (const [id, end] of this.highlights) {
+      const row = this.rows.get(id);
+      if (!row || end > performance.now()) continue;
+      this.highlights.delete(id);
+      if (row.change === "delete") this.rows.delete(id);
+      else this.rows.set(id, { id, values: row.values, position: row.position });
     }
+    return this.highlights.size < before;
+  }
 
-    /** @returns {Result} */
-    toResult() {
-        const rows = [...this.rows.values()].sort((a, b) => a.position - b.position);
-        return { columns: this.columns, rows, seconds: this.seconds, changes: this.changes };
-    }
+  /** @returns {Result} */
+  toResult() {
+    const rows = [...this.rows.values()].sort((a, b) => a.position - b.position);
+    return { columns: this.columns, rows, seconds: this.seconds, changes: this.changes };
+  }
 }
 
 /**
@@ -98,30 +101,26 @@ class RowSet {
  * @param {(result: Result) => void} publish
  */
 async function read({ sql, isLive, rowsMax }, signal, publish) {
-    const set = new RowSet();
-    let publishedChanges = 0;
-    const timer = setInterval(() => {
-        if (set.expire() || set.changes > publishedChanges) publish(set.toResult());
-        publishedChanges = set.changes;
-    }, RENDER_PAUSE_MS);
-    try {
-        for await (const line of stream(sql, isLive, signal)) {
-            if (line.row && !isLive && set.rows.size === rowsMax)
-                return publish({ ...set.toResult(), isTruncated: true });
-            set.apply(line);
-            if (set.rows.size > rowsMax) {
-                throw new ApiError(
-                    413,
-                    `The live result has more than ${count(rowsMax)} rows. Narrow it with WHERE or LIMIT.`,
-                );
-            }
-            if (line.eoq) publish(set.toResult());
-            if (line.eoq && !isLive) return;
-        }
-        throw new ApiError(UNREACHABLE, "The connection to the node was lost.");
-    } finally {
-        clearInterval(timer);
+  const set = new RowSet();
+  let publishedChanges = 0;
+  const timer = setInterval(() => {
+    if (set.expire() || set.changes > publishedChanges) publish(set.toResult());
+    publishedChanges = set.changes;
+  }, RENDER_PAUSE_MS);
+  try {
+    for await (const line of stream(sql, isLive, signal)) {
+      if (line.row && !isLive && set.size === rowsMax) return publish({ ...set.toResult(), isTruncated: true });
+      set.apply(line);
+      if (set.size > rowsMax) {
+        throw new ApiError(413, `The live result has more than ${count(rowsMax)} rows. Narrow it with WHERE or LIMIT.`);
+      }
+      if (line.eoq) publish(set.toResult());
+      if (line.eoq && !isLive) return;
     }
+    throw new ApiError(UNREACHABLE, "The connection to the node was lost.");
+  } finally {
+    clearInterval(timer);
+  }
 }
 
 /**
@@ -131,39 +130,38 @@ async function read({ sql, isLive, rowsMax }, signal, publish) {
  * @returns {QueryState}
  */
 export function useQuery(query) {
-    const [state, setState] = useState(/** @type {QueryState & { query: Query | null }} */ ({ query }));
-    const isActive = useVisible() || !query?.isLive;
-    useEffect(() => {
-        if (!query || !isActive) return;
-        const controller = new AbortController();
-        const { signal } = controller;
-        /** @type {ReturnType<typeof setTimeout> | undefined} */
-        let timer;
-        const run = async () => {
-            let wasRunning = false;
-            try {
-                await read(query, signal, (result) => {
-                    wasRunning = true;
-                    if (!signal.aborted) setState({ query, result });
-                });
-            } catch (thrown) {
-                if (signal.aborted) return;
-                const error = ApiError.from(thrown);
-                // A stream that ends with an error can start again, unless the next attempt fails too.
-                const isTemporary =
-                    error.status === UNREACHABLE || error.status >= 502 || (wasRunning && error.status === 200);
-                const retries = query.isLive && isTemporary;
-                setState((old) => ({ query, error, result: retries && old.query === query ? old.result : undefined }));
-                if (retries) timer = setTimeout(run, RECONNECT_PAUSE_MS);
-            }
-        };
-        void run();
-        return () => {
-            controller.abort();
-            clearTimeout(timer);
-        };
-    }, [query, isActive]);
-    return state.query === query ? state : {};
+  const [state, setState] = useState(/** @type {QueryState & { query: Query | null }} */ ({ query }));
+  const isActive = useVisible() || !query?.isLive;
+  useEffect(() => {
+    if (!query || !isActive) return;
+    const controller = new AbortController();
+    const { signal } = controller;
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    let timer;
+    const run = async () => {
+      let wasRunning = false;
+      try {
+        await read(query, signal, (result) => {
+          wasRunning = true;
+          if (!signal.aborted) setState({ query, result });
+        });
+      } catch (thrown) {
+        if (signal.aborted) return;
+        const error = ApiError.from(thrown);
+        // A stream that ends with an error can start again, unless the next attempt fails too.
+        const isTemporary = error.status === UNREACHABLE || error.status >= 502 || (wasRunning && error.status === 200);
+        const retries = query.isLive && isTemporary;
+        setState((old) => ({ query, error, result: retries && old.query === query ? old.result : undefined }));
+        if (retries) timer = setTimeout(run, RECONNECT_PAUSE_MS);
+      }
+    };
+    void run();
+    return () => {
+      controller.abort();
+      clearTimeout(timer);
+    };
+  }, [query, isActive]);
+  return state.query === query ? state : {};
 }
 
 /**
@@ -171,5 +169,5 @@ export function useQuery(query) {
  * @param {Result | undefined} result
  */
 export function existingRows(result) {
-    return result?.rows.filter((row) => row.change !== "delete") ?? [];
+  return result?.rows.filter((row) => row.change !== "delete") ?? [];
 }

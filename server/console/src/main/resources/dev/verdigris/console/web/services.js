@@ -7,18 +7,18 @@ import { capitalize, count, dateTime, display, matches, plural } from "./format.
 import { href } from "./hooks.js";
 import { existingRows, useQuery } from "./rows.js";
 import {
-    badge,
-    card,
-    chip,
-    compareText,
-    empty,
-    list,
-    liveBadge,
-    pageHeader,
-    pending,
-    searchField,
-    segmented,
-    stat,
+  badge,
+  card,
+  chip,
+  compareText,
+  empty,
+  list,
+  liveBadge,
+  pageHeader,
+  pending,
+  searchField,
+  segmented,
+  stat,
 } from "./widgets.js";
 
 /** @typedef {"passing" | "warning" | "critical"} Health */
@@ -30,19 +30,19 @@ const SERVICES_SHOWN_MAX = 200;
 
 /** The last column is whether the node is down, which alone makes an instance critical without a critical check. */
 const INSTANCES = {
-    sql: `SELECT service, node, id, address, port, tags, datacenter, status,
+  sql: `SELECT service, node, id, address, port, tags, datacenter, status,
   status = 'critical' AND NOT EXISTS (
     SELECT 1 FROM discovery_checks c
     WHERE c.node = i.node AND c.service_id IN (i.id, '') AND c.status NOT IN ('passing', 'warning')
   ) AS is_node_down
 FROM discovery_instances i`,
-    isLive: true,
-    rowsMax: ROWS_MAX,
+  isLive: true,
+  rowsMax: ROWS_MAX,
 };
 const CHECKS = {
-    sql: "SELECT node, id, name, service_id, type, status, output, changed_at FROM discovery_checks",
-    isLive: true,
-    rowsMax: ROWS_MAX,
+  sql: "SELECT node, id, name, service_id, type, status, output, changed_at FROM discovery_checks",
+  isLive: true,
+  rowsMax: ROWS_MAX,
 };
 
 const TONES = /** @type {const} */ ({ critical: "critical", warning: "warning", passing: "good" });
@@ -51,206 +51,208 @@ const RANKS = { critical: 0, warning: 1, passing: 2 };
 /** @param {{ status: Health }} item */
 const statusBadge = ({ status }) => badge(TONES[status], capitalize(status));
 
+/**
+ * Long output scrolls, so the keyboard must be able to reach it.
+ * @param {string} text
+ */
+function outputBlock(text) {
+  const isLong = text.length > 120 || text.split("\n").length > 4;
+  return pre(isLong ? { class: "output long", tabIndex: 0 } : "output", text);
+}
+
 /** @type {import("./widgets.js").Column<Instance>[]} */
 const INSTANCE_COLUMNS = [
-    { name: "Status", sortKey: (each) => RANKS[each.status], cell: statusBadge },
-    {
-        name: "Instance",
-        sortKey: (each) => each.id,
-        cell: (each) => [strong("", each.id), div("small muted", each.service)],
-    },
-    { name: "Node", sortKey: (each) => each.node, cell: (each) => [each.node, div("small muted", each.datacenter)] },
-    { name: "Address", sortKey: (each) => each.address, cell: (each) => span("mono", each.address) },
-    { name: "Tags", cell: (each) => div("inline wrap", each.tags.map(chip)) },
-    { name: "Checks", kind: "wide", cell: ({ checks }) => h(InstanceChecks, { checks }) },
+  { name: "Status", sortKey: (each) => RANKS[each.status], cell: statusBadge },
+  {
+    name: "Instance",
+    sortKey: (each) => each.id,
+    cell: (each) => [strong("", each.id), div("small muted", each.service)],
+  },
+  { name: "Node", sortKey: (each) => each.node, cell: (each) => [each.node, div("small muted", each.datacenter)] },
+  { name: "Address", sortKey: (each) => each.address, cell: (each) => span("mono", each.address) },
+  { name: "Tags", cell: (each) => div("inline wrap", each.tags.map(chip)) },
+  { name: "Checks", kind: "wide", cell: ({ checks }) => h(InstanceChecks, { checks }) },
 ];
 
 /** @type {import("./widgets.js").Column<Check>[]} */
 const CHECK_COLUMNS = [
-    { name: "Status", sortKey: (each) => RANKS[each.status], cell: statusBadge },
-    {
-        name: "Check",
-        sortKey: (each) => each.name,
-        cell: (each) => [strong("", each.name), div("small muted", each.type)],
-    },
-    {
-        name: "Instance",
-        sortKey: (each) => each.instance,
-        cell: (each) => each.instance || span("muted", "Whole node"),
-    },
-    { name: "Node", sortKey: (each) => each.node, cell: (each) => each.node },
-    {
-        name: "Since",
-        sortKey: (each) => each.changedAt,
-        cell: (each) => span("muted", each.changedAt > 0 ? dateTime(each.changedAt) : "–"),
-    },
-    { name: "Output", kind: "wide", cell: (each) => pre("output", each.output) },
+  { name: "Status", sortKey: (each) => RANKS[each.status], cell: statusBadge },
+  {
+    name: "Check",
+    sortKey: (each) => each.name,
+    cell: (each) => [strong("", each.name), div("small muted", each.type)],
+  },
+  {
+    name: "Instance",
+    sortKey: (each) => each.instance,
+    cell: (each) => each.instance || span("muted", "Whole node"),
+  },
+  { name: "Node", sortKey: (each) => each.node, cell: (each) => each.node },
+  {
+    name: "Since",
+    sortKey: (each) => each.changedAt,
+    cell: (each) => span("muted", each.changedAt > 0 ? dateTime(each.changedAt) : "–"),
+  },
+  { name: "Output", kind: "wide", cell: (each) => outputBlock(each.output) },
 ];
 
 /** @param {{ service: string }} props the selected service, or an empty string for all */
 export function ServicesView({ service }) {
-    const instanceRows = useQuery(INSTANCES);
-    const checkRows = useQuery(CHECKS);
-    const { instances, checks } = useMemo(
-        () => join(instanceRows.result, checkRows.result),
-        [instanceRows.result, checkRows.result],
-    );
-    const error = instanceRows.error ?? checkRows.error;
-    const isLoaded = instanceRows.result && checkRows.result;
-    const header = pageHeader(
-        "Services",
-        "Instances and their health checks, failing ones first",
-        isLoaded && liveBadge(!!error),
-    );
-    if (!isLoaded) {
-        const state = error?.message.includes("no such table")
-            ? empty(
-                  "services",
-                  "Service discovery is not enabled",
-                  "Add a ",
-                  code("", "[discovery]"),
-                  " section to this node's configuration, and restart it.",
-              )
-            : pending(error);
-        return div("stack", header, div("card", state));
-    }
-    if (instances.length + checks.length === 0) {
-        const command = code("", "verdigris service register --name web --port 9000");
-        return div(
-            "stack",
-            header,
-            div(
-                "card",
-                empty(
-                    "services",
-                    "No services are registered",
-                    "Register one on any node, and it appears here: ",
-                    command,
-                ),
-            ),
-        );
-    }
-    const services = Map.groupBy(instances, (instance) => instance.service);
-    /** @param {Health} status */
-    const total = (status) => instances.filter((instance) => instance.status === status).length;
-    /** @param {Health} status */
-    const tile = (status) =>
-        stat(
-            capitalize(status),
-            count(total(status)),
-            `of ${plural(instances.length, "instance")}`,
-            total(status) > 0 ? TONES[status] : "neutral",
-        );
-    const selected = service ? (services.get(service) ?? []) : instances;
+  const instanceRows = useQuery(INSTANCES);
+  const checkRows = useQuery(CHECKS);
+  const { instances, checks } = useMemo(
+    () => join(instanceRows.result, checkRows.result),
+    [instanceRows.result, checkRows.result],
+  );
+  const error = instanceRows.error ?? checkRows.error;
+  const isLoaded = instanceRows.result && checkRows.result;
+  const header = pageHeader(
+    "Services",
+    "Instances and their health checks, failing ones first",
+    isLoaded && liveBadge(!!error),
+  );
+  if (!isLoaded) {
+    const state = error?.message.includes("no such table")
+      ? empty(
+          "services",
+          "Service discovery is not enabled",
+          "Add a ",
+          code("", "[discovery]"),
+          " section to this node's configuration, and restart it.",
+        )
+      : pending(error);
+    return div("stack", header, div("card", state));
+  }
+  if (instances.length + checks.length === 0) {
+    const command = code("", "verdigris service register --name web --port 9000");
     return div(
-        "stack",
-        header,
-        div(
-            "stats",
-            stat(
-                "Services",
-                count(services.size),
-                `on ${plural(new Set(instances.map((instance) => instance.node)).size, "node")}`,
-            ),
-            tile("critical"),
-            tile("warning"),
-            tile("passing"),
-        ),
-        div(
-            "split",
-            h(ServiceList, { services, selected: service }),
-            h(Catalog, {
-                title: service || "All services",
-                instances: selected,
-                checks: service
-                    ? [...new Set(selected.flatMap((instance) => instance.checks))].sort(failingFirst)
-                    : checks,
-            }),
-        ),
+      "stack",
+      header,
+      div(
+        "card",
+        empty("services", "No services are registered", "Register one on any node, and it appears here: ", command),
+      ),
     );
+  }
+  const services = Map.groupBy(instances, (instance) => instance.service);
+  /** @param {Health} status */
+  const total = (status) => instances.filter((instance) => instance.status === status).length;
+  /** @param {Health} status */
+  const tile = (status) =>
+    stat(
+      capitalize(status),
+      count(total(status)),
+      `of ${plural(instances.length, "instance")}`,
+      total(status) > 0 ? TONES[status] : "neutral",
+    );
+  const selected = service ? (services.get(service) ?? []) : instances;
+  return div(
+    "stack",
+    header,
+    div(
+      "stats",
+      stat(
+        "Services",
+        count(services.size),
+        `on ${plural(new Set(instances.map((instance) => instance.node)).size, "node")}`,
+      ),
+      tile("critical"),
+      tile("warning"),
+      tile("passing"),
+    ),
+    div(
+      "split",
+      h(ServiceList, { services, selected: service }),
+      h(Catalog, {
+        title: service || "All services",
+        instances: selected,
+        checks: service ? [...new Set(selected.flatMap((instance) => instance.checks))].sort(failingFirst) : checks,
+      }),
+    ),
+  );
 }
 
 /** @param {{ services: Map<string, Instance[]>, selected: string }} props ordered by their worst instance */
 function ServiceList({ services, selected }) {
-    const [filter, setFilter] = useState("");
-    const found = [...services].filter(([name]) => matches(filter, name));
-    return nav(
-        { class: "card sidebar", "aria-label": "Services" },
-        searchField("Find a service", filter, setFilter),
-        a(
-            { href: href("services"), "aria-current": selected ? undefined : "page" },
-            icon("services"),
-            span("name", "All services"),
-        ),
-        found.slice(0, SERVICES_SHOWN_MAX).map(([name, instances]) => {
-            const passing = instances.filter((instance) => instance.status === "passing").length;
-            return a(
-                {
-                    key: name,
-                    href: href("services", name),
-                    title: `${name}: ${passing} of ${instances.length} passing`,
-                    "aria-current": name === selected ? "page" : undefined,
-                },
-                span(`marker ${TONES[instances[0]?.status ?? "passing"]}`),
-                span("name", name),
-                span("muted small", `${count(passing)}/${count(instances.length)}`),
-            );
-        }),
-        found.length > SERVICES_SHOWN_MAX &&
-            span("muted small", `${count(found.length - SERVICES_SHOWN_MAX)} more; search to find them`),
-    );
+  const [filter, setFilter] = useState("");
+  const found = [...services].filter(([name]) => matches(filter, name));
+  return nav(
+    { class: "card sidebar", "aria-label": "Services" },
+    searchField("Find a service", filter, setFilter),
+    a(
+      { href: href("services"), "aria-current": selected ? undefined : "page" },
+      icon("services"),
+      span("name", "All services"),
+    ),
+    found.slice(0, SERVICES_SHOWN_MAX).map(([name, instances]) => {
+      const passing = instances.filter((instance) => instance.status === "passing").length;
+      return a(
+        {
+          key: name,
+          href: href("services", name),
+          title: `${name}: ${passing} of ${instances.length} passing`,
+          "aria-current": name === selected ? "page" : undefined,
+        },
+        span(`marker ${TONES[instances[0]?.status ?? "passing"]}`),
+        span("name", name),
+        span("muted small", `${count(passing)}/${count(instances.length)}`),
+      );
+    }),
+    found.length > SERVICES_SHOWN_MAX &&
+      span("muted small", `${count(found.length - SERVICES_SHOWN_MAX)} more; search to find them`),
+  );
 }
 
 /** @param {{ title: string, instances: Instance[], checks: Check[] }} props */
 function Catalog({ title, instances, checks }) {
-    const [tab, setTab] = useState(/** @type {"instances" | "checks"} */ ("instances"));
-    const [status, setStatus] = useState(/** @type {"" | "failing" | "passing"} */ (""));
-    const [filter, setFilter] = useState("");
-    /** @param {{ status: Health }} item */
-    const hasStatus = (item) => !status || (item.status === "passing") === (status === "passing");
-    /**
-     * @template {{ node: string, id: string, status: Health }} T
-     * @param {import("./widgets.js").Column<T>[]} columns
-     * @param {T[]} items
-     * @param {(item: T) => string[]} texts
-     */
-    const table = (columns, items, texts) => {
-        const shown = items.filter((item) => hasStatus(item) && matches(filter, item.node, item.id, ...texts(item)));
-        return shown.length > 0
-            ? div(
-                  { key: tab },
-                  list(columns, shown, (item) => keyOf(item.node, item.id)),
-              )
-            : empty("search", `No matching ${tab}`, "Change the filters to see others.");
-    };
-    return card(
-        title,
+  const [tab, setTab] = useState(/** @type {"instances" | "checks"} */ ("instances"));
+  const [status, setStatus] = useState(/** @type {"" | "failing" | "passing"} */ (""));
+  const [filter, setFilter] = useState("");
+  /** @param {{ status: Health }} item */
+  const hasStatus = (item) => !status || (item.status === "passing") === (status === "passing");
+  /**
+   * @template {{ node: string, id: string, status: Health }} T
+   * @param {import("./widgets.js").Column<T>[]} columns
+   * @param {T[]} items
+   * @param {(item: T) => string[]} texts
+   */
+  const table = (columns, items, texts) => {
+    const shown = items.filter((item) => hasStatus(item) && matches(filter, item.node, item.id, ...texts(item)));
+    return shown.length > 0
+      ? div(
+          { key: tab },
+          list(columns, shown, (item) => keyOf(item.node, item.id), title + status + filter),
+        )
+      : empty("search", `No matching ${tab}`, "Change the filters to see others.");
+  };
+  return card(
+    title,
+    [
+      segmented(
+        "List",
         [
-            segmented(
-                "List",
-                [
-                    ["instances", "Instances"],
-                    ["checks", "Checks"],
-                ],
-                tab,
-                setTab,
-            ),
-            segmented(
-                "Status",
-                [
-                    ["", "All"],
-                    ["failing", "Failing"],
-                    ["passing", "Passing"],
-                ],
-                status,
-                setStatus,
-            ),
-            searchField("Filter by name, node or tag", filter, setFilter),
+          ["instances", "Instances"],
+          ["checks", "Checks"],
         ],
-        tab === "instances"
-            ? table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...each.tags])
-            : table(CHECK_COLUMNS, checks, (each) => [each.name, each.instance, each.output]),
-    );
+        tab,
+        setTab,
+      ),
+      segmented(
+        "Status",
+        [
+          ["", "All"],
+          ["failing", "Failing"],
+          ["passing", "Passing"],
+        ],
+        status,
+        setStatus,
+      ),
+      searchField("Filter by name, node or tag", filter, setFilter),
+    ],
+    tab === "instances"
+      ? table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...each.tags])
+      : table(CHECK_COLUMNS, checks, (each) => [each.name, each.instance, each.output]),
+  );
 }
 
 /**
@@ -258,29 +260,29 @@ function Catalog({ title, instances, checks }) {
  * @param {{ checks: Check[] }} props
  */
 function InstanceChecks({ checks }) {
-    const [isExpanded, setExpanded] = useState(false);
-    const failing = checks.filter((check) => check.status !== "passing");
-    const passing = checks.length - failing.length;
-    if (checks.length === 0) return span("muted", "No checks");
-    return div(
-        "",
-        ul(
-            "checks",
-            (isExpanded ? checks : failing).map((check) =>
-                li(
-                    "",
-                    div("inline", span(`marker ${TONES[check.status]}`), check.name),
-                    check.output && pre("output", check.output),
-                ),
-            ),
+  const [isExpanded, setExpanded] = useState(false);
+  const failing = checks.filter((check) => check.status !== "passing");
+  const passing = checks.length - failing.length;
+  if (checks.length === 0) return span("muted", "No checks");
+  return div(
+    "",
+    ul(
+      "checks",
+      (isExpanded ? checks : failing).map((check) =>
+        li(
+          "",
+          div("inline", span(`marker ${TONES[check.status]}`), check.name),
+          check.output && outputBlock(check.output),
         ),
-        passing > 0 &&
-            button(
-                { class: "link", "aria-expanded": isExpanded, onClick: () => setExpanded(!isExpanded) },
-                icon("expand"),
-                `${count(passing)} passing`,
-            ),
-    );
+      ),
+    ),
+    passing > 0 &&
+      button(
+        { class: "link", "aria-expanded": isExpanded, onClick: () => setExpanded(!isExpanded) },
+        icon("expand"),
+        `${count(passing)} passing`,
+      ),
+  );
 }
 
 /**
@@ -288,61 +290,59 @@ function InstanceChecks({ checks }) {
  * @param {import("./rows.js").Result | undefined} checkRows
  */
 function join(instanceRows, checkRows) {
-    const rows = existingRows(instanceRows).map((row) => row.values.map(display));
-    /** @type {Check[]} */
-    const checks = existingRows(checkRows).map((row) => {
-        const [node = "", id = "", name, instance = "", type = "", status, output = "", changedAt] =
-            row.values.map(display);
-        return {
-            node,
-            id,
-            name: name || id,
-            instance,
-            type,
-            status: toHealth(status),
-            output,
-            changedAt: Number(changedAt),
-        };
+  const rows = existingRows(instanceRows).map((row) => row.values.map(display));
+  /** @type {Check[]} */
+  const checks = existingRows(checkRows).map((row) => {
+    const [node = "", id = "", name, instance = "", type = "", status, output = "", changedAt] =
+      row.values.map(display);
+    return {
+      node,
+      id,
+      name: name || id,
+      instance,
+      type,
+      status: toHealth(status),
+      output,
+      changedAt: Number(changedAt),
+    };
+  });
+  for (const node of new Set(rows.flatMap((row) => (row.at(-1) === "1" ? (row[1] ?? []) : [])))) {
+    const output = "The node is down. Its other checks show their last results.";
+    checks.push({
+      node,
+      id: "serfHealth",
+      name: "Node liveness",
+      instance: "",
+      type: "gossip",
+      status: "critical",
+      output,
+      changedAt: 0,
     });
-    for (const node of new Set(rows.flatMap((row) => (row.at(-1) === "1" ? (row[1] ?? []) : [])))) {
-        const output = "The node is down. Its other checks show their last results.";
-        checks.push({
-            node,
-            id: "serfHealth",
-            name: "Node liveness",
-            instance: "",
-            type: "gossip",
-            status: "critical",
-            output,
-            changedAt: 0,
-        });
-    }
-    checks.sort(failingFirst);
-    const byOwner = Map.groupBy(checks, (check) => keyOf(check.node, check.instance));
-    /** @type {Instance[]} */
-    const instances = rows.map(
-        ([service = "", node = "", id = "", host = "", port, tags = "", datacenter = "", status]) => ({
-            service,
-            node,
-            id,
-            address: port === "0" ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`,
-            tags: parseTags(tags),
-            datacenter,
-            status: toHealth(status),
-            checks: [...(byOwner.get(keyOf(node, "")) ?? []), ...(byOwner.get(keyOf(node, id)) ?? [])].sort(
-                failingFirst,
-            ),
-        }),
-    );
-    instances.sort(
-        (a, b) => RANKS[a.status] - RANKS[b.status] || compareText(a.service, b.service) || failingFirst(a, b),
-    );
-    return { instances, checks };
+  }
+  checks.sort(failingFirst);
+  const byOwner = Map.groupBy(checks, (check) => keyOf(check.node, check.instance));
+  /** @type {Instance[]} */
+  const instances = rows.map(
+    ([service = "", node = "", id = "", host = "", port, tags = "", datacenter = "", status]) => ({
+      service,
+      node,
+      id,
+      address: port === "0" ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`,
+      tags: parseTags(tags),
+      datacenter,
+      status: toHealth(status),
+      checks: [...(byOwner.get(keyOf(node, "")) ?? []), ...(byOwner.get(keyOf(node, id)) ?? [])].sort(failingFirst),
+    }),
+  );
+  instances.sort(
+    (a, b) => RANKS[a.status] - RANKS[b.status] || compareText(a.service, b.service) || failingFirst(a, b),
+  );
+  return { instances, checks };
 }
 
 /** @type {(a: Check | Instance, b: Check | Instance) => number} */
 const failingFirst = (a, b) =>
-    RANKS[a.status] - RANKS[b.status] || compareText(a.id, b.id) || compareText(a.node, b.node);
+  RANKS[a.status] - RANKS[b.status] || compareText(a.id, b.id) || compareText(a.node, b.node);
 
 /** @type {(node: string, id: string) => string} */
 const keyOf = (node, id) => JSON.stringify([node, id]);
@@ -356,9 +356,9 @@ const toHealth = (status) => (status === "passing" || status === "warning" ? sta
  * @returns {string[]}
  */
 function parseTags(json) {
-    try {
-        return [JSON.parse(json)].flat().filter((tag) => typeof tag === "string");
-    } catch {
-        return [];
-    }
+  try {
+    return [JSON.parse(json)].flat().filter((tag) => typeof tag === "string");
+  } catch {
+    return [];
+  }
 }

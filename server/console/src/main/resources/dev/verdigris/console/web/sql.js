@@ -9,14 +9,14 @@ const KEYWORDS = `add all alter and as asc between by cascade case cast check co
   values view when where window with without`;
 
 const TOKEN = new RegExp(
-    [
-        String.raw`(?<comment>--.*|/\*[^]*?(?:\*/|$))`,
-        String.raw`(?<string>'[^']*'?)`,
-        String.raw`(?<number>\b\d+(?:\.\d+)?\b)`,
-        String.raw`(?<keyword>\b(?:${KEYWORDS.split(/\s+/).join("|")})\b)`,
-        String.raw`"[^"]*"?|\w+|[^]`,
-    ].join("|"),
-    "gi",
+  [
+    String.raw`(?<comment>--.*|/\*[^]*?(?:\*/|$))`,
+    String.raw`(?<string>'[^']*'?)`,
+    String.raw`(?<number>\b\d+(?:\.\d+)?\b)`,
+    String.raw`(?<keyword>\b(?:${KEYWORDS.split(/\s+/).join("|")})\b)`,
+    String.raw`"[^"]*"?|\w+|[^]`,
+  ].join("|"),
+  "gi",
 );
 
 /** Longer text is shown without highlighting, which would slow down typing. */
@@ -27,14 +27,14 @@ const HIGHLIGHTED_CHARS_MAX = 20_000;
  * @returns {import("./dom.js").Leaf[]}
  */
 export function highlight(sql) {
-    if (sql.length > HIGHLIGHTED_CHARS_MAX) return [sql];
-    return Array.from(sql.matchAll(TOKEN), ({ 0: text, groups = {} }) => {
-        const kind = Object.keys(groups).find((name) => groups[name]);
-        return kind ? span(`sql-${kind}`, text) : text;
-    });
+  if (sql.length > HIGHLIGHTED_CHARS_MAX) return [sql];
+  return Array.from(sql.matchAll(TOKEN), ({ 0: text, groups = {} }) => {
+    const kind = Object.keys(groups).find((name) => groups[name]);
+    return kind ? span(`sql-${kind}`, text) : text;
+  });
 }
 
 /** @param {string} sql */
 export function sqlBlock(sql) {
-    return pre("sql", highlight(sql));
+  return pre("sql", highlight(sql));
 }

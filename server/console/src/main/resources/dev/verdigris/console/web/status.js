@@ -35,19 +35,19 @@ const GAP_MS = 10_000;
 
 /** @returns {StatusHistory} */
 export function useStatus() {
-    /** @type {import("./hooks.js").Polled<Status>} */
-    const polled = usePolled("status", POLL_PAUSE_MS);
-    const { data } = polled;
-    const previous = useRef(data);
-    const [samples, setSamples] = useState(/** @type {Sample[]} */ ([]));
-    useEffect(() => {
-        if (previous.current && data) {
-            const sample = sampleBetween(previous.current, data);
-            setSamples((old) => [...old.filter((each) => each.seconds > sample.seconds - HISTORY_SECONDS), sample]);
-        }
-        previous.current = data;
-    }, [data]);
-    return { ...polled, samples };
+  /** @type {import("./hooks.js").Polled<Status>} */
+  const polled = usePolled("status", POLL_PAUSE_MS);
+  const { data } = polled;
+  const previous = useRef(data);
+  const [samples, setSamples] = useState(/** @type {Sample[]} */ ([]));
+  useEffect(() => {
+    if (previous.current && data) {
+      const sample = sampleBetween(previous.current, data);
+      setSamples((old) => [...old.filter((each) => each.seconds > sample.seconds - HISTORY_SECONDS), sample]);
+    }
+    previous.current = data;
+  }, [data]);
+  return { ...polled, samples };
 }
 
 /**
@@ -56,27 +56,27 @@ export function useStatus() {
  * @returns {Sample}
  */
 function sampleBetween(before, after) {
-    const seconds = (performance.timeOrigin + performance.now()) / 1000;
-    const ms = after.monotonic_ms - before.monotonic_ms;
-    if (before.actor_id !== after.actor_id || ms <= 0 || ms > GAP_MS) return { seconds };
-    const counted = new Map(before.delay_buckets);
-    const added = after.delay_buckets.map(([bound, count]) => ({
-        bound,
-        count: Math.max(0, count - (counted.get(bound) ?? 0)),
-    }));
-    const total = added.reduce((sum, bucket) => sum + bucket.count, 0);
-    /** @param {number} fraction */
-    const quantile = (fraction) => {
-        let remaining = total * fraction;
-        return total === 0 ? undefined : added.find((bucket) => (remaining -= bucket.count) <= 0)?.bound;
-    };
-    return {
-        seconds,
-        local: (Math.max(0, after.local_versions - before.local_versions) * 1000) / ms,
-        remote: (Math.max(0, after.remote_versions - before.remote_versions) * 1000) / ms,
-        median: quantile(0.5),
-        p99: quantile(0.99),
-    };
+  const seconds = (performance.timeOrigin + performance.now()) / 1000;
+  const ms = after.monotonic_ms - before.monotonic_ms;
+  if (before.actor_id !== after.actor_id || ms <= 0 || ms > GAP_MS) return { seconds };
+  const counted = new Map(before.delay_buckets);
+  const added = after.delay_buckets.map(([bound, count]) => ({
+    bound,
+    count: Math.max(0, count - (counted.get(bound) ?? 0)),
+  }));
+  const total = added.reduce((sum, bucket) => sum + bucket.count, 0);
+  /** @param {number} fraction */
+  const quantile = (fraction) => {
+    let remaining = total * fraction;
+    return total === 0 ? undefined : added.find((bucket) => (remaining -= bucket.count) <= 0)?.bound;
+  };
+  return {
+    seconds,
+    local: (Math.max(0, after.local_versions - before.local_versions) * 1000) / ms,
+    remote: (Math.max(0, after.remote_versions - before.remote_versions) * 1000) / ms,
+    median: quantile(0.5),
+    p99: quantile(0.99),
+  };
 }
 
 /**
@@ -84,7 +84,7 @@ function sampleBetween(before, after) {
  * @returns {[import("./widgets.js").Tone, string]}
  */
 export function healthOf({ problems, ready }) {
-    if (problems.some((problem) => problem.critical)) return ["critical", "Unhealthy"];
-    if (!ready) return ["warning", "Catching up"];
-    return problems.length > 0 ? ["warning", "Degraded"] : ["good", "Healthy"];
+  if (problems.some((problem) => problem.critical)) return ["critical", "Unhealthy"];
+  if (!ready) return ["warning", "Catching up"];
+  return problems.length > 0 ? ["warning", "Degraded"] : ["good", "Healthy"];
 }

@@ -4,25 +4,25 @@ import { h } from "preact";
 import { useState } from "preact/hooks";
 import { UNREACHABLE } from "./api.js";
 import {
-    button,
-    div,
-    h1,
-    h2,
-    header,
-    icon,
-    input,
-    label,
-    nav,
-    p,
-    section,
-    span,
-    strong,
-    table,
-    tbody,
-    td,
-    th,
-    thead,
-    tr,
+  button,
+  div,
+  h1,
+  h2,
+  header,
+  icon,
+  input,
+  label,
+  nav,
+  p,
+  section,
+  span,
+  strong,
+  table,
+  tbody,
+  td,
+  th,
+  thead,
+  tr,
 } from "./dom.js";
 import { capitalize, count } from "./format.js";
 
@@ -37,7 +37,7 @@ const PAGE_ROWS = 50;
  * @param {Child[]} actions
  */
 export function pageHeader(title, subtitle, ...actions) {
-    return header("page-header", div("", h1("", title), p("muted", subtitle)), div("toolbar", ...actions));
+  return header("page-header", div("", h1("", title), p("muted", subtitle)), div("toolbar", ...actions));
 }
 
 /**
@@ -46,11 +46,11 @@ export function pageHeader(title, subtitle, ...actions) {
  * @param {Child[]} content
  */
 export function card(title, actions, ...content) {
-    return section(
-        { class: "card", "aria-label": title },
-        header("", h2("", title), div("toolbar", actions)),
-        ...content,
-    );
+  return section(
+    { class: "card", "aria-label": title },
+    header("", h2("", title), div("toolbar", actions)),
+    ...content,
+  );
 }
 
 /**
@@ -60,12 +60,12 @@ export function card(title, actions, ...content) {
  * @param {Tone} tone
  */
 export function stat(name, value, detail, tone = "neutral") {
-    return div(
-        { class: `card stat ${tone}`, role: "group", "aria-label": name },
-        span("muted", name),
-        strong("", value),
-        span("muted", detail),
-    );
+  return div(
+    { class: `card stat ${tone}`, role: "group", "aria-label": name },
+    span("muted", name),
+    strong("", value),
+    span("muted", detail),
+  );
 }
 
 /**
@@ -74,12 +74,12 @@ export function stat(name, value, detail, tone = "neutral") {
  * @param {string} text
  */
 export function badge(tone, text) {
-    return span(`badge ${tone}`, text);
+  return span(`badge ${tone}`, text);
 }
 
 /** @param {string} text */
 export function chip(text) {
-    return span("chip", text);
+  return span("chip", text);
 }
 
 /**
@@ -88,26 +88,26 @@ export function chip(text) {
  * @param {Child[]} explanation
  */
 export function empty(symbol, title, ...explanation) {
-    return div("state", icon(symbol), strong("", title), p("muted", ...explanation));
+  return div("state", icon(symbol), strong("", title), p("muted", ...explanation));
 }
 
 export function loading() {
-    return div(
-        { class: "skeleton", role: "status", "aria-label": "Loading" },
-        [0, 1, 2, 3].map(() => div("")),
-    );
+  return div(
+    { class: "skeleton", role: "status", "aria-label": "Loading" },
+    [0, 1, 2, 3].map(() => div("")),
+  );
 }
 
 /** @param {import("./api.js").ApiError} error */
 export function failure(error) {
-    if (error.status === 403) return empty("lock", "You do not have access", capitalize(error.message));
-    const title = error.status === UNREACHABLE ? "No connection" : "The request failed";
-    return div(
-        { class: "state critical", role: "alert" },
-        icon("alert"),
-        strong("", title),
-        p("muted", capitalize(error.message)),
-    );
+  if (error.status === 403) return empty("lock", "You do not have access", capitalize(error.message));
+  const title = error.status === UNREACHABLE ? "No connection" : "The request failed";
+  return div(
+    { class: "state critical", role: "alert" },
+    icon("alert"),
+    strong("", title),
+    p("muted", capitalize(error.message)),
+  );
 }
 
 /**
@@ -115,7 +115,7 @@ export function failure(error) {
  * @param {import("./api.js").ApiError | undefined} error
  */
 export function pending(error) {
-    return error ? failure(error) : loading();
+  return error ? failure(error) : loading();
 }
 
 /**
@@ -123,16 +123,16 @@ export function pending(error) {
  * @param {Child[]} content
  */
 export function notice(tone, ...content) {
-    return div(
-        { class: `notice ${tone}`, role: tone === "critical" ? "alert" : "status" },
-        icon(tone === "good" ? "check" : "alert"),
-        ...content,
-    );
+  return div(
+    { class: `notice ${tone}`, role: tone === "critical" ? "alert" : "status" },
+    icon(tone === "good" ? "check" : "alert"),
+    ...content,
+  );
 }
 
 /** @param {boolean} isInterrupted */
 export function liveBadge(isInterrupted) {
-    return isInterrupted ? badge("warning", "Reconnecting") : badge("good", "Live");
+  return isInterrupted ? badge("warning", "Reconnecting") : badge("good", "Live");
 }
 
 /**
@@ -142,17 +142,17 @@ export function liveBadge(isInterrupted) {
  * @param {(value: string) => void} onChange
  */
 export function searchField(name, value, onChange) {
-    return label(
-        "search",
-        icon("search"),
-        input({
-            type: "search",
-            "aria-label": name,
-            placeholder: name,
-            value,
-            onInput: (event) => onChange(event.currentTarget.value),
-        }),
-    );
+  return label(
+    "search",
+    icon("search"),
+    input({
+      type: "search",
+      "aria-label": name,
+      placeholder: name,
+      value,
+      onInput: (event) => onChange(event.currentTarget.value),
+    }),
+  );
 }
 
 /**
@@ -163,12 +163,12 @@ export function searchField(name, value, onChange) {
  * @param {(value: T) => void} onChange
  */
 export function segmented(name, choices, selected, onChange) {
-    return div(
-        { class: "segmented", role: "group", "aria-label": name },
-        choices.map(([value, text]) =>
-            button({ type: "button", "aria-pressed": value === selected, onClick: () => onChange(value) }, text),
-        ),
-    );
+  return div(
+    { class: "segmented", role: "group", "aria-label": name },
+    choices.map(([value, text]) =>
+      button({ type: "button", "aria-pressed": value === selected, onClick: () => onChange(value) }, text),
+    ),
+  );
 }
 
 /**
@@ -177,40 +177,43 @@ export function segmented(name, choices, selected, onChange) {
  * @param {(checked: boolean) => void} onChange
  */
 export function toggle(name, checked, onChange) {
-    return label(
-        "toggle",
-        input({
-            type: "checkbox",
-            role: "switch",
-            checked,
-            onChange: (event) => onChange(event.currentTarget.checked),
-        }),
-        name,
-    );
+  return label(
+    "toggle",
+    input({
+      type: "checkbox",
+      role: "switch",
+      checked,
+      onChange: (event) => onChange(event.currentTarget.checked),
+    }),
+    name,
+  );
 }
 
 /**
  * Returns one page of `rows`, and the controls that select it.
  * @template T
  * @param {T[]} rows
+ * @param {string} selection describes the filter and order; a change returns to the first page
  * @returns {[T[], Child]}
  */
-export function usePage(rows) {
-    const [wanted, setPage] = useState(0);
-    const last = Math.max(0, Math.ceil(rows.length / PAGE_ROWS) - 1);
-    const page = Math.min(wanted, last);
-    const first = page * PAGE_ROWS;
-    const shown = rows.slice(first, first + PAGE_ROWS);
-    return [
-        shown,
-        last > 0 &&
-            nav(
-                { class: "pager", "aria-label": "Pages" },
-                span("muted", `${count(first + 1)}–${count(first + shown.length)} of ${count(rows.length)}`),
-                button({ disabled: page === 0, onClick: () => setPage(page - 1) }, "Previous"),
-                button({ disabled: page === last, onClick: () => setPage(page + 1) }, "Next"),
-            ),
-    ];
+export function usePage(rows, selection = "") {
+  const [wanted, setWanted] = useState({ page: 0, selection });
+  /** @param {number} page */
+  const setPage = (page) => setWanted({ page, selection });
+  const last = Math.max(0, Math.ceil(rows.length / PAGE_ROWS) - 1);
+  const page = wanted.selection === selection ? Math.min(wanted.page, last) : 0;
+  const first = page * PAGE_ROWS;
+  const shown = rows.slice(first, first + PAGE_ROWS);
+  return [
+    shown,
+    last > 0 &&
+      nav(
+        { class: "pager", "aria-label": "Pages" },
+        span("muted", `${count(first + 1)}–${count(first + shown.length)} of ${count(rows.length)}`),
+        button({ disabled: page === 0, onClick: () => setPage(page - 1) }, "Previous"),
+        button({ disabled: page === last, onClick: () => setPage(page + 1) }, "Next"),
+      ),
+  ];
 }
 
 /**
@@ -229,48 +232,48 @@ export const compareText = new Intl.Collator("en", { numeric: true }).compare;
 /**
  * A table with pages and sortable columns. Rows keep their order until the user selects a column.
  * @template T
- * @param {{ columns: Column<T>[], rows: T[], keyOf: (row: T) => string | number }} props
+ * @param {{ columns: Column<T>[], rows: T[], keyOf: (row: T) => string | number, filter: string }} props
  */
-function List({ columns, rows, keyOf }) {
-    const [order, setOrder] = useState({ name: "", sign: 1 });
-    const sortKey = columns.find((column) => column.name === order.name)?.sortKey;
-    const sorted = sortKey ? rows.toSorted((a, b) => order.sign * compare(sortKey(a), sortKey(b))) : rows;
-    const [shown, pager] = usePage(sorted);
+function List({ columns, rows, keyOf, filter }) {
+  const [order, setOrder] = useState({ name: "", sign: 1 });
+  const sortKey = columns.find((column) => column.name === order.name)?.sortKey;
+  const sorted = sortKey ? rows.toSorted((a, b) => order.sign * compare(sortKey(a), sortKey(b))) : rows;
+  const [shown, pager] = usePage(sorted, JSON.stringify([filter, order]));
 
-    /** @param {Column<T>} column */
-    const heading = ({ name, kind, help, sortKey: isSortable }) => {
-        const isSorted = name === order.name;
-        const sign = isSorted ? -order.sign : kind === "number" ? -1 : 1;
-        return th(
-            {
-                scope: "col",
-                class: kind,
-                title: help,
-                "aria-sort": isSorted ? (order.sign > 0 ? "ascending" : "descending") : undefined,
-            },
-            isSortable ? button({ onClick: () => setOrder({ name, sign }) }, name) : name,
-        );
-    };
-    return div(
-        "",
-        div(
-            "scroll",
-            table(
-                "list",
-                thead("", tr("", columns.map(heading))),
-                tbody(
-                    "",
-                    shown.map((row) =>
-                        tr(
-                            { key: keyOf(row) },
-                            columns.map((column) => td(column.kind ?? "", column.cell(row))),
-                        ),
-                    ),
-                ),
-            ),
-        ),
-        pager,
+  /** @param {Column<T>} column */
+  const heading = ({ name, kind, help, sortKey: isSortable }) => {
+    const isSorted = name === order.name;
+    const sign = isSorted ? -order.sign : kind === "number" ? -1 : 1;
+    return th(
+      {
+        scope: "col",
+        class: kind,
+        title: help,
+        "aria-sort": isSorted ? (order.sign > 0 ? "ascending" : "descending") : undefined,
+      },
+      isSortable ? button({ onClick: () => setOrder({ name, sign }) }, name) : name,
     );
+  };
+  return div(
+    "",
+    div(
+      "scroll",
+      table(
+        "list",
+        thead("", tr("", columns.map(heading))),
+        tbody(
+          "",
+          shown.map((row) =>
+            tr(
+              { key: keyOf(row) },
+              columns.map((column) => td(column.kind ?? "", column.cell(row))),
+            ),
+          ),
+        ),
+      ),
+    ),
+    pager,
+  );
 }
 
 /**
@@ -278,7 +281,7 @@ function List({ columns, rows, keyOf }) {
  * @param {string | number} b
  */
 function compare(a, b) {
-    return typeof a === "number" && typeof b === "number" ? a - b : compareText(String(a), String(b));
+  return typeof a === "number" && typeof b === "number" ? a - b : compareText(String(a), String(b));
 }
 
 /**
@@ -286,7 +289,8 @@ function compare(a, b) {
  * @param {Column<T>[]} columns
  * @param {T[]} rows
  * @param {(row: T) => string | number} keyOf
+ * @param {string} filter describes how the rows were selected
  */
-export function list(columns, rows, keyOf) {
-    return h(/** @type {typeof List<T>} */ (List), { columns, rows, keyOf });
+export function list(columns, rows, keyOf, filter = "") {
+  return h(/** @type {typeof List<T>} */ (List), { columns, rows, keyOf, filter });
 }
