@@ -1,7 +1,5 @@
 package dev.verdigris.cli.agent;
 
-import dev.verdigris.http.component.ApiSettings;
-import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.output.Terminal;
@@ -11,6 +9,8 @@ import dev.verdigris.cli.support.DevNode;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSource;
+import dev.verdigris.console.ConsoleConfig;
+import dev.verdigris.http.component.ApiSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;

@@ -1,6 +1,5 @@
 package dev.verdigris.cli.devcluster;
 
-import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeFiles;
@@ -9,6 +8,7 @@ import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.nodes.Topology;
 import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.client.ClientException;
+import dev.verdigris.console.ConsoleConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Enrollment;

@@ -106,7 +106,8 @@ class DevclusterCommandTest {
       run.await("Try:");
       run.await("node1 | ");
       assertThat(run.output()).contains("--seed 7", "1 node is running. Ctrl-C stops it");
-      assertThat(run.find("web console is at (\\S+)")).isEqualTo(run.find("  (http://\\S+)") + "/ui");
+      assertThat(run.find("web console is at (\\S+)"))
+          .isEqualTo(run.find("  (http://\\S+)") + "/ui");
       Path state = Path.of(run.find("  http://\\S+  (\\S+)")).resolveSibling("");
       assertThat(state).isDirectory();
       run.stop();

@@ -31,7 +31,14 @@ class ConsoleTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final List<String> ROUTES =
       List.of(
-          "session", "status", "members", "tables", "blame", "statements", "cancel", "live-queries");
+          "session",
+          "status",
+          "members",
+          "tables",
+          "blame",
+          "statements",
+          "cancel",
+          "live-queries");
 
   private static AccessNode node;
 
@@ -194,7 +201,8 @@ class ConsoleTest {
   /// Returns the status of a request. Uses a socket, because `HttpClient` cannot set `Host`.
   private static int post(AccessNode target, String path, String host, String origin)
       throws IOException {
-    try (var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), target.uri("http").getPort())) {
+    try (var socket =
+        new Socket(InetAddress.ofLiteral("127.0.0.1"), target.uri("http").getPort())) {
       String request =
           String.join(
               "\r\n",
