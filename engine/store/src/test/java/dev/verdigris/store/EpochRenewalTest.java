@@ -27,11 +27,12 @@ class EpochRenewalTest {
 
   private long unixNanos = Duration.ofDays(21_000).toNanos();
 
+  /// @param marker the constraint that selects 32-bit keys, or nothing
   @ParameterizedTest
-  @ValueSource(strings = {"INTEGER", "SERIAL"})
-  void copiesGetTheirOwnEpochsAndKeysAfterAPause(String type) {
-    try (Replica one = open(type, 1);
-        Replica other = open(type, 2)) {
+  @ValueSource(strings = {"", " CONSTRAINT \"__vg_32_bits\""})
+  void copiesGetTheirOwnEpochsAndKeysAfterAPause(String marker) {
+    try (Replica one = open(marker, 1);
+        Replica other = open(marker, 2)) {
       assertThat(text(one, KEYS)).isEqualTo(text(other, KEYS));
       assertThat(one.loadEpochs()).isEqualTo(other.loadEpochs());
 
@@ -49,7 +50,7 @@ class EpochRenewalTest {
     }
   }
 
-  private Replica open(String keyType, long entropy) {
+  private Replica open(String marker, long entropy) {
     var clock = new HybridClock(() -> unixNanos);
     Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(1, 1)), clock);
     clock.pauses().start(() -> entropy);
@@ -62,7 +63,7 @@ class EpochRenewalTest {
     replica.saveMembers(
         List.of(new PersistedMember(new MemberUpdate(peer, 1, Liveness.ALIVE), Duration.ZERO)));
     replica.setDdlMode(Ddl.CLUSTER);
-    run(replica, "CREATE TABLE t(id " + keyType + " PRIMARY KEY)");
+    run(replica, "CREATE TABLE t(id INTEGER PRIMARY KEY" + marker + ")");
     run(replica, INSERT);
     return replica;
   }
