@@ -41,7 +41,7 @@ def clear(server: Server) -> None:
         )
         if names:
             psql(server, f"DROP {kind} {', '.join(names)} CASCADE")
-    for name in psql(server, "SELECT quote_ident(typname) FROM pg_type WHERE typtype = 'e'"):
+    for name in psql(server, "SELECT format_type(oid, NULL) FROM pg_type WHERE typtype = 'e'"):
         psql(server, f"DROP TYPE {name}")
     schemas = f"SELECT quote_ident(nspname) FROM pg_namespace WHERE {USER_SCHEMA}"
     for name in set(psql(server, schemas)) - {"public"}:

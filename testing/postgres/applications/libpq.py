@@ -54,4 +54,4 @@ def transcript(server: Server, statements: Sequence[str]) -> list[list[str]]:
 
 
 def _is_result(line: str) -> bool:
-    return not re.match(r"(NOTICE|DETAIL|HINT|LOCATION|LINE \d+|drop cascades).*|\s*\^$", line)
+    return not re.match(r"(NOTICE|WARNING|DETAIL|HINT|LOCATION|LINE \d+|drop cascades|.* depends on ).*|\s*\^$", line)

@@ -121,7 +121,7 @@ public sealed interface Command extends Node
     }
   }
 
-  /// PostgreSQL's `DROP TABLE a, b CASCADE`.
+  /// PostgreSQL's `DROP TABLE a, b CASCADE` and, in the `postgres` dialect, the same for views.
   ///
   /// @param drops one or more
   /// @param cascade whether foreign keys that reference the tables are dropped; the referencing

@@ -321,7 +321,8 @@ final class CommandPrinter {
   private void dropTables(Command.DropTables drops) {
     for (int i = 0; i < drops.drops().size(); i++) {
       Command.Drop drop = drops.drops().get(i);
-      out.append(i > 0 ? ", " : drop.ifExists() ? "DROP TABLE IF EXISTS " : "DROP TABLE ");
+      out.append(
+          i > 0 ? ", " : "DROP " + drop.objectType() + (drop.ifExists() ? " IF EXISTS " : " "));
       printer.qualified(drop.schema(), drop.name());
     }
     out.append(drops.cascade() ? " CASCADE" : "");

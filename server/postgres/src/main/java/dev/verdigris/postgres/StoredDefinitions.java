@@ -12,6 +12,7 @@ import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.SqlNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +81,9 @@ final class StoredDefinitions {
 
   /// See [Schema#views].
   List<String> views() {
-    return query("name", "type = 'view' AND name NOT GLOB ?1", "*__vg_*");
+    return query("name", "type = ?1", "view").stream()
+        .filter(name -> !SqlNames.isInternal(name))
+        .toList();
   }
 
   /// See [Schema#tables].

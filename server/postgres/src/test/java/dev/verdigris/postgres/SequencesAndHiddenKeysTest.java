@@ -110,6 +110,8 @@ class SequencesAndHiddenKeysTest {
     db.run("CREATE TABLE visit (day integer)", "INSERT INTO visit VALUES (1), (2)");
     String key = "SELECT sql FROM sqlite_schema WHERE name = 'visit'";
 
+    assertThat(db.state("ALTER TABLE visit ADD COLUMN code text PRIMARY KEY DEFAULT 'same'"))
+        .startsWith("23");
     assertThat(db.run("SELECT * FROM visit ORDER BY day")).containsExactly("1", "2");
     assertThat(db.run(key)).singleElement().asString().contains("vg_row_id");
 

@@ -104,12 +104,15 @@ final class CommandParser {
       return drop;
     }
     var drops = new ArrayList<>(List.of(drop));
-    while (objectType == Drop.ObjectType.TABLE && tokens.accept(TokenKind.COMMA)) {
+    boolean hasDependents =
+        objectType == Drop.ObjectType.TABLE
+            || objectType == Drop.ObjectType.VIEW && tokens.hasPostgresPrecedence();
+    while (hasDependents && tokens.accept(TokenKind.COMMA)) {
       drops.add(drop(objectType, ifExists, tokens.start()));
     }
     boolean cascade = tokens.accept("CASCADE");
     boolean _ = !cascade && tokens.accept("RESTRICT");
-    return drops.size() == 1 && !(cascade && objectType == Drop.ObjectType.TABLE)
+    return drops.size() == 1 && !(cascade && hasDependents)
         ? drop
         : new Command.DropTables(drops, cascade, tokens.since(start));
   }

@@ -6,6 +6,7 @@ import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Source;
+import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.PostgresCommand.NoOp;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Gives `DROP TABLE` its meaning in the `postgres` dialect: views and the foreign keys of other
+/// Gives `DROP TABLE` and `DROP VIEW` their meaning in the `postgres` dialect: views and the foreign keys of other
 /// tables prevent it or, with `CASCADE`, are dropped. The rows of other tables never change.
 final class DropTables {
   private DropTables() {}
@@ -27,14 +28,17 @@ final class DropTables {
     Command.DropTables all =
         switch (command) {
           case Command.DropTables several -> several;
-          case Drop drop when drop.objectType() == Drop.ObjectType.TABLE ->
+          case Drop drop
+              when drop.objectType() == Drop.ObjectType.TABLE
+                  || drop.objectType() == Drop.ObjectType.VIEW ->
               new Command.DropTables(List.of(drop), false, drop.span());
           default -> null;
         };
     Schema schema = context.schema();
     return all == null || schema == null
         ? null
-        : new Script("DROP TABLE", _ -> plan(all, schema, context));
+        : new Script(
+            "DROP " + all.drops().getFirst().objectType(), _ -> plan(all, schema, context));
   }
 
   private static List<PostgresCommand> plan(
@@ -42,7 +46,16 @@ final class DropTables {
     List<Name> dropped =
         all.drops().stream().map(Drop::name).filter(name -> schema.hasObject(name.text())).toList();
     var steps = new ArrayList<PostgresCommand>();
-    dropViews(dropped, all.cascade(), schema, new HashSet<>(), steps);
+    var visited = new HashSet<>(dropped.stream().map(Name::folded).toList());
+    dropViews(dropped, all.cascade(), schema, visited, steps);
+    if (all.drops().getFirst().objectType() == Drop.ObjectType.VIEW) {
+      for (Drop drop : all.drops()) {
+        var unqualified =
+            new Drop(drop.objectType(), drop.ifExists(), null, drop.name(), Span.SYNTHETIC);
+        steps.add(Run.of("DROP VIEW", unqualified.sql()));
+      }
+      return steps;
+    }
     for (String child : schema.tables()) {
       CreateTable table =
           dropped.stream().anyMatch(name -> name.is(child)) ? null : schema.definition(child);
@@ -75,7 +88,7 @@ final class DropTables {
     if (!cascade) {
       throw new UnsupportedSqlException(
           "2BP01",
-          "cannot drop table %s because %s depends on it; use DROP ... CASCADE to drop that too"
+          "cannot drop %s because %s depends on it; use DROP ... CASCADE to drop that too"
               .formatted(table.text(), dependent));
     }
     return new NoOp("", "drop cascades to " + dependent);
@@ -91,7 +104,7 @@ final class DropTables {
     for (String view : schema.views()) {
       String sql = schema.view(view);
       for (Name relation : relations) {
-        if (sql != null && reads(sql, relation) && visited.add(view)) {
+        if (sql != null && reads(sql, relation) && visited.add(Name.folded(view))) {
           steps.add(cascade(relation, "view " + view, cascade));
           dropViews(List.of(Name.of(view)), cascade, schema, visited, steps);
           steps.add(Run.of("DROP VIEW", "DROP VIEW " + Name.inQuotes(view).sql()));

@@ -449,8 +449,17 @@ final class TypedTranslator extends Translator {
       if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
         nullable.addAll(relations.subList(leftStart, rightStart));
       }
+      List<Name> merged =
+          columns == null || sourceColumns == null
+              ? null
+              : mergedColumns(columns, join, sourceColumns);
       columns =
           columns == null || sourceColumns == null ? null : joined(columns, join, sourceColumns);
+      if (join.natural() && merged != null) { // SQLite would also compare hidden keys
+        var using = merged.isEmpty() ? null : new Join.Using(merged, Span.SYNTHETIC);
+        joins.add(new Join(join.kind(), source, using));
+        continue;
+      }
       Join.Condition condition =
           join.condition() instanceof Join.On on
               ? new Join.On(indexes.condition(on.expression(), "JOIN/ON"))
@@ -505,21 +514,23 @@ final class TypedTranslator extends Translator {
     return new Source.Subselect(translated, table.exposedName());
   }
 
+  private static List<Name> mergedColumns(
+      List<NamedValue> left, Join join, List<NamedValue> right) {
+    if (!join.natural()) {
+      return join.condition() instanceof Join.Using using ? using.columns() : List.of();
+    }
+    return left.stream()
+        .map(column -> Name.of(column.name))
+        .filter(name -> right.stream().anyMatch(column -> name.is(column.name)))
+        .toList();
+  }
+
   /// Returns the columns of a join. Those that it merges come first.
   private List<NamedValue> joined(List<NamedValue> left, Join join, List<NamedValue> right) {
     var rest = new ArrayList<>(left);
     var rightRest = new ArrayList<>(right);
-    List<Name> merged =
-        join.condition() instanceof Join.Using using
-            ? using.columns()
-            : join.natural()
-                ? left.stream()
-                    .map(column -> Name.of(column.name))
-                    .filter(name -> right.stream().anyMatch(column -> name.is(column.name)))
-                    .toList()
-                : List.of();
     var columns = new ArrayList<NamedValue>();
-    for (Name name : merged) {
+    for (Name name : mergedColumns(left, join, right)) {
       NamedValue one = take(rest, name);
       NamedValue other = take(rightRest, name);
       List<Expression> both = List.of(one.value, other.value);
