@@ -151,7 +151,7 @@ public record LoadBench(int rows, int rounds) implements Scenario {
             .results()
             .mapToDouble(
                 time ->
-                    60 * Integer.parseInt(time.group(1))
+                    60.0 * Integer.parseInt(time.group(1))
                         + Double.parseDouble(time.group(2) + "." + time.group(3)))
             .sum();
     return new Cost(elapsed, cpu, 0);
