@@ -10,7 +10,6 @@ module dev.verdigris.core {
   exports dev.verdigris.intake;
   exports dev.verdigris.model;
   exports dev.verdigris.statemachine;
-  exports dev.verdigris.position;
   exports dev.verdigris.protocol;
   exports dev.verdigris.stability;
   exports dev.verdigris.swim;

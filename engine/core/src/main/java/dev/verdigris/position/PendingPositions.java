@@ -25,7 +25,8 @@ final class PendingPositions<T> {
   }
 
   List<T> at(Position position) {
-    return List.copyOf(items.getOrDefault(position, Set.of()));
+    Set<T> same = items.get(position);
+    return same == null ? List.of() : List.copyOf(same);
   }
 
   /// Removes the items whose positions are applied, and passes them to `action`, which may add items.
