@@ -225,8 +225,9 @@ export async function createCluster() {
     await ams.register("cache", "cache-1", "10.0.1.30:6379", ["primary"]);
     await fra.setHealth("web-2", "critical", "GET http://10.0.2.10:8080/health: 503 Service Unavailable");
     await lon.setHealth("checkout-3", "warning", "Payment provider responds in 2.4 s");
+    const counts = `SELECT ${["discovery_instances", "customers", "orders"].map((table) => `(SELECT count(*) FROM ${table})`)}`;
     for (const node of nodes) {
-      await until(async () => (await node.query("SELECT count(*) FROM discovery_instances")).includes("[7]"));
+      await until(async () => (await node.query(counts)).includes("[7,2,120]"));
     }
   };
   const stop = async () => {

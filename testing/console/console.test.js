@@ -166,7 +166,7 @@ browserTest("the cluster view lists the members and charts their writes", async 
   });
   try {
     await seeAll(page.locator(".legend strong"), /[1-9].*\/s$/, /[1-9].*\/s$/, /\d m?s$/, /\d m?s$/);
-    if (process.env.SCREENSHOTS) await pause(60_000); // Fills the charts.
+    if (process.env.SCREENSHOTS) await pause(30_000); // Fills the charts.
     await review(page, "cluster");
   } finally {
     isWriting = false;

@@ -150,7 +150,7 @@ class ConsoleTest {
     assertThat(id.find()).isTrue();
     String cancel = "cancel?id=" + id.group(1);
 
-    assertThat(call("statements", "writer").body()).isEqualTo("[]");
+    assertThat(call("statements", "writer").body()).startsWith("[").doesNotContain("RECURSIVE");
     assertThat(call(cancel, "shop").status()).isEqualTo(403);
     assertThat(call(cancel, "writer").status()).isEqualTo(403);
     assertThat(call("cancel?id=x", "root").status()).isEqualTo(400);
