@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,12 +114,17 @@ class PostgresClusterTest {
       assertThat(first(reads.executeQuery("SELECT a FROM t WHERE id = 9001")))
           .isEqualTo("replicated");
 
-      writes.execute("SET statement_timeout = '2s'; SET verdigris.replicas = 2");
-      assertThatThrownBy(() -> writes.execute("BEGIN; DELETE FROM t WHERE id = 9001; COMMIT"))
+      writes.execute("SET verdigris.replicas = 2"); // more than there are
+      var commit =
+          new FutureTask<>(() -> writes.execute("BEGIN; DELETE FROM t WHERE id = 9001; COMMIT"));
+      Thread.ofVirtual().start(commit);
+      awaitRead(reader, "SELECT count(*) FROM t WHERE id = 9001", "0");
+      writes.cancel();
+      assertThatThrownBy(commit::get)
+          .cause()
           .isInstanceOfSatisfying(
               SQLException.class, failure -> assertThat(failure.getSQLState()).isEqualTo("40003"))
           .hasMessageContaining("committed on this node");
-      writes.execute("SET statement_timeout = 0");
       String token = first(writes.executeQuery("SHOW verdigris.position"));
       reads.execute("SET statement_timeout = '60s'");
       reads.execute("SELECT set_config('verdigris.after', '" + token + "', false)");

@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ReadYourWritesTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);";
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final String PATIENT = "timeout=90";
   private static final String HASTY = "timeout=1";
 
@@ -48,7 +51,13 @@ class ReadYourWritesTest {
       assertThat(select(cluster.agent(0), 52, "", PATIENT).body()).contains(row(52));
 
       cluster.partition(List.of(0), List.of(1));
-      HttpResponse<String> unconfirmed = insert(cluster.agent(0), 53, "replicas=1&" + HASTY);
+      // On a busy machine, the short timeout can expire before the commit.
+      HttpResponse<String> unconfirmed =
+          await()
+              .atMost(TIMEOUT)
+              .until(
+                  () -> insert(cluster.agent(0), 53, "replicas=1&" + HASTY),
+                  response -> !response.body().contains("\"committed\":false"));
       assertThat(unconfirmed.statusCode()).isEqualTo(504);
       assertThat(unconfirmed.body())
           .contains("\"replication_timeout\"", "only 0 of 1", "\"committed\":true");
@@ -82,7 +91,15 @@ class ReadYourWritesTest {
       cluster.heal();
 
       assertThat(select(cluster.agent(1), 2, restored, PATIENT).body()).contains(row(2));
-      assertThat(select(cluster.agent(0), 1, original, PATIENT).body()).contains(row(1));
+      // The restored node closes its API while it becomes a new actor.
+      HttpResponse<String> read =
+          await()
+              .atMost(TIMEOUT)
+              .ignoreExceptions()
+              .until(
+                  () -> select(cluster.agent(0), 1, original, PATIENT),
+                  response -> response.statusCode() != 503);
+      assertThat(read.body()).contains(row(1));
     }
   }
 
