@@ -1,5 +1,6 @@
 package dev.verdigris.sql.postgres;
 
+import java.util.stream.Stream;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
@@ -241,7 +242,16 @@ final class TypedComparisons {
     if (items.isEmpty()) {
       return bool(new Expression.InList(value, not, items, Span.SYNTHETIC));
     }
-    var all = new ArrayList<>(items);
+    // PostgreSQL compares a real with each column separately, which is in double precision.
+ if (items.size() > 1 && Stream.concat(Stream.of(value), items.stream()).anyMatch(each -> coercions.typeOf(each).is(Kind.FLOAT4))) {
+   List<Expression> varying = items.stream().filter(TypedComparisons::hasColumn).toList();
+   List<Expression> constants = items.stream().filter(item -> !hasColumn(item)).toList();
+   if (!varying.isEmpty()) {
+     Expression any = anyEqual(value, varying, null);
+     return negated(constants.isEmpty() ? any : new Expression.Binary(in(value, false, constants), BinaryOperator.OR, any), not);
+   }
+ }
+ var all = new ArrayList<>(items);
     all.addFirst(value);
     SqlType common =
         value instanceof Expression.Row ? null : TypeRules.common(coercions.typesOf(all));
@@ -254,6 +264,12 @@ final class TypedComparisons {
     SqlType type = comparedType(value, "=", common);
     List<Expression> keys = items.stream().map(item -> coercions.computed(item, type)).toList();
     return bool(new Expression.InList(innerKey(value, type), not, keys, Span.SYNTHETIC));
+  }
+
+  private static boolean hasColumn(Expression value) {
+    var found = new boolean[1];
+    value.walk(node -> !(found[0] |= node instanceof Column));
+    return found[0];
   }
 
   /// Builds a balanced disjunction, because SQLite limits the depth of expressions.

@@ -525,7 +525,10 @@ final class TypedQueries {
   /// Keeps SQLite from reading a constant key as the position of a result column.
   private static Expression notAPosition(Expression key) {
     Expression inner = key instanceof Expression.Collate collate ? collate.left() : key;
-    return inner instanceof Literal ? Casts.call("coalesce", inner, Literal.NULL) : key;
+    // SQLite's parser also folds some tests to a constant.
+ boolean mayBeConstant = inner instanceof Literal || inner instanceof Expression.InList
+   || inner instanceof Expression.Binary test && (test.operator() == BinaryOperator.IS || test.operator() == BinaryOperator.IS_NOT || test.operator() == BinaryOperator.AND);
+ return mayBeConstant ? Casts.call("coalesce", inner, Literal.NULL) : key;
   }
 
   private Operand simple(Select written, Core core, Use use, List<TypeHint> targets) {
