@@ -74,9 +74,10 @@ final class Parameters {
   private static Value exact(
       Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
     InputFormats.requireSupported(stored, type);
- if (type == PgType.BPCHAR) {
-   return Assignments.of(SqlType.TEXT, SqlType.of(Kind.BPCHAR), timeZone).apply(stored); // without its padding
- }
+    if (type == PgType.BPCHAR) {
+      return Assignments.of(SqlType.TEXT, SqlType.of(Kind.BPCHAR), timeZone)
+          .apply(stored); // without its padding
+    }
     if (type == PgType.NUMERIC && !stored.toString().matches("NaN|-?Infinity")) {
       BigDecimal number =
           isBinary

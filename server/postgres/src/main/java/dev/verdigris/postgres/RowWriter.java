@@ -5,10 +5,12 @@ import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.sqlite.ValueType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 
 /// Encodes a statement's current row as a DataRow message.
 final class RowWriter implements RowEncoder {
@@ -40,7 +42,8 @@ final class RowWriter implements RowEncoder {
           ValueWriter.write(out, row, i, types[i], true);
         } else if (hasIsoIntervals
             && IsoIntervals.appliesTo(types[i])
-            && row.columnText(i) instanceof String stored) {
+            && row.columnType(i) != ValueType.NULL) {
+          String stored = Objects.requireNonNull(row.columnText(i));
           byte[] text = IsoIntervals.format(stored, types[i]).getBytes(StandardCharsets.UTF_8);
           out.int32(text.length).put(text);
         } else {

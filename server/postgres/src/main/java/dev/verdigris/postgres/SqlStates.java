@@ -124,7 +124,8 @@ final class SqlStates {
       return new PgException(
           NOT_SUPPORTED, MissingFunctions.message(message.substring(NO_FUNCTION.length())));
     }
-    if (ADVICE.get(message) instanceof String advice) {
+    String advice = ADVICE.get(message);
+    if (advice != null) {
       return new PgException(NOT_SUPPORTED, advice);
     }
     String code = code(failure, message);

@@ -276,7 +276,7 @@ final class Variables {
   }
 
   private void requireCapacity(String name, @Nullable String value) {
-    long chars = name.length() + (value == null ? 0 : value.length());
+    long chars = (long) name.length() + (value == null ? 0 : value.length());
     for (Map<String, String> values : List.of(sessionValues, localValues)) {
       for (Map.Entry<String, String> each : values.entrySet()) {
         chars +=

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public final class PostgresSql {
       String text, Supplier<TranslationContext> contexts) {
     var script = new PostgresScript(text);
     return new Iterator<>() {
-      /// Whether a statement could not be parsed, so that its end is unknown.
+      // Whether a statement could not be parsed, so that its end is unknown.
       private boolean isAbandoned;
 
       @Override
@@ -228,8 +229,9 @@ public final class PostgresSql {
     Command translated =
         isQueryOrDml
             ? dml.command(
-                isTyped && context.schema() instanceof Schema schema
-                    ? TypedWrites.rewrite(command, schema)
+                isTyped
+                    ? TypedWrites.rewrite(
+                        command, Objects.requireNonNullElse(context.schema(), Schema.EMPTY))
                     : command)
             : DdlTranslator.translate(command, postgresOnly, translator);
     List<Output> outputs =

@@ -45,7 +45,8 @@ final class TimeDefaults {
               .value()
               .walk(
                   node -> {
-                    if (node instanceof Call call && value(call) instanceof Expression value) {
+                    Expression value = node instanceof Call call ? value(call) : null;
+                    if (value != null) {
                       values.put(column.name().folded(), value);
                     }
                     return true;

@@ -1,6 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-import java.util.stream.Stream;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
@@ -17,6 +16,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Translates comparisons and sort keys. Wherever the stored form orders correctly, SQLite compares
@@ -243,15 +243,21 @@ final class TypedComparisons {
       return bool(new Expression.InList(value, not, items, Span.SYNTHETIC));
     }
     // PostgreSQL compares a real with each column separately, which is in double precision.
- if (items.size() > 1 && Stream.concat(Stream.of(value), items.stream()).anyMatch(each -> coercions.typeOf(each).is(Kind.FLOAT4))) {
-   List<Expression> varying = items.stream().filter(TypedComparisons::hasColumn).toList();
-   List<Expression> constants = items.stream().filter(item -> !hasColumn(item)).toList();
-   if (!varying.isEmpty()) {
-     Expression any = anyEqual(value, varying, null);
-     return negated(constants.isEmpty() ? any : new Expression.Binary(in(value, false, constants), BinaryOperator.OR, any), not);
-   }
- }
- var all = new ArrayList<>(items);
+    if (items.size() > 1
+        && Stream.concat(Stream.of(value), items.stream())
+            .anyMatch(each -> coercions.typeOf(each).is(Kind.FLOAT4))) {
+      List<Expression> varying = items.stream().filter(TypedComparisons::hasColumn).toList();
+      List<Expression> constants = items.stream().filter(item -> !hasColumn(item)).toList();
+      if (!varying.isEmpty()) {
+        Expression any = anyEqual(value, varying, null);
+        return negated(
+            constants.isEmpty()
+                ? any
+                : new Expression.Binary(in(value, false, constants), BinaryOperator.OR, any),
+            not);
+      }
+    }
+    var all = new ArrayList<>(items);
     all.addFirst(value);
     SqlType common =
         value instanceof Expression.Row ? null : TypeRules.common(coercions.typesOf(all));

@@ -471,11 +471,12 @@ final class TypedQueries {
     // A column that SQLite declares with capitals keeps the spelling of the query.
     if (alias == null
         && column.expression() instanceof Column reference
-        && reference.name().quotes() == Name.Quotes.NONE
-        && translator.owner(reference) instanceof Scope.Relation owner
-        && owner.column(reference.name()) instanceof Scope.KnownColumn known
-        && known.name().equals(reference.name().folded())) {
-      return known.name();
+        && reference.name().quotes() == Name.Quotes.NONE) {
+      Scope.Relation owner = translator.owner(reference);
+      Scope.KnownColumn known = owner == null ? null : owner.column(reference.name());
+      if (known != null && known.name().equals(reference.name().folded())) {
+        return known.name();
+      }
     }
     return alias != null && alias.quotes() == Name.Quotes.NONE
         ? alias.folded()
@@ -526,9 +527,14 @@ final class TypedQueries {
   private static Expression notAPosition(Expression key) {
     Expression inner = key instanceof Expression.Collate collate ? collate.left() : key;
     // SQLite's parser also folds some tests to a constant.
- boolean mayBeConstant = inner instanceof Literal || inner instanceof Expression.InList
-   || inner instanceof Expression.Binary test && (test.operator() == BinaryOperator.IS || test.operator() == BinaryOperator.IS_NOT || test.operator() == BinaryOperator.AND);
- return mayBeConstant ? Casts.call("coalesce", inner, Literal.NULL) : key;
+    boolean mayBeConstant =
+        inner instanceof Literal
+            || inner instanceof Expression.InList
+            || inner instanceof Expression.Binary test
+                && (test.operator() == BinaryOperator.IS
+                    || test.operator() == BinaryOperator.IS_NOT
+                    || test.operator() == BinaryOperator.AND);
+    return mayBeConstant ? Casts.call("coalesce", inner, Literal.NULL) : key;
   }
 
   private Operand simple(Select written, Core core, Use use, List<TypeHint> targets) {
