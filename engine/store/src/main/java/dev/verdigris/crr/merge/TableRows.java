@@ -64,10 +64,6 @@ public final class TableRows implements RowMerge.TieBreak {
   /// The maximum number of column sets whose SQL is cached.
   private static final int COLUMN_SETS_MAX = 256;
 
-  /// The maximum number of stamps (site and version) tried when looking for a row's most common
-  /// one.
-  private static final int SHARED_CANDIDATES_MAX = 8;
-
   private final @Nullable Deletions deletions;
   private final EngineSql sql;
   private final Sites sites;
@@ -443,7 +439,7 @@ public final class TableRows implements RowMerge.TieBreak {
       site = row.sentinelActor();
       version = row.sentinelVersion();
     } else if (shared >= 0) {
-      shared = mostCommonStampColumn(shared);
+      shared = CommonStamps.mostCommonStampColumn(row, shared);
       site = row.actor(shared);
       version = row.version(shared);
     }
@@ -451,33 +447,6 @@ public final class TableRows implements RowMerge.TieBreak {
         .bindLong(next + 1, site)
         .bindLong(next + 2, version)
         .bindBlob(next + 3, row.isAlive() ? cells.pack(site, version) : null);
-  }
-
-  /// Returns a column that has the most common stamp, which the encoding then stores only once.
-  private int mostCommonStampColumn(int first) {
-    int best = first;
-    int most = 0;
-    int candidates = 0;
-    for (int column = first;
-        column < row.columns() && candidates < SHARED_CANDIDATES_MAX;
-        column++) {
-      if (row.columnVersion(column) != 0 && (most == 0 || !isSharedStamp(column, best))) {
-        candidates++;
-        int count = 0;
-        for (int other = first; other < row.columns(); other++) {
-          count += row.columnVersion(other) != 0 && isSharedStamp(other, column) ? 1 : 0;
-        }
-        if (count > most) {
-          most = count;
-          best = column;
-        }
-      }
-    }
-    return best;
-  }
-
-  private boolean isSharedStamp(int column, int other) {
-    return row.actor(column) == row.actor(other) && row.version(column) == row.version(other);
   }
 
   // Row access.
