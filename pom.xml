@@ -73,7 +73,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <opentelemetry.version>1.69.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.8</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <!-- The version that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>

@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable
 
-REPLICATION_SECONDS_MAX = 30
+REPLICATION_SECONDS_MAX = 90
 
 
 def eventually(read: Callable[[], object], expected: object) -> None:

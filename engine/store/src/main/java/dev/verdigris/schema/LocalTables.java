@@ -116,7 +116,10 @@ final class LocalTables {
               + " f WHERE "
               + sameKey);
     }
-    boolean generatesKey = !hasKeys && keys.size() == 1;
+    boolean generatesKey =
+        !hasKeys
+            && keys.size() == 1
+            && queryStrings("SELECT name FROM pragma_table_info(?1) WHERE pk AND dflt_value NOTNULL", before.name()).isEmpty();
     exec(
         "INSERT INTO "
             + name

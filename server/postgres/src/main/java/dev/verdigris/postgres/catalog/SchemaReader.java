@@ -331,10 +331,23 @@ final class SchemaReader implements Schema {
     String folded = Name.of(table).folded();
     List<Schema.Column> columns = columnCache.get(folded);
     if (columns == null) {
-      columns = TableColumns.of(source, table, this);
+      columns = TableColumns.of(source, table, this).stream().map(column -> withKeyType(table, column)).toList();
       columnCache.put(folded, columns);
     }
     return columns.isEmpty() ? null : columns;
+  }
+
+  private Schema.Column withKeyType(String table, Schema.Column column) {
+    if (!column.type().equals("INTEGER")) {
+      return column;
+    }
+    return items.stream()
+        .filter(item -> item.type().equals("table") && item.name().equalsIgnoreCase(table))
+        .map(item -> TableDefinition.of(item.sql()).columns.get(Name.folded(column.name())))
+        .filter(Objects::nonNull)
+        .map(parsed -> new Schema.Column(column.name(), ColumnTypes.declaration(parsed)))
+        .findFirst()
+        .orElse(column);
   }
 
   @Override

@@ -60,8 +60,11 @@ public final class TableColumns {
     var completed = new ArrayList<Column>();
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
+      // SQLite reports a generated key as INTEGER, whatever its width.
+      boolean mayBeKey =
+          known && column.type().equals("INTEGER") && outputs.get(i).type() instanceof TypeHint.OfColumn;
       completed.add(
-          !column.type().isEmpty()
+          !column.type().isEmpty() && !mayBeKey
               ? column
               : new Column(
                   column.name(), known ? declaration(outputs.get(i).type(), schema) : UNKNOWN));
