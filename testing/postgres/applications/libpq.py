@@ -54,4 +54,7 @@ def transcript(server: Server, statements: Sequence[str]) -> list[list[str]]:
 
 
 def _is_result(line: str) -> bool:
-    return not re.match(r"(NOTICE|WARNING|DETAIL|HINT|LOCATION|LINE \d+|drop cascades|.* depends on ).*|\s*\^$", line)
+    return line.startswith("ERROR") or not re.match(
+        r"(NOTICE|WARNING|DETAIL|HINT|LOCATION|LINE \d+|drop cascades|.* depends on ).*|\s*\^$",
+        line,
+    )

@@ -119,7 +119,10 @@ final class LocalTables {
     boolean generatesKey =
         !hasKeys
             && keys.size() == 1
-            && queryStrings("SELECT name FROM pragma_table_info(?1) WHERE pk AND dflt_value NOTNULL", before.name()).isEmpty();
+            && queryStrings(
+                    "SELECT name FROM pragma_table_info(?1) WHERE pk AND dflt_value NOTNULL",
+                    before.name())
+                .isEmpty();
     exec(
         "INSERT INTO "
             + name

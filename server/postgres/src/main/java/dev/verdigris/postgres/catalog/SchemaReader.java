@@ -331,7 +331,10 @@ final class SchemaReader implements Schema {
     String folded = Name.of(table).folded();
     List<Schema.Column> columns = columnCache.get(folded);
     if (columns == null) {
-      columns = TableColumns.of(source, table, this).stream().map(column -> withKeyType(table, column)).toList();
+      columns =
+          TableColumns.of(source, table, this).stream()
+              .map(column -> withKeyType(table, column))
+              .toList();
       columnCache.put(folded, columns);
     }
     return columns.isEmpty() ? null : columns;

@@ -62,7 +62,9 @@ public final class TableColumns {
       Column column = columns.get(i);
       // SQLite reports a generated key as INTEGER, whatever its width.
       boolean mayBeKey =
-          known && column.type().equals("INTEGER") && outputs.get(i).type() instanceof TypeHint.OfColumn;
+          known
+              && column.type().equals("INTEGER")
+              && outputs.get(i).type() instanceof TypeHint.OfColumn;
       completed.add(
           !column.type().isEmpty() && !mayBeKey
               ? column
