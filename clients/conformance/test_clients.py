@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -162,7 +163,11 @@ class Run:
                 raise AssertionError(f"expected {field} {value!r} in {reply!r:.2000}")
         if not set(step.get("includes", [])) <= set(reply.get("events", [])):
             raise AssertionError(f"events are missing in {reply!r}")
-        if step.get("sent", "").encode() not in self._proxy.requests:
+        awaited = re.findall(
+            r"(?i)(?:verdigris-after: |[?&]after=)([\w.,-]+)",
+            self._proxy.requests.decode("latin-1"),
+        )
+        if "sent" in step and awaited != [step["sent"]]:
             raise AssertionError(f"{step['sent']} is missing in {self._proxy.requests!r}")
         for variable, path in step.get("save", {}).items():
             value: Any = reply
