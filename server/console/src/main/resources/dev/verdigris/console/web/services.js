@@ -124,13 +124,13 @@ export function ServicesView({ service }) {
     return div("stack", header, div("card", state));
   }
   if (instances.length + checks.length === 0) {
-    const command = code("", "verdigris service register --name web --port 9000");
+    const command = code("command", "verdigris service register --name web --port 9000");
     return div(
       "stack",
       header,
       div(
         "card",
-        empty("services", "No services are registered", "Register one on any node, and it appears here: ", command),
+        empty("services", "No services are registered", "Register one on any node, and it appears here:", command),
       ),
     );
   }

@@ -62,9 +62,8 @@ export function SignIn({ error, connect }) {
       button({ class: "primary", disabled: isBusy }, isBusy ? "Signing in…" : "Sign in"),
       p(
         "muted small",
-        "To create a token, run this on any node: ",
-        code("", "verdigris user add NAME --role read"),
-        " It is kept until you close this tab.",
+        "The token is kept until you close this tab. To create one, run this on any node:",
+        code("command", "verdigris user add NAME --role read"),
       ),
     ),
   );
