@@ -13,11 +13,17 @@ import org.jspecify.annotations.Nullable;
 public final class IdempotencyKeys {
   public static final Duration RETENTION = Duration.ofHours(24);
 
-  /// The most keys that a node keeps. Beyond this or [#TOTAL_BYTES_MAX], the oldest are deleted.
+  /// A younger key is never deleted, because its client may still be retrying.
+  public static final Duration RETENTION_MIN = Duration.ofMinutes(3);
+
+  /// Beyond this many keys, or [#TOTAL_BYTES_MAX], the oldest are deleted.
   public static final int KEYS_MAX = 131_072;
 
   /// The limit on the results of all keys.
   public static final long TOTAL_BYTES_MAX = 128L << 20;
+
+  /// While keys that are too young to delete exceed this size, further ones are rejected.
+  public static final long RECENT_BYTES_MAX = 8 * TOTAL_BYTES_MAX;
 
   /// The limit on one result, which the caller must enforce.
   public static final int RESULT_BYTES_MAX = 4 << 20;
@@ -44,6 +50,7 @@ public final class IdempotencyKeys {
     return ((WriteSession) session).pendingPosition();
   }
 
+  /// @throws StoreException if the node has too many recent keys
   public static void save(LocalSession session, Key key, Entry entry, Instant now) {
     ((WriteSession) session)
         .withIdempotencyTable(table -> table.save(key, entry, now.getEpochSecond()));

@@ -1,6 +1,7 @@
 package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.verdigris.http.message.Response;
@@ -8,6 +9,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Position;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.IdempotencyKeys;
+import dev.verdigris.store.StoreException;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -110,12 +112,20 @@ class IdempotencyAndPositionsTest {
                               IdempotencyKeys.find(
                                   session, key, now.plus(IdempotencyKeys.RETENTION)))
                           .isNull();
-                      for (long bytes = 0;
-                          bytes < IdempotencyKeys.TOTAL_BYTES_MAX;
-                          bytes += IdempotencyKeys.RESULT_BYTES_MAX) {
-                        IdempotencyKeys.save(
-                            session, new IdempotencyKeys.Key("ann", "large"), large, now);
-                      }
+                      var other = new IdempotencyKeys.Key("ann", "large");
+                      assertThatExceptionOfType(StoreException.class)
+                          .isThrownBy(
+                              () -> {
+                                for (long bytes = 0;
+                                    bytes <= IdempotencyKeys.RECENT_BYTES_MAX;
+                                    bytes += IdempotencyKeys.RESULT_BYTES_MAX) {
+                                  IdempotencyKeys.save(session, other, large, now);
+                                }
+                              })
+                          .withMessageContaining("too many idempotency keys");
+                      assertThat(IdempotencyKeys.find(session, key, now)).isEqualTo(entry);
+                      IdempotencyKeys.save(
+                          session, other, large, now.plus(IdempotencyKeys.RETENTION_MIN));
                       assertThat(IdempotencyKeys.find(session, key, now)).isNull();
                       throw new IllegalStateException("roll back");
                     }))

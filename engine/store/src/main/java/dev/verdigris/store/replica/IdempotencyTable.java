@@ -3,9 +3,11 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.IdempotencyKeys;
+import dev.verdigris.store.StoreException;
 import dev.verdigris.store.connection.ProtectedNames;
 import dev.verdigris.store.types.SqlValues;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,8 @@ public final class IdempotencyTable {
   private static final long ROW_BYTES_MIN =
       IdempotencyKeys.TOTAL_BYTES_MAX / IdempotencyKeys.KEYS_MAX;
 
-  /// The most expired rows that one transaction deletes.
-  private static final int EXPIRED_BATCH = 16;
+  /// The most rows that one statement deletes.
+  private static final int DELETION_BATCH = 16;
 
   private static final String COLUMNS = "id, user, key, created, request, result, position";
 
@@ -81,19 +83,39 @@ public final class IdempotencyTable {
         .bindText(6, entry.result())
         .bindText(7, Objects.requireNonNullElse(entry.position(), ""))
         .run();
-    sql.get("DELETE FROM " + NAME + " WHERE id <= ?1")
-        .bindLong(1, id - IdempotencyKeys.TOTAL_BYTES_MAX)
-        .run();
+    deleteOldest(id, now, IdempotencyKeys.RETENTION);
+    long excessId = id - IdempotencyKeys.TOTAL_BYTES_MAX;
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = deleteOldest(excessId, now, IdempotencyKeys.RETENTION_MIN) == DELETION_BATCH;
+    }
+    if (id - sql.queryLong("SELECT min(id) FROM " + NAME) > IdempotencyKeys.RECENT_BYTES_MAX) {
+      throw new StoreException(
+          StoreException.Reason.BUSY,
+          "this node has stored too many idempotency keys in the last "
+              + IdempotencyKeys.RETENTION_MIN.toMinutes()
+              + " minutes; retry later or at another node");
+    }
+  }
+
+  /// Deletes those of the oldest rows that have at most this ID and at least this age. A time that far
+  /// in the future also counts, because the clock may have been set back.
+  ///
+  /// @return the number of deleted rows
+  private long deleteOldest(long idMax, long now, Duration age) {
     sql.get(
             "DELETE FROM "
                 + NAME
-                + " WHERE created <= ?1 AND id IN (SELECT id FROM "
+                + " WHERE id <= ?1 AND abs(?2 - created) >= ?3 AND id IN (SELECT id FROM "
                 + NAME
                 + " ORDER BY id LIMIT "
-                + EXPIRED_BATCH
+                + DELETION_BATCH
                 + ")")
-        .bindLong(1, now - IdempotencyKeys.RETENTION.toSeconds())
+        .bindLong(1, idMax)
+        .bindLong(2, now)
+        .bindLong(3, age.toSeconds())
         .run();
+    return sql.connection().changes();
   }
 
   /// Replaces this table with that of another database. No transaction may be open.
