@@ -52,6 +52,7 @@ class ArrivalOrderTest {
         "a INT UNIQUE, b INT, doc TEXT, n AS (nullif(doc ->> 'n', b)) NOT NULL)",
         "a INT UNIQUE, b INT, doc TEXT, total AS (a * b) NOT NULL)",
         "a INT, b INT, doc TEXT NOT NULL UNIQUE, n AS (doc ->> 'n') NOT NULL)",
+        "a INT, b INT, doc JSON NOT NULL UNIQUE, n AS (doc ->> 'n') NOT NULL)",
         "a INT, b INT, doc TEXT); CREATE INDEX by_n ON t(json(CASE WHEN b IS doc ->> 'n' OR"
             + " ifnull(b, 1) = 1 THEN 'x' END))"
       })

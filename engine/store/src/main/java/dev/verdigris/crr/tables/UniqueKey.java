@@ -90,7 +90,11 @@ public record UniqueKey(
     if (ColumnFormat.isArray(type)) {
       return arrayOf(format.placeholder(SqlValue.NULL, hash(row, written, attempt)));
     }
-    if (format != ColumnFormat.ANY) {
+    boolean isDocument =
+        format == ColumnFormat.JSON
+            && written instanceof SqlValue.Text(var json)
+            && looksLikeJson(json);
+    if (format != ColumnFormat.ANY && !isDocument) {
       return format.placeholder(written, hash(row, written, attempt));
     }
     if (written instanceof SqlValue.Blob(var bytes)) {
