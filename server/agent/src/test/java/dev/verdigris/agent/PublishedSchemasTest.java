@@ -116,7 +116,10 @@ class PublishedSchemasTest {
 
       connection.setAutoCommit(false);
       for (String statement : statements) {
-        connection.createStatement().execute(statement);
+        // PostgreSQL drops a referenced table only with CASCADE.
+        connection
+            .createStatement()
+            .execute(statement.startsWith("DROP TABLE") ? statement + " CASCADE" : statement);
       }
       connection.commit();
     }

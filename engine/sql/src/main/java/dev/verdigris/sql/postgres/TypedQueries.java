@@ -468,7 +468,7 @@ final class TypedQueries {
   /// Returns a column's name. PostgreSQL folds an alias unless it is quoted.
   private String name(ResultColumn.Single column) {
     Name alias = column.alias();
-    // A column that SQLite declares with capitals keeps the spelling of the query.
+    // A column that SQLite declares with uppercase letters keeps the spelling of the query.
     if (alias == null
         && column.expression() instanceof Column reference
         && reference.name().quotes() == Name.Quotes.NONE) {
