@@ -76,7 +76,10 @@ record CsvLayout(
   /// Prefers the record with the most column names, and otherwise relies on the file's structure.
   private static CsvDialect findHeader(
       String text, List<String> delimiters, InputOptions options, Predicate<String> isColumn) {
-    String structural = CsvDialect.detect(text, delimiters).separator().substring(0, 1);
+    String structural =
+        delimiters.contains(";") && isColumnWithDecimalCommas(text)
+            ? ";"
+            : CsvDialect.detect(text, delimiters).separator().substring(0, 1);
     CsvDialect best = new CsvDialect(structural, firstFullLine(text, structural));
     if (!options.columns.isEmpty() || options.headerLine != null && options.headerLine == 0) {
       return best;
@@ -99,6 +102,21 @@ record CsvLayout(
     return best;
   }
 
+  /// Returns whether the text is one name above numbers, some of which have an unquoted comma.
+  private static boolean isColumnWithDecimalCommas(String text) {
+    List<CsvRecord> split = CsvDialect.sample(text, ",");
+    List<CsvRecord> whole = CsvDialect.sample(text, ";");
+    return whole.size() > 1
+        && split.stream().anyMatch(record -> record.getFieldCount() > 1)
+        && split.getFirst().getFieldCount() == 1
+        && whole.stream()
+            .skip(1)
+            .allMatch(
+                record ->
+                    record.getFieldCount() == 1
+                        && DecimalMark.COMMA.normalize(record.getField(0).strip()) != null);
+  }
+
   /// Returns the line of the header according to the file's structure. A title may contain the
   /// delimiter, so a later record is the header if it is wider than all before it, has no number,
   /// and either follows an empty line or precedes numbers.
@@ -117,9 +135,19 @@ record CsvLayout(
           && records.get(i + 1).getFieldCount() >= width(record)) {
         return record.getStartingLineNumber();
       }
-      widest = Math.max(widest, width(record));
+      boolean isTitle =
+          record.getStartingLineNumber() <= line
+              && hasTwoParts(record)
+              && !hasTwoParts(records.get(i + 1));
+      widest = Math.max(widest, isTitle ? 2 : width(record));
     }
     return line;
+  }
+
+  /// Returns whether the first field and exactly one other have a value, as in `Sales;;;2026`.
+  private static boolean hasTwoParts(CsvRecord record) {
+    return !record.getField(0).isBlank()
+        && record.getFields().stream().filter(field -> !field.isBlank()).count() == 2;
   }
 
   /// Returns the number of fields up to and including the last one with a value.
@@ -152,6 +180,15 @@ record CsvLayout(
         .filter(line -> !line.replace(delimiter, "").isBlank())
         .flatMap(line -> Stream.of(line.split(Pattern.quote(delimiter), -1)))
         .allMatch(field -> field.strip().equals("\""));
+  }
+
+  /// Returns whether a field has values in the sample, and all of them are numbers.
+  boolean hasOnlyNumbers(int field) {
+    return hasValues(field)
+        && sample.stream()
+            .filter(record -> field < record.getFieldCount())
+            .map(record -> record.getField(field).strip())
+            .allMatch(value -> value.isEmpty() || DecimalMark.isNumber(value));
   }
 
   /// Returns whether a field has a value in any record of the sample.

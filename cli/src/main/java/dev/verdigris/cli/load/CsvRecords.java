@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads CSV and TSV. It skips the lines above the header, empty rows, repetitions of the header,
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class CsvRecords implements RecordReader {
   /// The end-of-file character of MS-DOS, which some exports still append.
   private static final String CONTROL_Z = "\u001a";
+
+  private static final Pattern YEAR = Pattern.compile("(19|20)\\d\\d");
 
   private final CsvLayout layout;
   private final InputOptions options;
@@ -35,7 +39,13 @@ final class CsvRecords implements RecordReader {
   /// The number of fields up to and including the last named one.
   private final int required;
 
-  CsvRecords(Reader text, CsvLayout layout, InputOptions options, Consumer<String> notices) {
+  /// @param isColumn tests whether a name denotes a column of the table
+  CsvRecords(
+      Reader text,
+      CsvLayout layout,
+      InputOptions options,
+      Predicate<String> isColumn,
+      Consumer<String> notices) {
     this.layout = layout;
     this.options = options;
     this.notices = notices;
@@ -52,6 +62,9 @@ final class CsvRecords implements RecordReader {
             .iterator();
     if (layout.headerLine() > 0) {
       readHeader();
+      if (options.headerLine == null && header.stream().noneMatch(isColumn)) {
+        rejectValuesAsHeader();
+      }
     }
     names.addAll(options.columns.isEmpty() ? header : options.columns);
     var blank = new ArrayList<Integer>();
@@ -94,12 +107,32 @@ final class CsvRecords implements RecordReader {
     for (int i = 0; i < record.size(); i++) {
       header.add(name(record.field(i)));
     }
-    boolean isData = header.stream().allMatch(name -> name.isEmpty() || DecimalMark.isNumber(name));
-    if (isData && options.headerLine == null) {
+  }
+
+  /// Keeps the first row of a file without a header from being lost. A header may contain years,
+  /// and other numbers if it also has text above a column of numbers.
+  private void rejectValuesAsHeader() {
+    boolean hasText = false;
+    String number = null;
+    for (int i = 0; i < header.size(); i++) {
+      String name = header.get(i);
+      if (DecimalMark.isNumber(name)) {
+        number = number == null && !YEAR.matcher(name).matches() ? name : number;
+      } else if (!name.isEmpty()) {
+        if (layout.hasOnlyNumbers(i)) {
+          return;
+        }
+        hasText = true;
+      }
+    }
+    if (number != null || !hasText) {
       throw LoadException.inLine(
           namesLine,
-          "expected column names, but found only numbers; if there is no header, specify"
-              + " --header-line 0 and --columns");
+          ("expected column names, but found %s; if there is no header, specify --header-line 0"
+                  + " and --columns, or else --header-line %d")
+              .formatted(
+                  number == null ? "only numbers" : "the number " + LoadException.quote(number),
+                  namesLine));
     }
   }
 

@@ -131,7 +131,8 @@ final class InputOptions {
     if (actual == Format.CSV || actual == Format.TSV) {
       Character specified =
           delimiter == null && format == Format.TSV ? (Character) '\t' : delimiter;
-      return new CsvRecords(text, CsvLayout.detect(text, specified, this, isColumn), this, notices);
+      CsvLayout layout = CsvLayout.detect(text, specified, this, isColumn);
+      return new CsvRecords(text, layout, this, isColumn, notices);
     }
     if (!columns.isEmpty()) {
       throw new LoadException("--columns applies only to CSV and TSV, but the input is JSON");

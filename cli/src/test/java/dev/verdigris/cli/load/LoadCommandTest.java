@@ -109,6 +109,7 @@ class LoadCommandTest {
         form("sep line", "sep=;\n" + semicolons),
         form("tabs", semicolons.replace(';', '\t')),
         form("title", "Staff, 2026\n,,,\n\n" + CLEAN),
+        form("title in both corners", "Staff,,,2026\n" + CLEAN),
         form("empty rows", CLEAN.replace("\n2,", "\n\n,,,\n2,") + " \n\u001a"),
         form("header case", "ID,Full_Name ,ZIP,Pay,,\n" + body),
         form("repeated header", CLEAN.replace("\n2,", "\n\ufeffid,full_name,zip,pay\n2,")),
@@ -189,6 +190,38 @@ class LoadCommandTest {
     create("id INTEGER PRIMARY KEY, s TEXT, n INTEGER CHECK (n >= 0), r REAL, d DATE, u STRING");
     assertFails(input, message.replace("%s", table));
     assertThat(rows()).isEmpty();
+  }
+
+  @Test
+  void firstRowIsNotMistakenForHeader() {
+    String input = "1,Ida,01067\n2,Max,10115\n";
+    assertFails(input, "line 1: expected column names, but found the number \"1\"", "--create");
+    assertFails(input, "--header-line 0", "--create", "--columns=id,name,zip");
+    assertFails("Ida;612,5\nMax;840\n", "found the number \"612,5\"", "--create");
+    loadText(input, "--create", "--header-line=0", "--columns=id,name,zip");
+    assertThat(rows()).containsExactly("1|'Ida'|'01067'", "2|'Max'|'10115'");
+  }
+
+  @Test
+  void headerMayContainNumbers() {
+    loadText("country,2024,2025\nDE,1,2\n", "--create", "--dry-run");
+    loadText("team,1,2,total\na,3,4,7\n", "--create", "--dry-run");
+    loadText("team,1,2\na,3,4\n", "--create", "--key=team", "--header-line=1");
+    loadText("team,1,2\nb,5,6\n");
+    assertThat(rows()).containsExactly("'a'|3|4", "'b'|5|6");
+  }
+
+  @Test
+  void headerWithEmptyColumnIsNotMistakenForTitle() {
+    loadText("name,,note\na,,x\nb,,5\n", "--create", "--key=name");
+    assertThat(rows()).containsExactly("'a'|'x'", "'b'|'5'");
+  }
+
+  @Test
+  void singleColumnMayHaveDecimalCommas() {
+    loadText("amount\n1,5\n2\n1.002,75\n", "--create");
+    assertThat(query("SELECT amount FROM " + table + " ORDER BY 1"))
+        .containsExactly("1.5", "2.0", "1002.75");
   }
 
   @Test
