@@ -99,7 +99,24 @@ class ResponseFormatsTest {
             "/v1/queries?timeout=1&errors=structured",
             "\"SELECT count(*) FROM generate_series(1,9223372036854775807)\"");
     assertThat(response.body().lines().toList().getLast())
-        .startsWith("{\"error\":{\"code\":\"timeout\"");
+        .startsWith("{\"error\":{\"code\":\"timeout\"")
+        .contains("the request's timeout has passed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /v1/transactions?        | "SELECT 1"       | the body must be an array of statements
+          /v1/transactions?        | ["SELECT ?",[1]] | the body must be an array of statements
+          /v1/queries?             | {"sql":"SELECT"} | a statement is
+          /v1/queries?timeout=0.5& | "SELECT 1"       | timeout must be a non-negative integer
+          """)
+  void malformedRequestIsToldTheExpectedForm(String target, String body, String message) {
+    var response = node.post(target + "errors=structured", body);
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("invalid_request", message).doesNotContain("enum");
   }
 
   @Test

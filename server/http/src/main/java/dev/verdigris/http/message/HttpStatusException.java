@@ -27,6 +27,13 @@ public final class HttpStatusException extends RuntimeException {
     return new HttpStatusException(Response.text(status, text));
   }
 
+  /// Rejects a malformed request with Corrosion's message, or with a clearer one in a structured
+  /// error.
+  public static HttpStatusException malformed(int status, String text, String structured) {
+    return new HttpStatusException(
+        Response.text(status, text), new ApiError(ErrorCode.INVALID_REQUEST, structured));
+  }
+
   /// Creates a rejection whose body is a JSON object in every format.
   public static HttpStatusException json(ErrorCode code, String message) {
     return json(code.status, message, new ApiError(code, message));

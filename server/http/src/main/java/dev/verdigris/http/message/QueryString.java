@@ -15,6 +15,8 @@ public final class QueryString {
 
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
 
+  private static final String ERROR_PREFIX = "Failed to deserialize query string: ";
+
   private final String target;
   private @Nullable Map<String, List<String>> parameters;
 
@@ -47,7 +49,10 @@ public final class QueryString {
       return null;
     }
     if (text.isEmpty() || text.length() > 20 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw invalid(name + ": invalid digit found in string");
+      throw HttpStatusException.malformed(
+          400,
+          ERROR_PREFIX + name + ": invalid digit found in string",
+          name + " must be a non-negative integer, but is \"" + text + "\"");
     }
     var number = new BigInteger(text);
     if (number.bitLength() > Long.SIZE) {
@@ -131,6 +136,6 @@ public final class QueryString {
   }
 
   public static HttpStatusException invalid(String message) {
-    return HttpStatusException.text(400, "Failed to deserialize query string: " + message);
+    return HttpStatusException.text(400, ERROR_PREFIX + message);
   }
 }

@@ -158,13 +158,22 @@ public final class SqlFailureException extends RuntimeException {
 
   /// Returns the last line of a result that has already begun.
   public byte[] toQueryLine(ErrorFormat format, Deadline deadline) {
-    return new ApiError(code(deadline), queryMessage(format)).toLine(format);
+    ErrorCode code = code(deadline);
+    String message = format == ErrorFormat.STRUCTURED ? explain(code) : queryMessage(format);
+    return new ApiError(code, message).toLine(format);
   }
 
   /// @param deadline that of the request, which distinguishes a timeout from a cancellation
   public ApiError toApiError(Deadline deadline) {
     ErrorCode code = code(deadline);
-    return new ApiError(code.status, code, plainMessage(), statementIndex, null);
+    return new ApiError(code.status, code, explain(code), statementIndex, null);
+  }
+
+  /// Adds the cause of a timeout, which SQLite reports only as "interrupted".
+  private String explain(ErrorCode code) {
+    return code == ErrorCode.TIMEOUT && kind == Kind.INTERRUPTED
+        ? plainMessage() + ": the request's timeout has passed; raise it, or make the SQL faster"
+        : plainMessage();
   }
 
   private ErrorCode code(Deadline deadline) {

@@ -40,6 +40,10 @@ public final class StatementReader implements AutoCloseable {
   private static final String NO_VARIANT =
       "data did not match any variant of untagged enum Statement";
 
+  private static final String STATEMENT_FORMS =
+      "a statement is \"SQL\", [\"SQL\", [values]], [\"SQL\", {\":name\": value}] or"
+          + " {\"query\": \"SQL\", \"params\": [values]}";
+
   private static final List<String> KEYS = List.of("query", "params", "named_params");
 
   private static final JsonFactory FACTORY =
@@ -57,8 +61,16 @@ public final class StatementReader implements AutoCloseable {
   private static final class InvalidStructureException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    /// The message of a structured error, which need not match Corrosion's.
+    final String explanation;
+
     InvalidStructureException(String message) {
+      this(message, message);
+    }
+
+    InvalidStructureException(String message, String explanation) {
       super(message, null, false, false);
+      this.explanation = explanation;
     }
   }
 
@@ -143,8 +155,10 @@ public final class StatementReader implements AutoCloseable {
     } catch (JacksonException malformed) {
       throw malformed(malformed);
     } catch (InvalidStructureException invalid) {
-      throw HttpStatusException.text(
-          422, "Failed to deserialize the JSON body into the target type: " + invalid.getMessage());
+      throw HttpStatusException.malformed(
+          422,
+          "Failed to deserialize the JSON body into the target type: " + invalid.getMessage(),
+          invalid.explanation);
     }
   }
 
@@ -175,7 +189,8 @@ public final class StatementReader implements AutoCloseable {
     if (json.currentToken() != JsonToken.START_ARRAY) {
       json.skipChildren();
       throw new InvalidStructureException(
-          "invalid type: " + kind() + ", expected a sequence" + location());
+          "invalid type: " + kind() + ", expected a sequence" + location(),
+          "the body must be an array of statements, such as [\"SQL\"]");
     }
     var statements = new ArrayList<SqlStatement>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -183,7 +198,9 @@ public final class StatementReader implements AutoCloseable {
         statements.add(statement());
       } catch (InvalidStructureException invalid) {
         throw new InvalidStructureException(
-            "[" + statements.size() + "]: " + invalid.getMessage() + location());
+            "[" + statements.size() + "]: " + invalid.getMessage() + location(),
+            "the body must be an array of statements, but the element at index %d is not one: %s"
+                .formatted(statements.size(), invalid.explanation));
       }
     }
     return statements;
@@ -243,7 +260,7 @@ public final class StatementReader implements AutoCloseable {
       case VALUE_STRING -> new SqlStatement(sql(), SqlStatement.NO_PARAMETERS);
       case START_ARRAY -> fromArray();
       case START_OBJECT -> fromObject();
-      default -> throw new InvalidStructureException(NO_VARIANT);
+      default -> throw new InvalidStructureException(NO_VARIANT, STATEMENT_FORMS);
     };
   }
 
@@ -266,7 +283,7 @@ public final class StatementReader implements AutoCloseable {
       }
     }
     if (sql == null || !isValid) {
-      throw new InvalidStructureException(NO_VARIANT);
+      throw new InvalidStructureException(NO_VARIANT, STATEMENT_FORMS);
     }
     return new SqlStatement(sql, values, parameters.taggedBlobs());
   }
@@ -292,7 +309,7 @@ public final class StatementReader implements AutoCloseable {
       }
     }
     if (sql == null || !isValid) {
-      throw new InvalidStructureException(NO_VARIANT);
+      throw new InvalidStructureException(NO_VARIANT, STATEMENT_FORMS);
     }
     return new SqlStatement(sql, selectParameters(positional, named), parameters.taggedBlobs());
   }
