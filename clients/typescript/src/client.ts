@@ -107,6 +107,11 @@ export class Client {
         options: TransactionOptions = {},
     ): Promise<TransactionResult> {
         const { idempotencyKey, replicas, signal } = options;
+        if (!Array.isArray(statements)) {
+            throw new TypeError(
+                "expected an array of statements; use execute() for a single one",
+            );
+        }
         if (
             idempotencyKey !== undefined &&
             !/^(?! )[ -~]{1,255}(?<! )$/.test(idempotencyKey)

@@ -18,6 +18,11 @@ export function encodeStatement(statement: Statement): unknown {
     if (typeof statement === "string") {
         return statement;
     }
+    if (!Array.isArray(statement) || typeof statement[0] !== "string") {
+        throw new TypeError(
+            "a statement must be a string or [sql, params], as in transact([[sql, params]])",
+        );
+    }
     const [sql, params] = statement;
     if (Array.isArray(params)) {
         return [sql, Array.from(params, encodeValue)];
