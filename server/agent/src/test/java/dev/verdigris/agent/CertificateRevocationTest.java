@@ -79,7 +79,7 @@ class CertificateRevocationTest {
       throws Exception {
     Credentials client = authority.issueClient(name, Instant.now());
     CertificateFiles.writeCertificates(file(name + ".pem"), client.chain(), Existing.FAIL);
-    Files.write(file(name + ".pk8"), client.key().getEncoded());
+    CertificateFiles.writeSecret(file(name + ".pk8"), client.key().getEncoded());
     return client;
   }
 
