@@ -224,7 +224,8 @@ function problems(current, unreachable) {
       ),
     omitted > 0 && li("", span(""), p("muted", plural(omitted, "more unreachable peer"))),
   ];
-  return items.some(Boolean) && card("Problems", null, ul("problems", items));
+  const title = current.length > 0 ? "Problems" : "Unreachable peers";
+  return items.some(Boolean) && card(title, null, ul("problems", items));
 }
 
 /** @param {{ members: Member[] }} props */
