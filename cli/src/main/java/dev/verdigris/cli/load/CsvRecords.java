@@ -24,6 +24,12 @@ final class CsvRecords implements RecordReader {
 
   private static final Pattern YEAR = Pattern.compile("(19|20)\\d\\d");
 
+  /// The labels that spreadsheets in several languages give to a row of totals.
+  private static final Pattern TOTAL =
+      Pattern.compile(
+          "(?iu)\\h*((grand )?total[es]?("
+              + " g[eé]n[eé]ral)?|totaal|sum|summe|gesamt(ergebnis|summe)?)\\h*:?\\h*");
+
   private final CsvLayout layout;
   private final InputOptions options;
   private final Consumer<String> notices;
@@ -32,6 +38,7 @@ final class CsvRecords implements RecordReader {
   private final List<String> header = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
   private long namesLine = 1;
+  private @Nullable InputRecord lookahead;
 
   /// The positions of the fields that have no name, and so must be empty.
   private final int[] unnamed;
@@ -164,7 +171,7 @@ final class CsvRecords implements RecordReader {
       notices.accept("skipped rows that repeat the header");
       record = nextNonBlank();
     }
-    if (record == null) {
+    if (record == null || skipsTotals(record)) {
       return null;
     }
     if (record.size() < required && !options.allowsShortRows) {
@@ -183,6 +190,30 @@ final class CsvRecords implements RecordReader {
       }
     }
     return record.size() < required ? padded(record) : record;
+  }
+
+  /// Returns whether this is the last row, is labeled as a total, and is to be skipped.
+  private boolean skipsTotals(InputRecord record) {
+    int first = 0;
+    while (first < record.size() - 1 && isBlank(record.field(first))) {
+      first++;
+    }
+    if (options.totals == InputOptions.Totals.LOAD
+        || !(record.field(first) instanceof String label)
+        || label.isEmpty()
+        || "tTsSgG ".indexOf(label.charAt(0)) < 0 // avoids the pattern for most rows
+        || !TOTAL.matcher(label).matches()) {
+      return false;
+    }
+    lookahead = nextNonBlank();
+    if (lookahead == null && options.totals == null) {
+      throw LoadException.inLine(
+          record.line(),
+          "the last row is labeled "
+              + LoadException.quote(label)
+              + " and may hold the totals of the others; specify --totals skip or --totals load");
+    }
+    return lookahead == null;
   }
 
   private InputRecord padded(InputRecord record) {
@@ -218,6 +249,11 @@ final class CsvRecords implements RecordReader {
   }
 
   private @Nullable InputRecord nextNonBlank() {
+    if (lookahead != null) {
+      InputRecord next = lookahead;
+      lookahead = null;
+      return next;
+    }
     try {
       while (records.hasNext()) {
         InputRecord record = records.next();

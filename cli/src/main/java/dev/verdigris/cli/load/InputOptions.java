@@ -29,6 +29,11 @@ final class InputOptions {
     NDJSON
   }
 
+  enum Totals {
+    SKIP,
+    LOAD
+  }
+
   enum DateOrder {
     DMY,
     MDY
@@ -92,6 +97,13 @@ final class InputOptions {
       names = "--allow-short-rows",
       description = "Treat fields that are missing at the end of a CSV row as empty.")
   boolean allowsShortRows;
+
+  @Option(
+      names = "--totals",
+      paramLabel = "ACTION",
+      description =
+          "What to do with a last CSV row that is labeled as a total: skip or load. Default: fail.")
+  @Nullable Totals totals;
 
   @Option(names = "--keep-crlf", description = "Do not convert CRLF inside quoted fields to LF.")
   boolean keepsCrlf;

@@ -218,6 +218,17 @@ class LoadCommandTest {
   }
 
   @Test
+  void lastRowThatIsLabeledAsATotalNeedsADecision() {
+    create("name TEXT PRIMARY KEY, n INTEGER");
+    String file = "name,n\nSum,1\nb,2\n\nTotal:,3\n\n";
+    assertFails(file, "line 5: the last row is labeled");
+    loadText(file, "--totals=skip");
+    assertThat(rows()).containsExactly("'Sum'|1", "'b'|2");
+    loadText(file, "--totals=load", "--upsert");
+    assertThat(count()).isEqualTo(3);
+  }
+
+  @Test
   void singleColumnMayHaveDecimalCommas() {
     loadText("amount\n1,5\n2\n1.002,75\n", "--create");
     assertThat(query("SELECT amount FROM " + table + " ORDER BY 1"))
