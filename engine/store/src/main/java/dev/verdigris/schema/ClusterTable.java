@@ -50,6 +50,9 @@ final class ClusterTable {
   /// Appended to an element's kind in the row that retires it.
   private static final String RETIRED = " DROPPED";
 
+  /// Appended to a table's kind in the row that holds the identity of its successor.
+  private static final String REKEYED = " REKEYED";
+
   private final Engine engine;
   private final EngineSql sql;
   private final boolean reusesIdentities;
@@ -158,6 +161,20 @@ final class ClusterTable {
   /// @param id identifies the table or column in terms of identities
   void rename(String tableIdentity, SchemaElement.Id id, String name) {
     writeAttribute(tableIdentity, id, RENAMED, name);
+  }
+
+  /// See [RekeyedTables].
+  void setSuccessor(String tableIdentity, String successor) {
+    writeAttribute(tableIdentity, SchemaElement.Id.TABLE, REKEYED, successor);
+  }
+
+  /// Returns the identity of the table that replaced this one when it got a primary key, or null.
+  @Nullable String successor(String tableIdentity) {
+    Statement row = sql.get("SELECT definition FROM " + NAME + " WHERE tbl = ?1 AND kind = ?2");
+    row.bindText(1, tableIdentity).bindText(2, SchemaElement.Kind.TABLE.name() + REKEYED);
+    String successor = row.step() ? row.columnText(0) : null;
+    row.reset();
+    return successor;
   }
 
   private void writeAttribute(String table, SchemaElement.Id id, String attribute, String value) {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param statements the SQLite statements, in execution order
 /// @param ignoresForeignKeys whether rows that reference a dropped table are left unchanged
-public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys) {
+/// @param rekeyed the table whose hidden key is replaced, or null
+public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys, @Nullable String rekeyed) {
   private static final Pattern STATEMENT_PREFIX =
       Pattern.compile(
           "\\s*+(?:DROP\\s++TABLE|ALTER\\s++(?:INDEX|TABLE))\\b.*+",
@@ -53,9 +54,9 @@ public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys)
           ? null
           : switch (command) {
             case Command.DropTables drops ->
-                new PostgresSteps(childrenFirst(connection, drops), drops.cascade());
+                new PostgresSteps(childrenFirst(connection, drops), drops.cascade(), null);
             case Command.RenameIndex rename ->
-                new PostgresSteps(renameIndex(connection, rename), false);
+                new PostgresSteps(renameIndex(connection, rename), false, null);
             case AlterTable alter when HiddenKey.isReplacedBy(alter) ->
                 replaceHiddenKey(connection, alter);
             default -> null;
@@ -88,7 +89,7 @@ public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys)
     statements.addAll(definitions(connection, "index", table.name()));
     statements.addAll(definitions(connection, "trigger", table.name()));
     statements.add(alter.sql());
-    return new PostgresSteps(statements, true);
+    return new PostgresSteps(statements, true, table.name().text());
   }
 
   /// Returns the statements that created a table, or the user's indexes or triggers on it.

@@ -274,4 +274,75 @@ class KeylessTableTest {
     assertThatThrownBy(() -> run(a, "INSERT INTO child VALUES (3, 9)"))
         .hasMessageContaining("FOREIGN KEY constraint failed");
   }
+
+  private void createWithHiddenKey() {
+    run(a, "CREATE TABLE t(id int, name TEXT, vg_row_id INTEGER PRIMARY KEY)");
+    syncAll();
+    run(b, "INSERT INTO t(id, name) VALUES (1, 'received')");
+    syncAll();
+  }
+
+  @Test
+  void replacingHiddenKeyKeepsConcurrentInserts() {
+    Replica c = replica();
+    createWithHiddenKey();
+    run(b, "INSERT INTO t(id, name) VALUES (2, 'b')");
+    run(c, "INSERT INTO t(id, name) VALUES (3, 'c')");
+    run(a, "ALTER TABLE t ADD PRIMARY KEY (id)");
+    run(a, "ALTER TABLE t RENAME name TO label", "ALTER TABLE t RENAME TO u");
+    syncAll();
+
+    for (Replica replica : replicas) {
+      assertThat(rows(replica, "SELECT id, label FROM u ORDER BY id"))
+          .isEqualTo("1,received 2,b 3,c");
+      assertThat(rows(replica, "SELECT name FROM sqlite_schema WHERE name LIKE '%unkeyed%'"))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void concurrentInsertGetsOneGeneratedKey() {
+    Replica c = replica();
+    createWithHiddenKey();
+    run(b, "INSERT INTO t(id, name) VALUES (2, 'b')");
+    sendAll(b, c);
+    run(a, "ALTER TABLE t ADD COLUMN k INTEGER PRIMARY KEY");
+    syncAll();
+
+    for (Replica replica : replicas) {
+      assertThat(rows(replica, "SELECT name FROM t ORDER BY id")).isEqualTo("received b");
+      assertThat(rows(replica, "SELECT k > 1000 FROM t WHERE id = 2")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void concurrentInsertsThatViolateTheNewKeyStayInLocalTable() {
+    createWithHiddenKey();
+    run(b, "INSERT INTO t(id, name) VALUES (1, 'duplicate'), (NULL, 'null'), (2, 'fits')");
+    run(a, "ALTER TABLE t ADD PRIMARY KEY (id)");
+    syncAll();
+
+    assertThat(rows(a, "SELECT id, name FROM t ORDER BY id")).isEqualTo("1,received 2,fits");
+    assertThat(rows(b, "SELECT * FROM t_unkeyed ORDER BY name")).isEqualTo("1,duplicate null,null");
+  }
+
+  @Test
+  void droppingTableWithHiddenKeyStillDiscardsConcurrentInserts() {
+    createWithHiddenKey();
+    run(b, "INSERT INTO t(id, name) VALUES (2, 'b')");
+    run(a, "DROP TABLE t", "CREATE TABLE t(id int PRIMARY KEY, name TEXT)");
+    syncAll();
+
+    assertThat(rows(b, "SELECT * FROM t")).isEmpty();
+  }
+
+  @Test
+  void hiddenKeyIsNotReplacedWhileMemberIsOutdated() {
+    a.core().schema().setOutdatedMembers(() -> List.of("127.0.0.1:8787"));
+    createWithHiddenKey();
+
+    assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD PRIMARY KEY (id)"))
+        .hasMessageContaining("upgrade all nodes");
+    assertThat(rows(a, "SELECT name FROM t WHERE vg_row_id > 0")).isEqualTo("received");
+  }
 }

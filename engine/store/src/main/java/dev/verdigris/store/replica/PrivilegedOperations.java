@@ -1,5 +1,9 @@
 package dev.verdigris.store.replica;
 
+
+import java.util.List;
+import dev.verdigris.schema.RekeyedTables;
+import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.ProtectedTable;
@@ -98,12 +102,22 @@ final class PrivilegedOperations {
     if (steps == null) {
       return false;
     }
+    String rekeyed = steps.rekeyed();
+ReplicatedTable replaced = rekeyed == null ? null : engine.tables().find(rekeyed);
+List<String> outdated = replaced == null ? List.of() : authorizer.outdatedMembers();
+    if (replaced != null && !outdated.isEmpty()) {
+      throw authorizer.deny(RekeyedTables.outdatedMember(replaced.name(), outdated.getFirst()));
+    }
     boolean enforced = engine.sql().enforcesForeignKeys();
     engine.sql().enforceForeignKeys(enforced && !steps.ignoresForeignKeys());
     try {
       steps.statements().forEach(executor);
     } finally {
       engine.sql().enforceForeignKeys(enforced);
+    }
+    ReplicatedTable successor = rekeyed == null ? null : engine.tables().find(rekeyed);
+    if (replaced != null && successor != null) {
+      runUnrestricted(() -> RekeyedTables.recordSuccessor(engine, replaced, successor));
     }
     return true;
   }
