@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param statements the SQLite statements, in execution order
 /// @param ignoresForeignKeys whether rows that reference a dropped table are left unchanged
 /// @param rekeyed the table whose hidden key is replaced, or null
-public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys, @Nullable String rekeyed) {
+public record PostgresSteps(
+    List<String> statements, boolean ignoresForeignKeys, @Nullable String rekeyed) {
   private static final Pattern STATEMENT_PREFIX =
       Pattern.compile(
           "\\s*+(?:DROP\\s++TABLE|ALTER\\s++(?:INDEX|TABLE))\\b.*+",

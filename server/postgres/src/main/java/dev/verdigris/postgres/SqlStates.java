@@ -15,6 +15,7 @@ import dev.verdigris.store.TransactionRolledBackException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -87,11 +88,20 @@ final class SqlStates {
           MessageRule.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
 
   /// The errors with which SQLite rejects valid PostgreSQL, and the messages that replace them.
-  private static final Map<String, String> ADVICE =
+  private static final Map<Pattern, String> ADVICE =
       Map.of(
-          "row value misused", "a row is supported only in a comparison; list its values instead",
-          "HAVING clause on a non-aggregate query",
-              "HAVING is not supported without GROUP BY or an aggregate; use WHERE");
+          Pattern.compile("row value misused"),
+          "a row is supported only in a comparison; list its values instead",
+          Pattern.compile("HAVING clause on a non-aggregate query"),
+          "HAVING is not supported without GROUP BY or an aggregate; use WHERE",
+          Pattern.compile("cannot modify (.*) because it is a view"),
+          "cannot modify $1 because it is a view; write to its table instead",
+          Pattern.compile("cannot drop PRIMARY KEY column: (.*)"),
+          "cannot drop PRIMARY KEY column: $1; copy the rows to a table with another key",
+          Pattern.compile("cannot drop UNIQUE column: (.*)"),
+          "cannot drop UNIQUE column: $1; drop its constraint first",
+          Pattern.compile("error in (?:index|table) .* after drop column: .*"),
+          "$0; first drop the index, constraint or generated column that uses the column");
 
   private SqlStates() {}
 
@@ -124,9 +134,11 @@ final class SqlStates {
       return new PgException(
           NOT_SUPPORTED, MissingFunctions.message(message.substring(NO_FUNCTION.length())));
     }
-    String advice = ADVICE.get(message);
-    if (advice != null) {
-      return new PgException(NOT_SUPPORTED, advice);
+    for (Map.Entry<Pattern, String> advice : ADVICE.entrySet()) {
+      Matcher matcher = advice.getKey().matcher(message);
+      if (matcher.matches()) {
+        return new PgException(NOT_SUPPORTED, matcher.replaceFirst(advice.getValue()));
+      }
     }
     String code = code(failure, message);
     // PostgreSQL's functions reject an argument with this exception.

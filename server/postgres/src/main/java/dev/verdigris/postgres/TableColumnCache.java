@@ -169,6 +169,9 @@ final class TableColumnCache implements Schema {
               .orElse(null);
       case TypeHint.ArrayOf(TypeHint element) -> {
         PgType type = type(element);
+        if (type == null && element instanceof TypeHint.Named) {
+          type = PgType.TEXT; // an enum
+        }
         yield type == null ? null : type.arrayType();
       }
       case TypeHint.OfParameter _, TypeHint.Unknown _ -> null;

@@ -43,9 +43,7 @@ class SequencesAndHiddenKeysTest {
             List.of(
                 "CREATE SEQUENCE s INCREMENT BY -1",
                 "CREATE SEQUENCE s MAXVALUE 1000 CYCLE",
-                "CREATE SEQUENCE s AS smallint",
                 "CREATE SEQUENCE s START WITH 4000000000000000000",
-                "CREATE TABLE t (id smallserial PRIMARY KEY)",
                 "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY (START 2000000000))",
                 "CREATE TABLE t (id bigint GENERATED ALWAYS AS IDENTITY (INCREMENT BY 2))",
                 "ALTER SEQUENCE ticket_id_seq RESTART WITH 2000000000",
@@ -82,6 +80,7 @@ class SequencesAndHiddenKeysTest {
 
     assertThat(db.state("INSERT INTO badge VALUES (1, 'overriding system value')"))
         .isEqualTo("428C9");
+    assertThat(db.state("PREPARE p AS INSERT INTO badge VALUES (1, 'a')")).isEqualTo("428C9");
     assertThat(db.state("INSERT INTO badge OVERRIDING USER VALUE VALUES (1, 'a')"))
         .isEqualTo("0A000");
     assertThat(db.run("INSERT INTO badge OVERRIDING SYSTEM VALUE VALUES (1, 'a') RETURNING id"))
@@ -100,7 +99,11 @@ class SequencesAndHiddenKeysTest {
 
     assertThat(
             List.of(
-                "DELETE FROM note", "TRUNCATE note", "CREATE TABLE memo (id bigint PRIMARY KEY)"))
+                "DELETE FROM note",
+                "TRUNCATE note",
+                "PREPARE p AS DELETE FROM note",
+                "DECLARE c CURSOR WITH HOLD FOR SELECT * FROM note",
+                "CREATE TABLE memo (id bigint PRIMARY KEY)"))
         .allSatisfy(sql -> assertThat(db.state(sql)).as(sql).isEqualTo("0A000"));
     assertThat(db.run("SELECT count(*) FROM public.note")).containsExactly("0");
   }
@@ -119,5 +122,94 @@ class SequencesAndHiddenKeysTest {
 
     assertThat(db.run("SELECT * FROM visit ORDER BY day")).containsExactly("1", "2");
     assertThat(db.run(key)).singleElement().asString().doesNotContain("vg_row_id");
+  }
+
+  @Test
+  void smallserialBecomesWiderColumn() throws SQLException {
+    db.run(
+        "CREATE TABLE small1 (id smallserial PRIMARY KEY)",
+        "CREATE TABLE small2 (id smallint GENERATED ALWAYS AS IDENTITY PRIMARY KEY)",
+        "CREATE TABLE small3 (id smallint PRIMARY KEY)",
+        "CREATE SEQUENCE small3_id_seq AS smallint",
+        "ALTER TABLE small3 ALTER id SET DEFAULT nextval('small3_id_seq')");
+
+    for (String table : List.of("small1", "small2", "small3")) {
+      assertThat(db.run("INSERT INTO " + table + " DEFAULT VALUES RETURNING id > 32767"))
+          .containsExactly("t");
+      assertThat(db.run("SELECT pg_typeof(id) FROM " + table)).containsExactly("integer");
+    }
+  }
+
+  @Test
+  void sequenceFunctionsWorkInUpsertsAndReturning() throws SQLException {
+    db.run(
+        "CREATE SEQUENCE revision",
+        "CREATE TABLE page (id bigint PRIMARY KEY, revision bigint)",
+        "INSERT INTO page VALUES (1, 0)",
+        "INSERT INTO page VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET revision ="
+            + " nextval('revision')");
+    assertThat(db.run("SELECT revision = currval('revision') FROM page")).containsExactly("t");
+
+    db.run("UPDATE page SET revision = 7 RETURNING setval('revision', revision)");
+    assertThat(db.run("SELECT currval('revision')")).containsExactly("7");
+
+    assertThat(db.run("DELETE FROM page RETURNING nextval('revision')"))
+        .isEqualTo(db.run("SELECT lastval()"));
+  }
+
+  @Test
+  void lastvalReportsGeneratedColumnThatIsNotTheKey() throws SQLException {
+    db.run(
+        "CREATE TABLE event (name text PRIMARY KEY, position bigserial)",
+        "INSERT INTO event (name) VALUES ('a'), ('b')");
+    assertThat(db.run("SELECT name FROM event WHERE position = lastval()")).containsExactly("b");
+
+    db.run("INSERT INTO event VALUES ('c', DEFAULT)", "INSERT INTO event VALUES ('d', 1)");
+    assertThat(db.run("SELECT name FROM event WHERE position = currval('event_position_seq')"))
+        .containsExactly("c");
+  }
+
+  @Test
+  void viewPreventsDroppingItsColumn() throws SQLException {
+    db.run(
+        "CREATE TABLE sale (id bigint PRIMARY KEY, total int, remark text)",
+        "CREATE TABLE refund (id bigint PRIMARY KEY, remark text)",
+        "CREATE VIEW report AS SELECT s.total, r.remark FROM sale s JOIN refund r USING (id)",
+        "ALTER TABLE sale DROP remark");
+    assertThat(db.state("ALTER TABLE sale DROP total")).isEqualTo("2BP01");
+    assertThat(db.run("SELECT count(*) FROM report")).containsExactly("0");
+
+    db.run("ALTER TABLE sale DROP total CASCADE");
+    assertThat(db.state("SELECT * FROM report")).isEqualTo("42P01");
+  }
+
+  @Test
+  void computedArrayOfEnumsHasArraySyntax() throws SQLException {
+    db.run(
+        "CREATE TYPE level AS ENUM ('low', 'high')",
+        "CREATE TABLE alarm (id bigint PRIMARY KEY, level level)",
+        "INSERT INTO alarm VALUES (1, 'high'), (2, 'low')");
+
+    assertThat(db.run("SELECT array_agg(level ORDER BY level) FROM alarm"))
+        .containsExactly("{low,high}");
+  }
+
+  @Test
+  void unsupportedDefinitionsAndWritesGetAdvice() throws SQLException {
+    db.run(
+        "CREATE TABLE part (id bigint PRIMARY KEY, code text UNIQUE, size int, color text)",
+        "CREATE INDEX ON part (size)",
+        "CREATE VIEW colors AS SELECT color FROM part");
+
+    assertThat(
+            List.of(
+                "ALTER TABLE part DROP id",
+                "ALTER TABLE part DROP code",
+                "ALTER TABLE part DROP size",
+                "UPDATE colors SET color = 'red'",
+                "CREATE TABLE t (a int, UNIQUE (a) DEFERRABLE)",
+                "CREATE TABLE t (a int, UNIQUE NULLS NOT DISTINCT (a))",
+                "CREATE TEMP TABLE t (a int) ON COMMIT DROP"))
+        .allSatisfy(sql -> assertThat(db.state(sql)).as(sql).isEqualTo("0A000"));
   }
 }

@@ -42,7 +42,9 @@ final class CursorReader {
 
   /// Parses and translates a statement that is embedded in another.
   private Run embeddedCommand() {
-    return PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), context);
+    Command command = script.embeddedCommand();
+    PostgresSql.check(command, context);
+    return PostgresSql.run(command, script.usedPostgresOnlySyntax(), context);
   }
 
   private PostgresCommand prepare() {
@@ -57,6 +59,7 @@ final class CursorReader {
     }
     script.expect("AS");
     Command command = script.embeddedCommand();
+    PostgresSql.check(command, context);
     Run statement =
         PostgresSql.run(
             command, script.usedPostgresOnlySyntax(), context.withParameterTypes(types));

@@ -1,9 +1,11 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Command.Drop;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
@@ -16,11 +18,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Gives `DROP TABLE` and `DROP VIEW` their meaning in the `postgres` dialect: views and the foreign keys of other
 /// tables prevent it or, with `CASCADE`, are dropped. The rows of other tables never change.
 final class DropTables {
+  private static final Pattern CASCADE = Pattern.compile("(?i)\\bCASCADE$");
+
   private DropTables() {}
 
   /// Returns null if the statement is of another kind.
@@ -79,6 +84,50 @@ final class DropTables {
     steps.add(
         PostgresSql.run(new Command.DropTables(all.drops(), true, all.span()), true, context));
     return steps;
+  }
+
+  /// Returns the steps that drop the views that refer to a dropped column by name.
+  ///
+  /// @throws UnsupportedSqlException if there are any, unless the clause has `CASCADE`
+  static List<PostgresCommand> viewsOfColumn(
+      Name table, AlterTable.DropColumn drop, Schema schema) {
+    var steps = new ArrayList<PostgresCommand>();
+    List<Schema.Column> columns = schema.columns(table.text());
+    if (columns == null || columns.stream().noneMatch(column -> drop.column().is(column.name()))) {
+      return steps;
+    }
+    boolean cascade = CASCADE.matcher(drop.span().text()).find();
+    var visited = new HashSet<String>();
+    for (String view : schema.views()) {
+      String sql = schema.view(view);
+      if (sql != null
+          && reads(sql, table)
+          && readsColumn(sql, table, drop.column())
+          && visited.add(Name.folded(view))) {
+        steps.add(cascade(drop.column(), "view " + view, cascade));
+        dropViews(List.of(Name.of(view)), cascade, schema, visited, steps);
+        steps.add(Run.of("DROP VIEW", "DROP VIEW " + Name.inQuotes(view).sql()));
+      }
+    }
+    return steps;
+  }
+
+  private static boolean readsColumn(String view, Name table, Name column) {
+    var aliases = new ArrayList<Name>();
+    var references = new ArrayList<Expression.Column>();
+    Sql.parse(view)
+        .walk(
+            node -> {
+              if (node instanceof Source.Table source && source.name().is(table)) {
+                aliases.add(source.exposedName());
+              } else if (node instanceof Expression.Column read && read.name().is(column)) {
+                references.add(read);
+              }
+              return true;
+            });
+    return references.stream()
+        .map(Expression.Column::table)
+        .anyMatch(qualifier -> qualifier == null || aliases.stream().anyMatch(qualifier::is));
   }
 
   /// Returns the notice that a dependent object is dropped.

@@ -48,6 +48,9 @@ final class MissingSyntax {
       \\bEXCLUDE (USING|\\().* ¦ an exclusion constraint ¦ use UNIQUE, or check the rule in the application
       ROW LEVEL SECURITY|(ENABLE|DISABLE|FORCE) (ROW|TRIGGER|RULE|ALWAYS|REPLICA)\\b ¦ this form of ALTER TABLE ¦ remove it
       EXECUTE (FUNCTION|PROCEDURE)|FOR EACH STATEMENT ¦ a trigger function ¦ write the trigger in SQLite's syntax
+      (UNIQUE|PRIMARY KEY) (\\([^()]*\\) )?DEFERRABLE ¦ a deferrable key ¦ remove DEFERRABLE, and order the writes so that no value occurs twice
+      NULLS (NOT )?DISTINCT ¦ NULLS DISTINCT or NULLS NOT DISTINCT ¦ omit it; to allow one NULL, create a unique index on coalesce(column, constant)
+      ON COMMIT (DROP|DELETE|PRESERVE) ¦ ON COMMIT ¦ drop or empty the table with a separate statement
       WITH (NO )?DATA|WITH (LOCAL |CASCADED )?CHECK OPTION|VIEW \\S+ WITH \\( ¦ this option ¦ remove it
       (?<![\\w'])(#|@[@?]?|\\|\\|?/|<->|<=>|<<=|>>=|&[<>]|-\\|-|!!|~[<>]=?~|\\^@)\\s ¦ this operator ¦ use a function such as abs, sqrt or starts_with, or compute the value in the application
       """;

@@ -152,10 +152,7 @@ public final class PostgresSql {
     }
     boolean postgresOnly = script.usedPostgresOnlySyntax();
     try {
-      if (context.schema() != null && context.dialect() == Dialect.POSTGRES) {
-        SearchPaths.check(command, context.schema());
-        IdentityColumns.check(command, context.schema());
-      }
+      check(command, context);
       Script definition =
           context.dialect() == Dialect.POSTGRES
               ? TypedDefinitions.of(command, postgresOnly, context)
@@ -166,6 +163,17 @@ public final class PostgresSql {
       return definition != null ? definition : run(command, postgresOnly, context);
     } catch (UnsupportedSqlException e) {
       return new Unsupported(String.valueOf(e.getMessage()), e.sqlState());
+    }
+  }
+
+  /// Checks a client's statement against the `search_path` and the identity columns.
+  ///
+  /// @throws UnsupportedSqlException if the statement is rejected
+  static void check(Command command, TranslationContext context) {
+    Schema schema = context.schema();
+    if (schema != null && context.dialect() == Dialect.POSTGRES) {
+      SearchPaths.check(command, schema);
+      IdentityColumns.check(command, schema);
     }
   }
 

@@ -76,6 +76,24 @@ final class SequenceCalls extends StatementRewriter {
   }
 
   @Override
+  Insert.Upsert upsert(Insert.Upsert upsert) {
+    Expression where = upsert.where();
+    return new Insert.Upsert(
+        upsert.target(),
+        upsert.targetWhere(),
+        upsert.assignments().stream()
+            .map(set -> new Update.Assignment(set.columns(), expression(set.value()), set.span()))
+            .toList(),
+        where == null ? null : expression(where),
+        upsert.span());
+  }
+
+  @Override
+  List<ResultColumn> returning(List<ResultColumn> columns) {
+    return columns.stream().map(this::resultColumn).toList();
+  }
+
+  @Override
   public ResultColumn resultColumn(ResultColumn column) {
     return super.resultColumn(
         column instanceof ResultColumn.Single single

@@ -15,10 +15,6 @@ final class SequenceOptions {
   /// Below all 64-bit keys that are generated after the first days of 2026.
   private static final long INT64_KEY_MIN = 1_000_000_000_000L;
 
-  static final String SMALLINT_UNSUPPORTED =
-      "smallserial and smallint sequences are not supported, because 16 bits are too few to divide"
-          + " among nodes; use serial or integer";
-
   /// Null if unspecified.
   @Nullable Long increment;
 
@@ -86,8 +82,8 @@ final class SequenceOptions {
     isNarrow =
         switch (type) {
           case "bigint", "int8" -> false;
-          case "integer", "int", "int4" -> true;
-          case "smallint", "int2" -> throw new UnsupportedSqlException(SMALLINT_UNSUPPORTED);
+          case "integer", "int", "int4", "smallint", "int2" -> true;
+
           default ->
               throw new UnsupportedSqlException(
                   "22023", "sequence type must be smallint, integer, or bigint");

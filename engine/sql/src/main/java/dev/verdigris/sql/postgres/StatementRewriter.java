@@ -3,9 +3,11 @@ package dev.verdigris.sql.postgres;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Delete;
 import dev.verdigris.sql.Insert;
+import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Update;
+import java.util.List;
 
 /// A rewriter that also descends into `INSERT`, `UPDATE` and `DELETE`.
 abstract class StatementRewriter extends Rewriter {
@@ -20,8 +22,8 @@ abstract class StatementRewriter extends Rewriter {
               insert.table(),
               insert.columns(),
               insert.rows() == null ? null : select(insert.rows()),
-              insert.upserts(),
-              insert.returning(),
+              insert.upserts().stream().map(this::upsert).toList(),
+              returning(insert.returning()),
               insert.span());
       case Update update ->
           new Update(
@@ -35,7 +37,7 @@ abstract class StatementRewriter extends Rewriter {
                   .toList(),
               update.from() == null ? null : from(update.from()),
               update.where() == null ? null : expression(update.where()),
-              update.returning(),
+              returning(update.returning()),
               update.orderBy(),
               update.limit(),
               update.span());
@@ -44,11 +46,21 @@ abstract class StatementRewriter extends Rewriter {
               delete.with() == null ? null : with(delete.with()),
               delete.table(),
               delete.where() == null ? null : expression(delete.where()),
-              delete.returning(),
+              returning(delete.returning()),
               delete.orderBy(),
               delete.limit(),
               delete.span());
       default -> command;
     };
+  }
+
+  /// Rewrites an `ON CONFLICT` clause. By default, it is unchanged.
+  Insert.Upsert upsert(Insert.Upsert upsert) {
+    return upsert;
+  }
+
+  /// Rewrites a `RETURNING` clause. By default, it is unchanged.
+  List<ResultColumn> returning(List<ResultColumn> columns) {
+    return columns;
   }
 }

@@ -9,6 +9,7 @@ import dev.verdigris.sql.Expression.Binary;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Call;
 import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
@@ -86,12 +87,38 @@ final class TimeDefaults {
       return command;
     }
     var defaults = new TimeDefaults(table);
+    if (command instanceof Insert insert && hasOnlyValues(insert.rows())) {
+      defaults.addSequences();
+    }
     if (defaults.values.isEmpty()) {
       return command;
     }
     return command instanceof Insert insert
         ? defaults.insert(insert)
         : defaults.update((Update) command);
+  }
+
+  /// In a query, a generated value would defeat `DISTINCT` and ignore `ORDER BY`.
+  private static boolean hasOnlyValues(@Nullable Select rows) {
+    return rows == null || (rows.core() instanceof Select.Values && rows.arms().isEmpty());
+  }
+
+  /// Also supplies the generated columns other than the key, so that `lastval` and `currval` report
+  /// their values.
+  private void addSequences() {
+    for (ColumnDefinition column : table.columns()) {
+      if (!column.type().startsWith("pg_int")
+          && column.constraints().stream().anyMatch(GeneratedDefault::is)) {
+        String name = table.name().text();
+        Expression value =
+            Casts.call(
+                Sequences.RECORD_FUNCTION,
+                Literal.text(Sequences.nameOf(name, column.name().text())),
+                Casts.call(GeneratedDefault.FUNCTION, Literal.text(name)),
+                Literal.integer(1));
+        values.put(column.name().folded(), new Expression.Cast(value, "int8", Span.SYNTHETIC));
+      }
+    }
   }
 
   private Insert insert(Insert insert) {

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// and converts defaults and expressions to stored forms. [DdlTranslator] translates the result.
 final class TypedDefinitions {
   private static final Pattern SERIAL = Pattern.compile("(?i)(?:big|small)?serial[248]?");
-  private static final Pattern NARROW_SERIAL = Pattern.compile("(?i)serial4?");
-  private static final Pattern SMALLINT = Pattern.compile("(?i)smallserial|serial2|pg_int2");
+  private static final Pattern NARROW_SERIAL = Pattern.compile("(?i)smallserial|serial[24]?");
 
   private final TranslationContext context;
   private final Schema schema;
@@ -131,11 +130,9 @@ final class TypedDefinitions {
   ///
   /// @param clause the `GENERATED … AS IDENTITY` clause; empty if there is none
   private void checkSequence(Name table, Name column, String type, String clause) {
-    if (SMALLINT.matcher(type).matches()) {
-      throw new UnsupportedSqlException(SequenceOptions.SMALLINT_UNSUPPORTED);
-    }
+
     SequenceOptions options = SequenceOptions.ofIdentity(clause);
-    boolean isNarrow = type.equals("pg_int4");
+    boolean isNarrow = type.startsWith("pg_int");
     options.requireSatisfiableByColumn(isNarrow);
     String name = options.name;
     if (name != null
@@ -234,7 +231,7 @@ final class TypedDefinitions {
       after.add(
           new PostgresCommand.NoOp(
               "",
-              "table %s was recreated from this node's rows; rows that it had not yet received from other nodes are discarded"
+              "table %s was recreated from this node's rows; other nodes add the rows that they inserted meanwhile, but their concurrent updates and deletes of this node's rows are discarded"
                   .formatted(alter.table().text())));
     }
     var changes = new ArrayList<AlterTable.Change>();
@@ -267,6 +264,10 @@ final class TypedDefinitions {
                   set.column(), (Constraint.Default) constraint(set.value(), type), set.span()));
         }
         case AlterTable.SetType set -> setType(alter, set, changes);
+        case AlterTable.DropColumn drop -> {
+          before.addAll(DropTables.viewsOfColumn(alter.table(), drop, schema));
+          changes.add(drop);
+        }
         case AlterTable.RenameTo rename -> {
           String table = alter.table().text();
           String qualifier = table.substring(0, table.indexOf('.') + 1);
@@ -299,6 +300,9 @@ final class TypedDefinitions {
     boolean isIdentity = clause.accept("GENERATED");
     String type = declarations.getOrDefault(set.column().folded(), "");
     checkSequence(table, set.column(), type, isIdentity ? written : "");
+    if (type.equals("pg_int2")) { // 16 bits are too few to divide among nodes
+      changes.add(new AlterTable.SetType(set.column(), "pg_int4", null, set.span()));
+    }
     changes.add(set);
     if (isIdentity) {
       changes.add(new AlterTable.SetIdentity(set.column(), clause.is("ALWAYS"), set.span()));

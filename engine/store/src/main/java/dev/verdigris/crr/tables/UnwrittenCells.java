@@ -43,7 +43,8 @@ public final class UnwrittenCells {
         + Names.quoted(table.columns().get(column))
         + " = "
         + value
-        + " WHERE " + hasClock(table, condition);
+        + " WHERE "
+        + hasClock(table, condition);
   }
 
   private static String hasClock(ReplicatedTable table, String condition) {
