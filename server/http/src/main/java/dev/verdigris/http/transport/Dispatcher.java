@@ -22,8 +22,6 @@ import java.util.function.Supplier;
 /// Thread-safe.
 public final class Dispatcher {
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
-  private static final HttpStatusException INTERNAL_ERROR =
-      HttpStatusException.json(ErrorCode.INTERNAL, "internal error");
 
   private final RequestAuthenticator authenticator;
   private final List<Route> routes;
@@ -125,9 +123,9 @@ public final class Dispatcher {
           Level.ERROR,
           "HTTP request failed uri=" + PathParameter.path(exchange.head().uri()),
           unexpected);
-      sendError(exchange, INTERNAL_ERROR);
+      sendError(exchange, internalError());
     } catch (InvariantViolationError | OutOfMemoryError fatal) {
-      sendError(exchange, INTERNAL_ERROR);
+      sendError(exchange, internalError());
       throw fatal;
     }
   }
@@ -183,5 +181,9 @@ public final class Dispatcher {
     } catch (ClientDisconnectedException disconnected) {
       LOG.log(Level.DEBUG, "HTTP client disconnected reason={0}", disconnected.getMessage());
     }
+  }
+
+  private static HttpStatusException internalError() {
+    return HttpStatusException.json(ErrorCode.INTERNAL, "internal error");
   }
 }
