@@ -23,6 +23,8 @@ import dev.verdigris.store.Health;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,7 +80,9 @@ final class ComponentSet implements ComponentContext {
   }
 
   void start(ShutdownStack resources) throws IOException, TlsException {
-    for (Component<?> component : all()) {
+    List<Component<?>> ordered = new ArrayList<>(all());
+    ordered.sort(Comparator.comparing(Component::startPhase));
+    for (Component<?> component : ordered) {
       component.start();
       resources.add(name(component), component::stop);
     }

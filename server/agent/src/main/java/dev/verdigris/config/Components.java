@@ -17,8 +17,8 @@ import java.util.List;
 /// The list of everything that a server consists of.
 final class Components {
   /// The sections of the configuration, in the order in which they are printed. Each one that is a
-  /// [dev.verdigris.component.ComponentType] also runs a component; components start in this order
-  /// and stop in reverse. The other sections configure the node or the process.
+  /// [dev.verdigris.component.ComponentType] also runs a component; the components of a phase
+  /// start in this order and stop in reverse. The other sections configure the node or the process.
   static final List<Section<?>> ALL =
       List.of(
           new DbSection(),

@@ -20,6 +20,7 @@ import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSchema;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeHooks;
 import dev.verdigris.node.runtime.NodeSupervisor;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Shows that one class and one list entry are all that a new component needs, and checks the
 /// configuration that components start with.
@@ -58,6 +61,8 @@ class ComponentTest {
     record Settings(long level) {}
 
     final List<String> events = new CopyOnWriteArrayList<>();
+    volatile Component.StartPhase phase = Component.StartPhase.DEFAULT;
+    volatile boolean startedAfterApi;
 
     @Override
     public Class<Settings> type() {
@@ -80,7 +85,13 @@ class ComponentTest {
         private volatile long level = initial.level();
 
         @Override
+        public StartPhase startPhase() {
+          return phase;
+        }
+
+        @Override
         public void start() {
+          startedAfterApi = !((ComponentSet) context).addresses(ApiSettings.class).isEmpty();
           events.add("start " + level);
         }
 
@@ -117,6 +128,17 @@ class ComponentTest {
 
   private final Tank tank = new Tank();
   @TempDir private Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"RESTRICTIONS, false", "SQL_LISTENERS, false", "DEFAULT, true"})
+  void earlierPhasesStartBeforeTheApiResponds(Component.StartPhase phase, boolean startsAfterApi)
+      throws Exception {
+    tank.phase = phase;
+    try (Agent _ = Agent.start(read(""))) {
+      assertThat(tank.events).containsExactly("start 50");
+      assertThat(tank.startedAfterApi).isEqualTo(startsAfterApi);
+    }
+  }
 
   private Path configure(String lines) throws IOException {
     return Files.writeString(

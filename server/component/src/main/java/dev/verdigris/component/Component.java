@@ -17,6 +17,19 @@ import java.util.Map;
 ///
 /// @param <C> the record that holds the component's configuration section
 public interface Component<C> extends AutoCloseable {
+  /// Components start phase by phase, and stop in reverse.
+  enum StartPhase {
+    /// For a component that may forbid writes, and must do so before any client connects.
+    RESTRICTIONS,
+    /// For a SQL listener, which must accept clients once the HTTP API responds to health checks.
+    SQL_LISTENERS,
+    DEFAULT
+  }
+
+  default StartPhase startPhase() {
+    return StartPhase.DEFAULT;
+  }
+
   /// Starts the component. An exception prevents the server from starting.
   void start() throws IOException, TlsException;
 

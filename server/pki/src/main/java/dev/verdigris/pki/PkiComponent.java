@@ -44,6 +44,11 @@ final class PkiComponent implements Component<PkiConfig> {
   }
 
   @Override
+  public StartPhase startPhase() {
+    return StartPhase.RESTRICTIONS;
+  }
+
+  @Override
   public void start() throws IOException, TlsException {
     PkiFiles files = initial.files();
     if (files == null) {
