@@ -45,7 +45,8 @@ final class Router {
     }
     if (path.equals("/") || path.equals("/ui") || path.startsWith("/ui/")) {
       throw new ApiException(
-          404, "Verdigris has no web UI; run verdigris service list, or get /v1/catalog/services");
+          404,
+          "this listener has no web UI; open /ui on the HTTP API, or run verdigris service list");
     }
     throw new ApiException(
         404, "unknown endpoint " + path + "; see the Consul API reference of Verdigris");
