@@ -1,15 +1,11 @@
 package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Expression.UnaryOperator;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.Over;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
@@ -17,73 +13,30 @@ import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.QueryResults.Use;
 import dev.verdigris.sql.postgres.Scope.KnownColumn;
 import dev.verdigris.sql.postgres.SqlType.Kind;
-import dev.verdigris.sql.postgres.TypedTranslator.NamedValue;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Translates the queries of the `postgres` dialect: their result types, grouping, ordering and set
-/// operations.
+/// Translates the queries of the `postgres` dialect for each of their uses, with `WITH`, `ORDER BY`
+/// and `LIMIT`. [SelectClauses] translates the other clauses, and [SetOperations] combines queries.
 final class TypedQueries {
   private final TypedTranslator translator;
   private final Coercions coercions;
   private final TypedComparisons comparisons;
   private final TypedCalls calls;
-  private final IdentityHashMap<Select, List<Output>> outputs = new IdentityHashMap<>();
+  private final SelectClauses selects;
+  private final SetOperations setOperations;
+  private final TypedDistinctOn distinctOn;
+  final QueryResults results;
 
   /// The core that is being translated.
-  private Core current = new Core();
-
-  /// Who receives the rows of a query, which determines the names and forms of its columns.
-  private enum Use {
-    CLIENT,
-    /// An enclosing query, which references the columns by their names.
-    SOURCE,
-    /// An expression, which references the columns by their positions.
-    OPERAND
-  }
-
-  /// A `SELECT` or `VALUES` whose values are translated but not yet converted to the result types.
-  private static final class Core {
-    final List<String> names = new ArrayList<>();
-    final List<List<Expression>> rows = new ArrayList<>();
-    final List<Expression> groupKeys = new ArrayList<>();
-    final List<Expression> distinctOn = new ArrayList<>();
-    List<ResultColumn> written = List.of();
-
-    /// The other clauses; null for `VALUES`.
-    Select.@Nullable Plain clauses;
-
-    /// Set while the select list is translated.
-    @Nullable SetReturningFunctions sets;
-
-    /// Set if a `*` stands for unknown columns, so that SQLite must expand it.
-    @Nullable List<ResultColumn> unexpanded;
-
-    final List<Output> unexpandedOutputs = new ArrayList<>();
-    boolean isAggregated;
-    boolean returnsSets;
-
-    List<Expression> values() {
-      return rows.getFirst();
-    }
-
-    boolean hasVolatileValue() {
-      return written.stream().anyMatch(TypedCalls::isVolatile);
-    }
-  }
+  private QueryCore current = new QueryCore();
 
   /// A query in an expression.
   ///
@@ -99,10 +52,10 @@ final class TypedQueries {
     this.coercions = coercions;
     this.comparisons = comparisons;
     this.calls = calls;
-  }
-
-  List<Output> outputs(Select select) {
-    return outputs.getOrDefault(select, List.of());
+    this.results = new QueryResults(translator, coercions);
+    this.selects = new SelectClauses(translator, coercions, comparisons, calls);
+    this.setOperations = new SetOperations(this, coercions, comparisons, selects, results);
+    this.distinctOn = new TypedDistinctOn(selects, comparisons);
   }
 
   @Nullable SetReturningFunctions sets() {
@@ -121,7 +74,7 @@ final class TypedQueries {
             .anyMatch(
                 column -> column instanceof ResultColumn.Single single && name.is(single.alias()));
     return isAlias
-        ? current.values().get(position(new Column(null, null, name), current, "alias"))
+        ? current.values().get(selects.position(new Column(null, null, name), current, "alias"))
         : null;
   }
 
@@ -235,7 +188,7 @@ final class TypedQueries {
                     }
                   })
               .select();
-      List<KnownColumn> columns = Scope.columns(outputs(select), table.columns());
+      List<KnownColumn> columns = Scope.columns(results.outputs(select), table.columns());
       scope.addCte(table.name(), columns);
       List<Name> names =
           columns == null || table.columns().isEmpty() || table.columns().size() > columns.size()
@@ -265,16 +218,15 @@ final class TypedQueries {
   /// @param afterFirst receives the columns of a compound query's first operand
   private Operand query(
       Select original, Use use, List<TypeHint> targets, Consumer<List<Output>> afterFirst) {
-    Select written = withIntersectionsFirst(original);
-    Core outerCore = current;
+    Select written = SetOperations.withIntersectionsFirst(original);
+    QueryCore outerCore = current;
     Scope queryScope = new Scope(translator.scope());
     Scope outerScope = translator.enter(queryScope);
     With with = written.with() == null ? null : with(written.with());
-    Core first = core(written.core());
+    QueryCore first = core(written.core());
     var cores = new ArrayList<>(List.of(first));
     if (!written.arms().isEmpty()) {
-      afterFirst.accept(
-          first.unexpanded != null ? first.unexpandedOutputs : describe(first, resultTypes(cores)));
+      afterFirst.accept(setOperations.columns(first));
     }
     for (Select.Arm arm : written.arms()) {
       translator.enter(queryScope);
@@ -293,12 +245,13 @@ final class TypedQueries {
     Operand query =
         cores.size() == 1 && first.clauses != null
             ? simple(written, first, use, isAssignedInPlace(written) ? targets : List.of())
-            : compound(written, cores, use, isAssignedInPlace(written) ? targets : List.of());
+            : setOperations.compound(
+                written, cores, use, isAssignedInPlace(written) ? targets : List.of());
     translator.enter(queryScope);
     Select.Limit limit = written.limit() == null ? null : limit(written.limit());
     if (use == Use.SOURCE
         && (limit == null || limit.offset() == null)
-        && cores.stream().anyMatch(Core::hasVolatileValue)
+        && cores.stream().anyMatch(QueryCore::hasVolatileValue)
         && cores.getLast().clauses != null) {
       // An offset keeps SQLite from evaluating a column once for each reference to it.
       limit =
@@ -309,7 +262,7 @@ final class TypedQueries {
               Span.SYNTHETIC);
     }
     Select select = query.select.withWith(with).withLimit(limit);
-    outputs.put(select, outputs(query.select));
+    results.record(select, results.outputs(query.select));
     translator.enter(outerScope);
     current = outerCore;
     boolean hasLimitOne =
@@ -319,235 +272,28 @@ final class TypedQueries {
     return new Operand(select, query.columns, query.hasOneRowAtMost || hasLimitOne);
   }
 
-  /// Nests each `INTERSECT` that follows another operator, because it binds more tightly in
-  /// PostgreSQL.
-  private static Select withIntersectionsFirst(Select select) {
-    var arms = new ArrayList<Select.Arm>();
-    for (Select.Arm arm : select.arms()) {
-      if (arm.operator() != Select.SetOperator.INTERSECT
-          || arms.isEmpty()
-          || arms.getLast().operator() == Select.SetOperator.INTERSECT) {
-        arms.add(arm);
-        continue;
-      }
-      Select.Arm previous = arms.removeLast();
-      var nested = new Source.Subselect(new Select(previous.core()).withArms(List.of(arm)), null);
-      arms.add(
-          new Select.Arm(
-              previous.operator(),
-              new Select.Plain(
-                  List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(nested), null),
-              previous.span()));
-    }
-    return select.withArms(arms);
-  }
-
-  /// Translates a core and leaves its scope current, because `ORDER BY` needs it.
-  private Core core(Select.Core written) {
-    var core = new Core();
+  private QueryCore core(Select.Core written) {
+    var core = new QueryCore();
     current = core;
-    translator.enter(new Scope(translator.scope()));
-    if (written instanceof Select.Plain plain) {
-      plain(plain, core);
-      return core;
-    }
-    for (Select.Tuple tuple : ((Select.Values) written).tuples()) {
-      core.rows.add(
-          tuple.values().stream()
-              .map(translator::expression)
-              .collect(Collectors.toCollection(ArrayList::new)));
-    }
-    core.values().forEach(_ -> core.names.add("column" + (core.names.size() + 1)));
+    selects.translate(written, core);
     return core;
   }
 
-  private void plain(Select.Plain original, Core core) {
-    DistinctOn distinctOn = DistinctOn.of(original);
-    Select.Plain written = distinctOn == null ? original : distinctOn.rest();
-    From from = written.from() == null ? null : translator.from(written.from());
-    var sets = new SetReturningFunctions(translator.types);
-    core.sets = sets;
-    selectList(written.columns(), from == null ? null : translator.starColumns(), core);
-    core.sets = null;
-    core.written = written.columns();
-    core.returnsSets = !sets.isEmpty();
-    Expression where = written.where() == null ? null : translator.condition(written.where());
-    var groupBy = new ArrayList<Expression>();
-    for (Expression term : written.groupBy()) {
-      boolean isInputColumn =
-          term instanceof Column column && translator.scope().mayHave(column.name());
-      Expression key = isInputColumn ? translator.expression(term) : term(term, core, "GROUP BY");
-      core.groupKeys.add(key);
-      groupBy.add(notAPosition(comparisons.groupKey(key)));
-    }
-    Expression having =
-        written.having() == null
-            ? null
-            : coercions.condition(translator.expression(written.having()), "HAVING");
-    core.isAggregated |= having != null || !groupBy.isEmpty();
-    if (core.isAggregated && core.returnsSets) {
-      throw new UnsupportedSqlException(
-          "set-returning functions are not supported in the select list of a grouped query; move"
-              + " them to FROM");
-    }
-    if (distinctOn != null) {
-      var terms =
-          (Expression.Call) ((ResultColumn.Single) original.columns().getFirst()).expression();
-      terms.arguments().forEach(term -> core.distinctOn.add(term(term, core, "DISTINCT ON")));
-    }
-    List<Select.NamedWindow> windows =
-        written.windows().stream()
-            .map(
-                named ->
-                    new Select.NamedWindow(
-                        named.name(), calls.window(named.window()), named.span()))
-            .toList();
-    core.clauses =
-        new Select.Plain(
-            written.distinct(),
-            List.of(),
-            core.returnsSets ? sets.joined(from) : from,
-            where,
-            groupBy,
-            having,
-            windows,
-            written.span());
-    var checked = new ArrayList<Node>(core.values());
-    if (having != null) {
-      checked.add(having);
-    }
-    checkGrouping(core, checked);
-  }
-
-  private void checkGrouping(Core core, List<? extends Node> translated) {
-    if (core.isAggregated) {
-      var grouping = new Grouping(translator, translator.scope().relations(), core.groupKeys);
-      translated.forEach(grouping::check);
-    }
-  }
-
-  /// @param star what `*` expands to; null if that is unknown
-  private void selectList(List<ResultColumn> written, @Nullable List<NamedValue> star, Core core) {
-    var values = new ArrayList<Expression>();
-    var unexpanded = new ArrayList<ResultColumn>();
-    boolean isKnown = true;
-    for (ResultColumn column : written) {
-      List<NamedValue> expanded =
-          switch (column) {
-            case ResultColumn.Single single ->
-                List.of(new NamedValue(name(single), translator.expression(single.expression())));
-            case ResultColumn.All _ -> star;
-            case ResultColumn.AllOf all ->
-                translator.scope().relations().stream()
-                    .filter(relation -> all.table().is(relation.name()))
-                    .findFirst()
-                    .map(translator::columnsOf)
-                    .orElse(null);
-          };
-      if (expanded == null) {
-        isKnown = false;
-        unexpanded.add(column);
-        core.unexpandedOutputs.add(new Output(null, TypeHint.UNKNOWN));
-        continue;
-      }
-      for (NamedValue each : expanded) {
-        if (each.value() instanceof Expression.Row) {
-          throw new UnsupportedSqlException(
-              "a row is not supported as a result; list its values as columns");
-        }
-        core.names.add(each.name());
-        values.add(each.value());
-        unexpanded.add(new ResultColumn.Single(each.value(), Name.of(each.name())));
-        core.unexpandedOutputs.add(new Output(each.name(), translator.types.of(each.value())));
-      }
-    }
-    core.rows.add(values);
-    core.unexpanded = isKnown ? null : unexpanded;
-  }
-
-  /// Returns a column's name. PostgreSQL folds an alias unless it is quoted.
-  private String name(ResultColumn.Single column) {
-    Name alias = column.alias();
-    // A column that SQLite declares with uppercase letters keeps the spelling of the query.
-    if (alias == null
-        && column.expression() instanceof Column reference
-        && reference.name().quotes() == Name.Quotes.NONE) {
-      Scope.Relation owner = translator.owner(reference);
-      Scope.KnownColumn known = owner == null ? null : owner.column(reference.name());
-      if (known != null && known.name().equals(reference.name().folded())) {
-        return known.name();
-      }
-    }
-    return alias != null && alias.quotes() == Name.Quotes.NONE
-        ? alias.folded()
-        : ResultNames.of(column);
-  }
-
-  /// Translates a term that may be the position or name of a result column.
-  private Expression term(Expression written, Core core, String clause) {
-    int position = position(written, core, clause);
-    return position < 0 ? translator.expression(written) : core.values().get(position);
-  }
-
-  /// Returns the index of the result column that a term references, or -1.
-  private int position(Expression term, Core core, String clause) {
-    if (term instanceof Literal literal && literal.kind() == Literal.Kind.INTEGER) {
-      if (core.unexpanded != null) {
-        throw new UnsupportedSqlException(
-            "a position in " + clause + " is not supported with this *; use the column's name");
-      }
-      int position = literal.text().matches("\\d{1,9}") ? Integer.parseInt(literal.text()) : 0;
-      if (position < 1 || position > core.names.size()) {
-        throw new UnsupportedSqlException(
-            "42P10", clause + " position " + literal.text() + " is not in select list");
-      }
-      return position - 1;
-    }
-    int found = -1;
-    for (int i = 0;
-        term instanceof Column column && column.table() == null && i < core.names.size();
-        i++) {
-      if (column.name().is(core.names.get(i))) {
-        if (found >= 0
-            && !canonical(core.values().get(found)).equals(canonical(core.values().get(i)))) {
-          throw new UnsupportedSqlException(
-              "42702", clause + " \"" + column.name().text() + "\" is ambiguous");
-        }
-        found = i;
-      }
-    }
-    return found;
-  }
-
-  private String canonical(Expression value) {
-    return Grouping.canonical(translator, value);
-  }
-
-  /// Keeps SQLite from reading a constant key as the position of a result column.
-  private static Expression notAPosition(Expression key) {
-    Expression inner = key instanceof Expression.Collate collate ? collate.left() : key;
-    // SQLite's parser also folds some tests to a constant.
-    boolean mayBeConstant =
-        inner instanceof Literal
-            || inner instanceof Expression.InList
-            || inner instanceof Expression.Binary test
-                && (test.operator() == BinaryOperator.IS
-                    || test.operator() == BinaryOperator.IS_NOT
-                    || test.operator() == BinaryOperator.AND);
-    return mayBeConstant ? Casts.call("coalesce", inner, Literal.NULL) : key;
-  }
-
-  private Operand simple(Select written, Core core, Use use, List<TypeHint> targets) {
+  private Operand simple(Select written, QueryCore core, Use use, List<TypeHint> targets) {
     Select.Plain clauses = Objects.requireNonNull(core.clauses);
     List<Expression> sorted =
-        written.orderBy().stream().map(term -> term(term.expression(), core, "ORDER BY")).toList();
-    checkGrouping(core, sorted);
-    requireSortedByKeys(core.distinctOn, sorted);
+        written.orderBy().stream()
+            .map(term -> selects.term(term.expression(), core, "ORDER BY"))
+            .toList();
+    selects.checkGrouping(core, sorted);
+    distinctOn.requireSortedByKeys(core.distinctOn, sorted);
     var orderBy = new ArrayList<OrderTerm>();
     for (Expression value : sorted) {
       if (clauses.distinct()
           && core.unexpanded == null
-          && core.values().stream().map(this::canonical).noneMatch(canonical(value)::equals)) {
+          && core.values().stream()
+              .map(selects::canonical)
+              .noneMatch(selects.canonical(value)::equals)) {
         throw new UnsupportedSqlException(
             "42P10", "for SELECT DISTINCT, ORDER BY expressions must appear in select list");
       }
@@ -558,7 +304,7 @@ final class TypedQueries {
         throw new UnsupportedSqlException(
             "DISTINCT ON is not supported with this *; list the columns explicitly");
       }
-      return unexpanded(
+      return results.unexpanded(
           new Select(clauses.withColumns(core.unexpanded)).withOrderBy(orderBy), core);
     }
     var values = new ArrayList<Expression>();
@@ -573,266 +319,22 @@ final class TypedQueries {
       Expression shown =
           isStored
               ? coercions.assign(value, targets.get(index))
-              : use == Use.CLIENT ? forClient(value) : value;
+              : use == Use.CLIENT ? results.forClient(value) : value;
       described.add(new Output(core.names.get(index), translator.types.of(shown)));
       if (clauses.distinct()) {
         shown = comparisons.groupKey(shown);
       }
       values.add(shown);
     }
-    List<ResultColumn> columns = aliased(values, core.names, use);
+    List<ResultColumn> columns = QueryResults.aliased(values, core.names, use);
     Select select =
         core.distinctOn.isEmpty()
             ? new Select(clauses.withColumns(columns)).withOrderBy(orderBy)
-            : firstRows(clauses, columns, core.distinctOn, orderBy);
+            : distinctOn.firstRows(clauses, columns, core.distinctOn, orderBy);
     boolean hasOneRow =
         !core.returnsSets
             && (clauses.from() == null || core.isAggregated && clauses.groupBy().isEmpty());
-    return described(select, described, hasOneRow);
-  }
-
-  /// `ORDER BY` must list all keys of `DISTINCT ON` before any other value.
-  private void requireSortedByKeys(List<Expression> keys, List<Expression> sorted) {
-    Set<String> missing =
-        keys.stream().map(this::canonical).collect(Collectors.toCollection(HashSet::new));
-    Set<String> all = Set.copyOf(missing);
-    for (int i = 0; i < sorted.size() && !missing.isEmpty(); i++) {
-      String value = canonical(sorted.get(i));
-      if (!all.contains(value)) {
-        throw new UnsupportedSqlException(
-            "42P10", "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
-      }
-      missing.remove(value);
-    }
-  }
-
-  private Operand unexpanded(Select select, Core core) {
-    outputs.put(select, core.unexpandedOutputs);
-    return new Operand(select, List.of(), false);
-  }
-
-  private Operand described(Select select, List<Output> columns, boolean hasOneRowAtMost) {
-    outputs.put(select, columns);
-    var references = new ArrayList<Expression>();
-    for (Output column : columns) {
-      int index = references.size();
-      Column reference =
-          select.core() instanceof Select.Values
-              ? new Column(null, null, Name.of("column" + (index + 1)))
-              : operandColumn(index);
-      references.add(translator.types.record(reference, column.type()));
-    }
-    return new Operand(select, references, hasOneRowAtMost);
-  }
-
-  private static Column operandColumn(int index) {
-    return new Column(null, null, Name.of("pg_value_" + index));
-  }
-
-  /// Names the columns. A client receives the names separately.
-  private static List<ResultColumn> aliased(List<Expression> values, List<String> names, Use use) {
-    List<String> unique = use == Use.SOURCE ? uniqueNames(names) : names;
-    var columns = new ArrayList<ResultColumn>();
-    for (Expression value : values) {
-      Name alias =
-          switch (use) {
-            case CLIENT -> null;
-            case SOURCE -> Name.of(unique.get(columns.size()));
-            case OPERAND -> operandColumn(columns.size()).name();
-          };
-      columns.add(new ResultColumn.Single(value, alias));
-    }
-    return columns;
-  }
-
-  /// Translates `DISTINCT ON`: numbers the rows of each key, and keeps the first.
-  private Select firstRows(
-      Select.Plain clauses,
-      List<ResultColumn> columns,
-      List<Expression> keys,
-      List<OrderTerm> orderBy) {
-    var computed = new ArrayList<ResultColumn>();
-    Function<Expression, Expression> compute =
-        value -> {
-          Column column = new Column(null, null, Name.of("pg_first_" + computed.size()));
-          computed.add(new ResultColumn.Single(value, column.name()));
-          return column;
-        };
-    var result = new ArrayList<ResultColumn>();
-    for (ResultColumn column : columns) {
-      var single = (ResultColumn.Single) column;
-      result.add(new ResultColumn.Single(compute.apply(single.expression()), single.alias()));
-    }
-    List<Expression> partition = keys.stream().map(comparisons::groupKey).map(compute).toList();
-    List<OrderTerm> order =
-        orderBy.stream()
-            .map(
-                term ->
-                    new OrderTerm(
-                        compute.apply(term.expression()),
-                        term.descending(),
-                        term.nulls(),
-                        term.span()))
-            .toList();
-    var number =
-        new Expression.Call(
-            Name.of("row_number"),
-            false,
-            false,
-            List.of(),
-            List.of(),
-            null,
-            new Over.Window(null, partition, order, null, Span.SYNTHETIC),
-            Span.SYNTHETIC);
-    Column rank = new Column(null, null, Name.of("pg_rank"));
-    var ranked =
-        new Select.Plain(
-            List.of(
-                new ResultColumn.All(Span.SYNTHETIC), new ResultColumn.Single(number, rank.name())),
-            new From(new Source.Subselect(new Select(clauses.withColumns(computed)), null)),
-            null);
-    var isFirst = new Expression.Binary(rank, BinaryOperator.EQUAL, Literal.integer(1));
-    return new Select(
-            new Select.Plain(
-                result, new From(new Source.Subselect(new Select(ranked), null)), isFirst))
-        .withOrderBy(order);
-  }
-
-  /// Translates `VALUES` and set operations, whose columns have the common type of their values.
-  private Operand compound(Select written, List<Core> cores, Use use, List<TypeHint> targets) {
-    Core first = cores.getFirst();
-    if (cores.stream().anyMatch(core -> core.unexpanded != null || !core.distinctOn.isEmpty())) {
-      throw new UnsupportedSqlException(
-          "an operand of a set operation has DISTINCT ON, or a * whose columns are unknown; check"
-              + " the table's name, list the columns, or use a subquery");
-    }
-    if (!targets.isEmpty()) {
-      Select.Core values =
-          rebuilt(
-              first,
-              use,
-              (value, index) ->
-                  index < targets.size() ? coercions.assign(value, targets.get(index)) : value);
-      return described(
-          new Select(values), describe(first, coercions.typesOf(first.values())), false);
-    }
-    List<SqlType> types = resultTypes(cores);
-    boolean comparesRows =
-        written.arms().stream().anyMatch(arm -> arm.operator() != Select.SetOperator.UNION_ALL);
-    // SQLite orders a compound query only by its columns, so sort keys need an enclosing query.
-    boolean isWrapped = use == Use.CLIENT || !written.orderBy().isEmpty();
-    var converted = new ArrayList<Select.Core>();
-    for (Core core : cores) {
-      boolean isCompared = comparesRows || core.clauses != null && core.clauses.distinct();
-      converted.add(
-          rebuilt(
-              core,
-              isWrapped ? Use.OPERAND : use,
-              (value, index) ->
-                  isCompared
-                      ? comparisons.equalityKey(value, types.get(index))
-                      : coercions.computed(value, types.get(index))));
-    }
-    var arms = new ArrayList<Select.Arm>();
-    written
-        .arms()
-        .forEach(
-            arm ->
-                arms.add(
-                    new Select.Arm(arm.operator(), converted.get(arms.size() + 1), arm.span())));
-    List<Output> columns = describe(first, types);
-    Select select = new Select(converted.getFirst()).withArms(arms);
-    Operand inner = described(select, columns, false);
-    if (!isWrapped) {
-      return inner;
-    }
-    var orderBy = new ArrayList<OrderTerm>();
-    for (OrderTerm term : written.orderBy()) {
-      // Only SQLite accepts a qualified name.
-      Expression key =
-          term.expression() instanceof Column column
-              ? new Column(null, null, column.name())
-              : term.expression();
-      int position = position(key, first, "ORDER BY");
-      if (position < 0) {
-        throw new UnsupportedSqlException(
-            "ORDER BY of a set operation can use only the names and positions of result columns");
-      }
-      orderBy.add(orderTerm(inner.columns.get(position), term));
-    }
-    List<Expression> values =
-        use == Use.CLIENT ? inner.columns.stream().map(this::forClient).toList() : inner.columns;
-    var outer =
-        new Select.Plain(
-            aliased(values, first.names, use), new From(new Source.Subselect(select, null)), null);
-    return described(new Select(outer).withOrderBy(orderBy), columns, false);
-  }
-
-  private List<SqlType> resultTypes(List<Core> cores) {
-    int count = cores.getFirst().names.size();
-    if (cores.stream().anyMatch(core -> core.names.size() != count)) {
-      throw new UnsupportedSqlException(
-          "42601", "each query of a set operation must have the same number of columns");
-    }
-    return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                coercions.common(
-                    cores.stream()
-                        .flatMap(core -> core.rows.stream())
-                        .map(row -> row.get(i))
-                        .toList(),
-                    cores.size() > 1 ? "UNION" : "VALUES"))
-        .toList();
-  }
-
-  private List<Output> describe(Core core, List<SqlType> types) {
-    return IntStream.range(0, types.size())
-        .mapToObj(i -> new Output(core.names.get(i), coercions.hint(types.get(i))))
-        .toList();
-  }
-
-  /// Builds a core with each value converted.
-  private static Select.Core rebuilt(
-      Core core, Use use, BiFunction<Expression, Integer, Expression> conversion) {
-    var tuples = new ArrayList<Select.Tuple>();
-    for (List<Expression> row : core.rows) {
-      tuples.add(
-          new Select.Tuple(
-              IntStream.range(0, row.size())
-                  .mapToObj(i -> conversion.apply(row.get(i), i))
-                  .toList(),
-              Span.SYNTHETIC));
-    }
-    return core.clauses == null
-        ? new Select.Values(tuples, Span.SYNTHETIC)
-        : core.clauses.withColumns(aliased(tuples.getFirst().values(), core.names, use));
-  }
-
-  /// Converts a value to the form that a client receives.
-  Expression forClient(Expression raw) {
-    Expression value = new Casts(translator).oidToName(raw);
-    SqlType type = coercions.typeOf(value);
-    if (TypeRules.isUntyped(type)) {
-      return type.is(Kind.UNKNOWN) ? coercions.coerce(value, SqlType.TEXT) : value;
-    }
-    TypeHint hint = translator.types.of(value);
-    Expression shown =
-        type.is(Kind.BPCHAR)
-            ? coercions.internal("$output", SqlType.TEXT, value)
-            : type.is(Kind.ARRAY) && type.requireElement().is(Kind.BPCHAR)
-                ? coercions.internal("$padded", SqlType.TEXT.array(), value)
-                : coercions.computed(value, type);
-    if (shown != value) {
-      return translator.types.record(shown, coercions.hint(type));
-    }
-    // SQLite would report the declared type of the column that a converted value comes from.
-    boolean hidesColumn =
-        (value instanceof Column || value instanceof Expression.Subquery)
-            && !(hint instanceof TypeHint.OfColumn);
-    return hidesColumn
-        ? translator.types.record(new Expression.Unary(UnaryOperator.PLUS, value), hint)
-        : value;
+    return results.described(select, described, hasOneRow);
   }
 
   /// Sorts by a translated value. In PostgreSQL, NULL is larger than every other value.
@@ -843,7 +345,7 @@ final class TypedQueries {
             : written.descending() ? OrderTerm.Nulls.FIRST : OrderTerm.Nulls.LAST;
     // An index serves only one term that moves the NULLs.
     return new OrderTerm(
-        notAPosition(comparisons.sortKey(value)),
+        SelectClauses.notAPosition(comparisons.sortKey(value)),
         written.descending(),
         translator.isNeverNull(value) ? OrderTerm.Nulls.DEFAULT : nulls,
         written.span());

@@ -127,7 +127,7 @@ final class TypedTranslator extends Translator {
 
   @Override
   List<Output> outputs(Select select) {
-    return queries.outputs(select);
+    return queries.results.outputs(select);
   }
 
   @Override
@@ -216,7 +216,7 @@ final class TypedTranslator extends Translator {
     if (!(column instanceof ResultColumn.Single single)) {
       return column;
     }
-    Expression value = queries.forClient(expression(single.expression()));
+    Expression value = queries.results.forClient(expression(single.expression()));
     Relation target = scope().relations().getFirst();
     Expression withoutAlias =
         new Rewriter() { // SQLite accepts only the table's name here
