@@ -118,10 +118,7 @@ public final class Merger {
       }
       if (from >= newUntil) {
         newUntil = rows.endOfNewRows(changes, columnOf, from, tableUntil);
-        written = rows.insertClocks(site, version, changes, from, newUntil);
-        if (written) {
-          rows.insertNewRows(changes, from, newUntil);
-        }
+        written = rows.insertNewRows(site, version, changes, from, newUntil);
       }
       Change first = changes.get(from);
       int to = from + 1;
