@@ -6,6 +6,10 @@ import java.util.stream.Stream;
 
 /// The generated primary key that lets a table replicate although a PostgreSQL client has declared
 /// none. PostgreSQL clients do not see the column; other clients do.
+///
+/// A replicated table keeps this key when a client adds a primary key, so that concurrent writes
+/// still find their rows. The added *declared key* is stored as the table constraint `UNIQUE (…) ON
+/// CONFLICT ABORT`. That clause is SQLite's default, and PostgreSQL's syntax cannot express it.
 public final class HiddenKey {
   public static final String COLUMN = "vg_row_id";
 
@@ -19,13 +23,68 @@ public final class HiddenKey {
     var columns = new ArrayList<>(table.columns());
     var key = new Constraint.PrimaryKey(List.of(), false, false, null, Span.SYNTHETIC);
     columns.add(new ColumnDefinition(Name.of(COLUMN), "INTEGER", List.of(key), Span.SYNTHETIC));
-    return with(table, columns);
+    return with(table, columns, table.constraints());
   }
 
-  /// Returns the table as its client has declared it.
+  /// Returns the table as its client has declared it: without a hidden key, and with any declared
+  /// key as its primary key.
   public static CreateTable removeFrom(CreateTable table) {
+    if (!isIn(table)) {
+      return table;
+    }
     return with(
-        table, table.columns().stream().filter(column -> !column.name().is(COLUMN)).toList());
+        table,
+        table.columns().stream().filter(column -> !column.name().is(COLUMN)).toList(),
+        table.constraints().stream()
+            .map(
+                constraint ->
+                    constraint instanceof Constraint.Unique key && isDeclaredKey(key)
+                        ? new Constraint.PrimaryKey(key.columns(), false, false, null, key.span())
+                        : constraint)
+            .toList());
+  }
+
+  /// Returns the constraint that stores a declared key.
+  public static Constraint declare(List<OrderTerm> columns) {
+    return new Constraint.Unique(columns, Conflict.ABORT, Span.SYNTHETIC);
+  }
+
+  /// Returns whether a constraint of a table with a hidden key stores its declared key.
+  public static boolean isDeclaredKey(Constraint constraint) {
+    return constraint instanceof Constraint.Unique unique
+        && unique.conflict() == Conflict.ABORT
+        && !unique.columns().isEmpty();
+  }
+
+  /// Returns the columns of the declared key; none unless the table has a hidden and a declared key.
+  public static List<Name> declaredKey(CreateTable table) {
+    for (Constraint constraint : table.constraints()) {
+      if (constraint instanceof Constraint.Unique key && isDeclaredKey(key) && isIn(table)) {
+        return columnsOf(key.columns());
+      }
+    }
+    return List.of();
+  }
+
+  /// Returns the table with the primary key that PostgreSQL clients see, if it has one, and
+  /// otherwise with its hidden key.
+  public static CreateTable preferDeclaredKey(CreateTable table) {
+    return declaredKey(table).isEmpty() ? table : removeFrom(table);
+  }
+
+  /// Returns the columns of a key's terms.
+  public static List<Name> columnsOf(List<OrderTerm> terms) {
+    var columns = new ArrayList<Name>();
+    for (OrderTerm term : terms) {
+      Expression operand =
+          term.expression() instanceof Expression.Collate collate
+              ? collate.left()
+              : term.expression();
+      if (operand instanceof Expression.Column column) {
+        columns.add(column.name());
+      }
+    }
+    return columns;
   }
 
   /// Returns the columns that an `INSERT` without a column list writes.
@@ -59,8 +118,8 @@ public final class HiddenKey {
         insert.span());
   }
 
-  /// Returns whether a statement adds a primary key, which replaces a hidden one.
-  public static boolean isReplacedBy(AlterTable alter) {
+  /// Returns whether a statement adds a primary key.
+  public static boolean addsPrimaryKey(AlterTable alter) {
     return alter.changes().stream()
         .flatMap(
             change ->
@@ -72,14 +131,15 @@ public final class HiddenKey {
         .anyMatch(Constraint.PrimaryKey.class::isInstance);
   }
 
-  private static CreateTable with(CreateTable table, List<ColumnDefinition> columns) {
+  private static CreateTable with(
+      CreateTable table, List<ColumnDefinition> columns, List<Constraint> constraints) {
     return new CreateTable(
         table.temporary(),
         table.ifNotExists(),
         table.schema(),
         table.name(),
         columns,
-        table.constraints(),
+        constraints,
         table.withoutRowid(),
         table.strict(),
         null,

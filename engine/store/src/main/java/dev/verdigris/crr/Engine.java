@@ -216,6 +216,7 @@ public final class Engine implements AutoCloseable {
   public void reconcileTriggers() {
     keys.completeTriggers();
     RaiseGuards.install(sql, tables);
+    orphans.installTriggers();
     objects.ensureTriggersFireFirst();
   }
 
@@ -504,9 +505,11 @@ public final class Engine implements AutoCloseable {
     return finishBatch(effects);
   }
 
-  /// Disables foreign keys if the policy requires it, since a row may arrive before its parent.
+  /// Disables foreign keys if the policy requires it, since a row may arrive before its parent,
+  /// or if SQLite would otherwise repeat an `ON UPDATE` action.
   private void disableForeignKeysIfNeeded(MergeRetryPolicy retryPolicy) {
-    if (retryPolicy.disablesForeignKeys() && !references.isEmpty()) {
+    if (retryPolicy.disablesForeignKeys() && !references.isEmpty()
+        || references.haveUpdateActions()) {
       sql.enforceForeignKeys(false);
     }
   }

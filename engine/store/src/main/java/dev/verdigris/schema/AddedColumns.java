@@ -98,6 +98,7 @@ final class AddedColumns {
           && !before.columns().containsKey(name)
           && NonDeterministicTerm.in(value).stream()
               .anyMatch(term -> needsValue.test(column, term))) {
+        engine.keys().clearTableCache(); // the column may need 32-bit keys
         engine.alterations().fillColumn(after.name(), name, "(" + value.sql() + ")", scope);
       }
     }

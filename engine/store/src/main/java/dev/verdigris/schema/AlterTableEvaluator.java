@@ -8,6 +8,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.GeneratedDefault.Kind;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.Span;
@@ -47,7 +48,13 @@ final class AlterTableEvaluator {
   ///     constraint does not exist
   /// @throws SchemaException if the change drops the primary key of a replicated table
   static void run(Connection scratch, String table, boolean isReplicated, AlterTable alter) {
-    alter.changes().forEach(new AlterTableEvaluator(scratch, table, isReplicated)::run);
+    var evaluator = new AlterTableEvaluator(scratch, table, isReplicated);
+    if (!isReplicated
+        && HiddenKey.addsPrimaryKey(alter)
+        && HiddenKey.isIn(evaluator.definition())) {
+      evaluator.recreate(HiddenKey::removeFrom); // no other node refers to these rows
+    }
+    alter.changes().forEach(evaluator::run);
   }
 
   private void run(AlterTable.Change change) {
@@ -83,13 +90,16 @@ final class AlterTableEvaluator {
       case AlterTable.DropConstraint drop -> {
         CreateTable before = definition();
         CreateTable after = renameConstraint(before, drop.name(), null);
-        boolean dropsKey = isReplicated && hasKey(before) && !hasKey(after);
+        boolean dropsKey =
+            isReplicated
+                && hasKey(HiddenKey.removeFrom(before))
+                && !hasKey(HiddenKey.removeFrom(after));
         if (dropsKey && !drop.ifExists()) {
           throw new SchemaException(
               SchemaException.Code.UNSUPPORTED_STATEMENT,
               "cannot drop the primary key of table '"
                   + table
-                  + "' because replication identifies rows by it; create a table with another name,"
+                  + "' because the table is replicated; create a table with another name,"
                   + " and copy the rows with INSERT INTO ... SELECT");
         }
         if (!after.equals(before) && !dropsKey) {
@@ -106,6 +116,13 @@ final class AlterTableEvaluator {
         }
         recreate(_ -> after);
       }
+      case AlterTable.SetNotNull set
+          when set.notNull() == null
+              && HiddenKey.declaredKey(definition()).stream().anyMatch(set.column()::is) ->
+          throw new SchemaException(
+              SchemaException.Code.UNSUPPORTED_STATEMENT,
+              "column '%s' is in the primary key of table '%s', so it must stay NOT NULL"
+                  .formatted(set.column().text(), table));
       case AlterTable.SetNotNull set ->
           alterColumn(
               set.column(),
@@ -179,7 +196,8 @@ final class AlterTableEvaluator {
   private void recreate(UnaryOperator<CreateTable> change) {
     Map<String, String> indexes = parsed().indexes();
     CreateTable before = definition();
-    String after = withGeneratedKey(change.apply(before), hasKey(before)).sql();
+    String after =
+        withGeneratedKey(change.apply(before), hasKey(HiddenKey.removeFrom(before))).sql();
     scratch.exec("DROP TABLE " + Name.of(table).sql());
     scratch.exec(after);
     indexes.values().forEach(scratch::exec);
@@ -217,7 +235,7 @@ final class AlterTableEvaluator {
   }
 
   /// Removes the generated default from a single `INTEGER` primary key, for which nodes generate
-  /// missing values anyway.
+  /// missing values anyway. A [declared key][HiddenKey] gets the same type, but needs its default.
   ///
   /// @param hadKey whether the table already had a primary key
   private static CreateTable withGeneratedKey(CreateTable table, boolean hadKey) {
@@ -232,6 +250,7 @@ final class AlterTableEvaluator {
                             ? column.name().text()
                             : ""))
             .toList();
+    List<Name> declaredKey = HiddenKey.declaredKey(table);
     return with(
         table,
         table.columns().stream()
@@ -243,6 +262,11 @@ final class AlterTableEvaluator {
                               .anyMatch(Constraint.PrimaryKey.class::isInstance);
                   if (column.constraints().stream().noneMatch(GeneratedDefault::is)) {
                     return column;
+                  }
+                  if (declaredKey.size() == 1 && declaredKey.getFirst().is(column.name())) {
+                    return hadKey && column.type().equalsIgnoreCase("INTEGER")
+                        ? column
+                        : GeneratedDefault.key(column, column.constraints());
                   }
                   if (!isKey) {
                     // Its values need 64 bits, unless it becomes the key, as in a dump.
@@ -359,6 +383,8 @@ final class AlterTableEvaluator {
   private static Name impliedName(Constraint constraint, String table, String column) {
     return Name.of(
         switch (constraint) {
+          case Constraint.Unique key when HiddenKey.isDeclaredKey(key) ->
+              joinName(table, List.of(), "pkey");
           case Constraint.Unique unique ->
               joinName(
                   table,

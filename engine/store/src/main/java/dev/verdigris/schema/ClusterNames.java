@@ -42,6 +42,23 @@ final class ClusterNames {
           : row.element().definition();
     }
 
+    /// Retires a table or column whose drop may not have arrived. Its definitions then count as
+    /// replaced by that drop, so that they are not reported as overruled.
+    void retireInAdvance(SchemaElement.Id dropped) {
+      if (!retired.add(dropped)) {
+        return;
+      }
+      elements.replaceAll(
+          (id, row) -> {
+            var past = new ArrayList<>(row.past());
+            String definition = row.element().definition();
+            if (definition != null && (dropped.kind() == Kind.TABLE || id.equals(dropped))) {
+              past.add(definition);
+            }
+            return new Row(row.element(), past);
+          });
+    }
+
     /// Returns whether version 0.1.0 sees the columns as this version does.
     private boolean arePlain() {
       return renames.isEmpty()

@@ -82,9 +82,9 @@ public final class ClusterSchema {
     Map<Boolean, List<String>> byExistence =
         pending.stream().collect(Collectors.partitioningBy(elements::shouldExist));
     List<String> existing = byExistence.getOrDefault(true, List.of());
-    var rekeyed = new RekeyedTables(engine, elements);
+
     for (String table : byExistence.getOrDefault(false, List.of())) {
-      rekeyed.save(table);
+
       overruled.addAll(reconcile.apply(table));
     }
     changed.addAll(tryNameTables(existing, elements));
@@ -113,7 +113,7 @@ public final class ClusterSchema {
     if (isNew || !changed.isEmpty()) {
       engine.alterations().finish();
     }
-    overruled.addAll(rekeyed.restore());
+
     var failures = new TreeMap<String, String>();
     materializer.failures().forEach((table, why) -> failures.put(elements.displayName(table), why));
     return new SchemaChange.Outcome(List.copyOf(changed), List.of(), Map.of(), failures, overruled);

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The replicated table has two more kinds of row for a table or column, which version 0.1.0
 /// ignores: its latest name if it was renamed, and a mark if it was dropped for good.
+///
+/// Versions can arrive in any order. A statement that reuses a name therefore also
+/// [restates][#restateFormerHolders] the drops and renames that have freed it.
 final class ClusterTable {
   static final String NAME = Names.TABLE_PREFIX + "schema";
   private static final int KEY_COLUMNS = 3;
@@ -50,8 +53,16 @@ final class ClusterTable {
   /// Appended to an element's kind in the row that retires it.
   private static final String RETIRED = " DROPPED";
 
-  /// Appended to a table's kind in the row that holds the identity of its successor.
-  private static final String REKEYED = " REKEYED";
+  /// Appended to an element's kind, with the identity of an element that had its name before, in the
+  /// row that restates the drop of that element.
+  private static final String AFTER_DROP = " AFTER DROP ";
+
+  /// Like [#AFTER_DROP], for a rename. The row holds the new name.
+  private static final String AFTER_RENAME = " AFTER RENAME ";
+
+  /// The number of former holders of a name that a statement restates. A node that misses the drop
+  /// of an earlier one shows both until that drop arrives.
+  private static final int FORMER_HOLDERS_MAX = 8;
 
   private final Engine engine;
   private final EngineSql sql;
@@ -109,15 +120,42 @@ final class ClusterTable {
             "SELECT tbl, kind, name, position, definition, past FROM "
                 + NAME
                 + " ORDER BY tbl, kind, name");
+    var restatements = new ArrayList<Runnable>();
     while (rows.step()) {
       for (SchemaElement.Kind kind : SchemaElement.Kind.values()) {
         if (text(rows, 1).startsWith(kind.name())) {
           readRow(rows, kind, tables.computeIfAbsent(text(rows, 0), _ -> new ClusterNames.Rows()));
+          readRestatement(rows, kind, tables, restatements);
         }
       }
     }
     rows.reset();
+    restatements.forEach(Runnable::run);
     return new ClusterNames(tables, reusesIdentities);
+  }
+
+  /// @param restatements receives the row's effect, which applies only if the original is missing
+  private static void readRestatement(
+      Statement row,
+      SchemaElement.Kind kind,
+      Map<String, ClusterNames.Rows> tables,
+      List<Runnable> restatements) {
+    String attribute = text(row, 1).substring(kind.name().length());
+    boolean isDrop = attribute.startsWith(AFTER_DROP);
+    if (!isDrop && !attribute.startsWith(AFTER_RENAME)) {
+      return;
+    }
+    String holder = attribute.substring((isDrop ? AFTER_DROP : AFTER_RENAME).length());
+    boolean isTable = kind == SchemaElement.Kind.TABLE;
+    SchemaElement.Id id = isTable ? SchemaElement.Id.TABLE : new SchemaElement.Id(kind, holder);
+    ClusterNames.Rows table =
+        tables.computeIfAbsent(isTable ? holder : text(row, 0), _ -> new ClusterNames.Rows());
+    String name = row.columnText(4);
+    if (isDrop) {
+      restatements.add(() -> table.retireInAdvance(id));
+    } else if (name != null) {
+      restatements.add(() -> table.renames().putIfAbsent(id, name));
+    }
   }
 
   private static void readRow(Statement row, SchemaElement.Kind kind, ClusterNames.Rows table) {
@@ -136,14 +174,41 @@ final class ClusterTable {
                       past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
       case RENAMED -> table.renames().compute(id, (_, _) -> definition);
       case RETIRED -> table.retired().add(id);
-      default -> {} // written by a later version
+      default -> {} // a restatement, or written by another version
     }
   }
 
   /// Stores a definition that is given in terms of names. A table or column that is not live in
   /// `elements` gets a new identity.
   void put(SchemaElement element, ClusterElements elements) {
-    write(elements.naming().toIdentities(element), elements);
+    SchemaElement row = elements.naming().toIdentities(element);
+    write(row, elements);
+    if (row.kind() != SchemaElement.Kind.INDEX
+        && elements.naming().rows(row.table()).definition(row.id()) == null) {
+      String name = row.kind() == SchemaElement.Kind.TABLE ? element.table() : element.name();
+      restateFormerHolders(row.table(), row.id(), name, elements);
+    }
+  }
+
+  /// Records what became of the tables or columns that had a name before. A node that receives the
+  /// new holder first can then free the name, instead of treating the two as concurrent.
+  ///
+  /// @param id identifies the new holder in terms of identities
+  void restateFormerHolders(
+      String tableIdentity, SchemaElement.Id id, String name, ClusterElements elements) {
+    boolean isTable = id.kind() == SchemaElement.Kind.TABLE;
+    Namespace names =
+        isTable ? elements.naming().tables() : elements.naming().columns(tableIdentity);
+    names.formerHolders(name).stream()
+        .filter(holder -> !holder.identity().equals(isTable ? tableIdentity : id.name()))
+        .limit(FORMER_HOLDERS_MAX)
+        .forEach(
+            holder ->
+                writeAttribute(
+                    tableIdentity,
+                    id,
+                    (holder.isRetired() ? AFTER_DROP : AFTER_RENAME) + holder.identity(),
+                    holder.requestedName()));
   }
 
   /// Drops an element. Unless identities are being reused, a table or column is also retired, so
@@ -161,20 +226,6 @@ final class ClusterTable {
   /// @param id identifies the table or column in terms of identities
   void rename(String tableIdentity, SchemaElement.Id id, String name) {
     writeAttribute(tableIdentity, id, RENAMED, name);
-  }
-
-  /// See [RekeyedTables].
-  void setSuccessor(String tableIdentity, String successor) {
-    writeAttribute(tableIdentity, SchemaElement.Id.TABLE, REKEYED, successor);
-  }
-
-  /// Returns the identity of the table that replaced this one when it got a primary key, or null.
-  @Nullable String successor(String tableIdentity) {
-    Statement row = sql.get("SELECT definition FROM " + NAME + " WHERE tbl = ?1 AND kind = ?2");
-    row.bindText(1, tableIdentity).bindText(2, SchemaElement.Kind.TABLE.name() + REKEYED);
-    String successor = row.step() ? row.columnText(0) : null;
-    row.reset();
-    return successor;
   }
 
   private void writeAttribute(String table, SchemaElement.Id id, String attribute, String value) {

@@ -73,6 +73,12 @@ final class DdlExecutor {
       alterLocalOrPromote(local, statement);
       return List.of(table);
     }
+    if (local != null
+        && statement.command() instanceof AlterTable alter
+        && DeclaredKeys.isAddedBy(alter, local)) {
+      addDeclaredKey(table, alter, enforcesForeignKeys);
+      return List.of(table);
+    }
     schemaTable.createIfMissing();
     ClusterElements elements = schemaTable.elements();
     materializer.loadFailures(schemaTable.applied(), elements);
@@ -113,6 +119,20 @@ final class DdlExecutor {
     duplicates.rejectNew();
     violations.rejectNew(List.of(table), _ -> null);
     return List.of(table);
+  }
+
+  private void addDeclaredKey(String table, AlterTable alter, boolean enforcesForeignKeys) {
+    if (!outdatedMembers.isEmpty()) {
+      throw new SchemaException(
+          Code.UNSUPPORTED_STATEMENT,
+          ("cannot add a primary key to table '%s' because the member %s runs Verdigris 0.1.0,"
+               + " which would misread foreign keys to it; upgrade all nodes first, or declare the"
+               + " key in CREATE TABLE")
+              .formatted(table, outdatedMembers.getFirst()));
+    }
+    for (AlterTable step : DeclaredKeys.steps(alter)) {
+      change(new ClusterStatement(step, table), enforcesForeignKeys);
+    }
   }
 
   /// Returns whether a statement drops a column and adds another of the same name, which comparing
@@ -216,6 +236,7 @@ final class DdlExecutor {
     }
     bindForeignKeys(table, elements);
     schemaTable.rename(elements.identity(table), id, name);
+    schemaTable.restateFormerHolders(elements.identity(table), id, name, elements);
   }
 
   /// Points the foreign keys that reference a table's name at its identity, so that they follow a

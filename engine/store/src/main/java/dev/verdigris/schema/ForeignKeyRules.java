@@ -126,16 +126,21 @@ final class ForeignKeyRules {
           + name.text()
           + "', which the schema does not define; define that table, or remove the foreign key";
     }
+    List<Name> primaryKey = primaryKey(parent);
     List<Name> keys =
-        declaration.reference().keys().isEmpty()
-            ? parent.keys().stream().map(Name::of).toList()
-            : declaration.reference().keys();
-    if (!isKey(keys, parent) || keys.size() != declaration.columns().size()) {
+        declaration.reference().keys().isEmpty() ? primaryKey : declaration.reference().keys();
+    boolean isRowKey = isKey(keys, parent.keys().stream().map(Name::of).toList());
+    if (primaryKey.isEmpty() && !isRowKey) {
+      return "references table '"
+          + parent.name()
+          + "', which has no primary key; add one with ALTER TABLE … ADD PRIMARY KEY first";
+    }
+    if (!isRowKey && !isKey(keys, primaryKey) || keys.size() != declaration.columns().size()) {
       return "references columns of table '"
           + parent.name()
           + "' other than its whole primary key, which is how replication identifies rows;"
           + " reference ("
-          + String.join(", ", parent.keys())
+          + String.join(", ", primaryKey.stream().map(Name::text).toList())
           + ")";
     }
     if (keys.size() > References.COLUMNS_MAX) {
@@ -169,10 +174,16 @@ final class ForeignKeyRules {
     return null;
   }
 
-  private static boolean isKey(List<Name> columns, ParsedSchema.Table parent) {
-    return columns.size() == parent.keys().size()
-        && parent.keys().stream()
-            .allMatch(key -> columns.stream().anyMatch(column -> column.is(key)));
+  /// Returns the key that a foreign key without a column list references. A hidden key is not one.
+  private static List<Name> primaryKey(ParsedSchema.Table parent) {
+    return DeclaredKeys.hasHiddenKey(parent)
+        ? DeclaredKeys.of(parent)
+        : parent.keys().stream().map(Name::of).toList();
+  }
+
+  private static boolean isKey(List<Name> columns, List<Name> key) {
+    return columns.size() == key.size()
+        && key.stream().allMatch(part -> columns.stream().anyMatch(part::is));
   }
 
   private static ColumnDefinition column(CreateTable table, Name name) {
@@ -204,7 +215,8 @@ final class ForeignKeyRules {
         .toList();
   }
 
-  /// Returns the table without the foreign keys that are not supported.
+  /// Returns the table without the foreign keys that are not supported. Those that reference a
+  /// declared key list its columns, because SQLite would otherwise use the hidden key.
   static CreateTable withSupportedForeignKeys(CreateTable table, TableLookup parents) {
     Function<List<Name>, Predicate<Constraint.ForeignKey>> keeps =
         columns -> reference -> problem(table, new ForeignKey(columns, reference), parents) == null;
@@ -220,15 +232,36 @@ final class ForeignKeyRules {
                         column.name(),
                         column.type(),
                         withoutForeignKeys(
-                            column.constraints(), keeps.apply(List.of(column.name()))),
+                            listDeclaredKeys(column.constraints(), parents),
+                            keeps.apply(List.of(column.name()))),
                         column.span()))
             .toList(),
         withoutForeignKeys(
-            table.constraints(), reference -> keeps.apply(reference.columns()).test(reference)),
+            listDeclaredKeys(table.constraints(), parents),
+            reference -> keeps.apply(reference.columns()).test(reference)),
         table.withoutRowid(),
         table.strict(),
         table.select(),
         Span.SYNTHETIC);
+  }
+
+  private static List<Constraint> listDeclaredKeys(
+      List<Constraint> constraints, TableLookup parents) {
+    var listed = new ArrayList<>(constraints);
+    listed.replaceAll(
+        constraint ->
+            constraint instanceof Constraint.ForeignKey reference
+                    && reference.keys().isEmpty()
+                    && parents.find(reference.table()) instanceof ParsedSchema.Table parent
+                    && DeclaredKeys.hasHiddenKey(parent)
+                ? new Constraint.ForeignKey(
+                    reference.columns(),
+                    reference.table(),
+                    DeclaredKeys.of(parent),
+                    reference.rules(),
+                    reference.span())
+                : constraint);
+    return listed;
   }
 
   /// Removing a foreign key also removes the name in front of it and the `DEFERRABLE` clause after

@@ -123,6 +123,22 @@ final class Namespace {
     return moved;
   }
 
+  /// Returns the entries that had a name until they were dropped or renamed, latest generation first.
+  List<Entry> formerHolders(String name) {
+    Name wanted = Name.of(name);
+    return entries.values().stream()
+        .filter(
+            entry ->
+                wanted.is(entry.requestedName())
+                    ? entry.isRetired()
+                    : wanted.is(Identities.initialName(entry.identity())))
+        .sorted(
+            Comparator.comparingInt((Entry entry) -> entry.identity().length())
+                .thenComparing(Entry::identity)
+                .reversed())
+        .toList();
+  }
+
   /// Returns a name that no other identity has. Unless the identity is live, it may be
   /// [hidden][Identities#hidden].
   String nameOf(String identity) {

@@ -1,9 +1,11 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
@@ -87,9 +89,12 @@ final class TableMaterializer {
     if (desired == null) {
       return drop(table, elements);
     }
+    var definition = (CreateTable) Sql.parse(desired.statements().getFirst());
+    if (!HiddenKey.declaredKey(definition).isEmpty()) {
+      Layout.flagExtendedMetadata(engine.sql());
+    }
     List<String> columns =
-        ((CreateTable) Sql.parse(desired.statements().getFirst()))
-            .columns().stream().map(column -> column.name().text()).toList();
+        definition.columns().stream().map(column -> column.name().text()).toList();
     boolean changed = localNames.nameTable(table, elements);
     if (localNames.nameColumns(table, columns, elements)) {
       withRenamedColumns.add(table);

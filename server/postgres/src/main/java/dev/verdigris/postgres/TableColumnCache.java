@@ -7,6 +7,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.Schema;
+import dev.verdigris.sql.postgres.TableConstraints;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
@@ -140,19 +141,12 @@ final class TableColumnCache implements Schema {
       }
     }
     if (columns.isEmpty() && constraint.equalsIgnoreCase(table + "_pkey")) {
-      columns.addAll(rowidKey(table));
+      CreateTable definition = definition(table);
+      if (definition != null) {
+        TableConstraints.primaryKey(definition).forEach(column -> columns.add(column.text()));
+      }
     }
     return columns;
-  }
-
-  /// Returns the primary key of a table whose key is an alias of the rowid and therefore has no
-  /// index.
-  private List<String> rowidKey(String table) {
-    try (Statement rows =
-        connection().cached("SELECT name FROM pragma_table_info(?1) WHERE pk > 0")) {
-      rows.bindText(1, table);
-      return rows.step() ? List.of(Objects.requireNonNull(rows.columnText(0))) : List.of();
-    }
   }
 
   /// Resolves a type hint to the type reported to the client.

@@ -5,6 +5,7 @@ import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -25,7 +26,8 @@ public final class TableConstraints {
   }
 
   /// Returns the primary key, unique, foreign key and `CHECK` constraints, in declaration order.
-  public static List<Entry> of(CreateTable table) {
+  public static List<Entry> of(CreateTable stored) {
+    CreateTable table = HiddenKey.preferDeclaredKey(stored);
     var entries = new ArrayList<Entry>();
     table
         .columns()

@@ -4,6 +4,7 @@ import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.HiddenKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,7 @@ final class TableKeys {
     if (definition == null) {
       return List.of();
     }
+    definition = HiddenKey.preferDeclaredKey(definition);
     var key = new ArrayList<String>();
     for (ColumnDefinition column : definition.columns()) {
       if (column.constraints().stream().anyMatch(Constraint.PrimaryKey.class::isInstance)) {

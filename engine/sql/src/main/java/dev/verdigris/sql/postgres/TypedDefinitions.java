@@ -227,13 +227,7 @@ final class TypedDefinitions {
   private AlterTable alter(AlterTable alter) {
     load(alter.table());
     CreateTable current = schema.definition(alter.table().text());
-    if (current != null && HiddenKey.isIn(current) && HiddenKey.isReplacedBy(alter)) {
-      after.add(
-          new PostgresCommand.NoOp(
-              "",
-              "table %s was recreated from this node's rows; other nodes add the rows that they inserted meanwhile, but their concurrent updates and deletes of this node's rows are discarded"
-                  .formatted(alter.table().text())));
-    }
+
     var changes = new ArrayList<AlterTable.Change>();
     for (AlterTable.Change change : alter.changes()) {
       switch (change) {

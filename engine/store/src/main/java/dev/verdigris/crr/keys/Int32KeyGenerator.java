@@ -7,12 +7,12 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,6 +40,11 @@ final class Int32KeyGenerator {
     INT32
   }
 
+  /// The column for which a table's keys are generated.
+  ///
+  /// @param isIndexed false while a new column gets the values that it needs to become the key
+  private record KeyColumn(String name, Width width, boolean isIndexed) {}
+
   /// A table's position in this run.
   private static final class Cursor {
     long last;
@@ -56,7 +61,7 @@ final class Int32KeyGenerator {
 
   private final EngineSql sql;
   private final SlotOwners owners;
-  private final Map<Integer, Width> widths = new HashMap<>();
+  private final Map<Integer, KeyColumn> keyColumns = new HashMap<>();
   private final Map<Integer, Cursor> cursors = new HashMap<>();
   private final Set<Integer> dirtyTables = new HashSet<>();
 
@@ -85,7 +90,7 @@ final class Int32KeyGenerator {
   }
 
   void clearTableCache() {
-    widths.clear();
+    keyColumns.clear();
   }
 
   /// Returns whether a table uses 32-bit keys.
@@ -93,27 +98,42 @@ final class Int32KeyGenerator {
     return width(table) != Width.INT64;
   }
 
-  private Width width(ReplicatedTable table) {
-    return widths.computeIfAbsent(
-        table.id(),
-        _ -> {
-          List<ColumnDefinition> columns = columns(table.name());
-          if (columns.stream().noneMatch(GeneratedDefault::isInt32Key)) {
-            return Width.INT64;
-          }
-          return columns.stream().anyMatch(GeneratedDefault::isInt4Key)
-              ? Width.INT32
-              : Width.PREFERS_INT32;
-        });
+  /// Returns the indexed column in which generated keys must be unique, or null if there is none. If
+  /// the table has a [HiddenKey], its 32-bit keys are for the declared key.
+  @Nullable String uniqueColumn(ReplicatedTable table) {
+    KeyColumn column = keyColumn(table);
+    return column.isIndexed() ? column.name() : null;
   }
 
-  private List<ColumnDefinition> columns(String table) {
+  private Width width(ReplicatedTable table) {
+    return keyColumn(table).width();
+  }
+
+  private KeyColumn keyColumn(ReplicatedTable table) {
+    return keyColumns.computeIfAbsent(table.id(), _ -> readKeyColumn(table));
+  }
+
+  private KeyColumn readKeyColumn(ReplicatedTable table) {
+    CreateTable definition = definition(table.name());
+    if (definition != null) {
+      for (ColumnDefinition column : definition.columns()) {
+        if (GeneratedDefault.isInt32Key(column)) {
+          return new KeyColumn(
+              column.name().text(),
+              GeneratedDefault.isInt4Key(column) ? Width.INT32 : Width.PREFERS_INT32,
+              table.keys().contains(column.name().text())
+                  || HiddenKey.declaredKey(definition).stream().anyMatch(column.name()::is));
+        }
+      }
+    }
+    return new KeyColumn(table.keys().getFirst(), Width.INT64, true);
+  }
+
+  private @Nullable CreateTable definition(String table) {
     var row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
     String create = row.bindText(1, table).step() ? row.columnText(0) : null;
     row.reset();
-    return create != null && Sql.parse(create) instanceof CreateTable parsed
-        ? parsed.columns()
-        : List.of();
+    return create != null && Sql.parse(create) instanceof CreateTable parsed ? parsed : null;
   }
 
   /// Returns the table's next key, or [#NONE] if it must have 64 bits. A client may already have
@@ -165,7 +185,7 @@ final class Int32KeyGenerator {
 
   /// Like [#advance], for a table of a dump that has its rows but not yet its primary key.
   void advanceOnceReplicated(String table, long value) {
-    if (value >= KeyBlocks.KEY_MIN && value < KeyBlocks.KEY_LIMIT && !columns(table).isEmpty()) {
+    if (value >= KeyBlocks.KEY_MIN && value < KeyBlocks.KEY_LIMIT && definition(table) != null) {
       pendingAdvances.put(table, value);
     }
   }
@@ -245,21 +265,17 @@ final class Int32KeyGenerator {
 
   /// Returns the greatest key in a range that a live or deleted row has, or 0 if there is none.
   private long lastUsed(ReplicatedTable table, long first, long limit) {
-    String key = quoted(table.keys().getFirst());
+    String column = keyColumn(table).name();
+    String key = quoted(column);
+    String greatest = "SELECT max(" + key + ") AS used FROM ";
     String inRange = " WHERE " + key + " >= ?1 AND " + key + " < ?2";
+    String deleted = // tombstones do not record a declared key
+        table.keys().contains(column)
+            ? " UNION ALL " + greatest + quoted(table.clock()) + inRange
+            : "";
     var row =
         sql.get(
-            "SELECT max(used) FROM (SELECT max("
-                + key
-                + ") AS used FROM "
-                + quoted(table.name())
-                + inRange
-                + " UNION ALL SELECT max("
-                + key
-                + ") FROM "
-                + quoted(table.clock())
-                + inRange
-                + ")");
+            "SELECT max(used) FROM (" + greatest + quoted(table.name()) + inRange + deleted + ")");
     row.bindLong(1, first).bindLong(2, limit).step();
     long used = row.columnLong(0);
     row.reset();

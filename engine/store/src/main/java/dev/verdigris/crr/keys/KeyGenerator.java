@@ -152,7 +152,8 @@ public final class KeyGenerator {
             ? insert
             : sql.connection().replaceStatement(insert, completed.sql());
     if (!completed.parameters().isEmpty()) {
-      complete.fillNulls(completed.parameters(), () -> next(replicated));
+      complete.fillNulls(
+          completed.parameters(), () -> next(reservesKeys(replicated) ? null : replicated));
     }
     return complete;
   }
@@ -284,7 +285,14 @@ public final class KeyGenerator {
     }
     rows.reset();
     names.addFirst(key);
-    return new Target(names, position, columns, FUNCTION + "(" + Names.literal(table.name()) + ")");
+    String argument = reservesKeys(table) ? "NULL" : Names.literal(table.name());
+    return new Target(names, position, columns, FUNCTION + "(" + argument + ")");
+  }
+
+  /// Returns whether the table's 32-bit keys are for a declared key, so that its hidden key must
+  /// not use them up.
+  private boolean reservesKeys(ReplicatedTable table) {
+    return !table.keys().getFirst().equals(int32Keys.uniqueColumn(table));
   }
 
   /// Takes (table) and returns a key for a new row. The table may not exist, because users can copy
@@ -373,13 +381,12 @@ public final class KeyGenerator {
   /// Returns whether a row already has the key, for example because a client inserted the largest
   /// key plus one.
   private boolean isTaken(ReplicatedTable table, long key) {
+    String column = int32Keys.uniqueColumn(table);
+    if (column == null) {
+      return false;
+    }
     Statement row =
-        sql.get(
-            "SELECT 1 FROM "
-                + quoted(table.name())
-                + " WHERE "
-                + quoted(table.keys().getFirst())
-                + " = ?1");
+        sql.get("SELECT 1 FROM " + quoted(table.name()) + " WHERE " + quoted(column) + " = ?1");
     boolean taken = row.bindLong(1, key).step();
     row.reset();
     return taken;

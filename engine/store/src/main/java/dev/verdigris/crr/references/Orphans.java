@@ -22,11 +22,12 @@ import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks rows whose foreign key parent is missing. SQLite prevents clients from writing such rows,
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// [Reference.Action]. It runs as an ordinary replicated transaction: immediately on the node that
 /// wrote the foreign key or, if that node is offline, later on [any other][#overdueActions]. The
 /// action is idempotent, so it does not matter which node runs it or how often.
+///
+/// A tombstone does not record a [declared key][ParentKey#isDeclared]. The action for the child of
+/// such a key therefore runs only on the node that wrote it, when that node merges the deletion.
 public final class Orphans implements MergedConstraint {
   /// The number of keys of a local transaction that are held in memory while searching for their
   /// children.
@@ -55,6 +59,11 @@ public final class Orphans implements MergedConstraint {
   private final Uniqueness uniqueness;
   private @Nullable HybridClock clock;
   private final List<Conflict> found = new ArrayList<>();
+  private final ReleasedKeys releasedKeys;
+
+  /// For the entries of `found` that lost a declared key, the hidden key of the row that had it.
+  private final Map<Conflict, PackedKey> formerParents = new HashMap<>();
+
   private @Nullable Conflict cursor;
 
   /// False only if there are certainly no orphans.
@@ -71,6 +80,7 @@ public final class Orphans implements MergedConstraint {
     this.references = references;
     this.conflicts = conflicts;
     this.uniqueness = uniqueness;
+    this.releasedKeys = new ReleasedKeys(sql, references);
   }
 
   /// An action that the schema prescribes for a conflicting row.
@@ -82,6 +92,11 @@ public final class Orphans implements MergedConstraint {
   /// Sets the clock that timestamps new conflicts.
   public void begin(HybridClock hybridClock) {
     clock = hybridClock;
+  }
+
+  /// Must be called after a schema change, before the next write.
+  public void installTriggers() {
+    releasedKeys.installTriggers();
   }
 
   @Override
@@ -103,6 +118,7 @@ public final class Orphans implements MergedConstraint {
         check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
       }
     }
+    releasedKeys.clear();
     return List.of();
   }
 
@@ -111,28 +127,36 @@ public final class Orphans implements MergedConstraint {
   }
 
   private void check(Collection<RowKey> touched) {
-    var missingParents = new TreeMap<String, List<PackedKey>>();
+    var missingParents = new LinkedHashMap<Reference, List<PackedKey>>();
     mayHaveOrphans = isAnyListed();
     for (RowKey row : touched) {
       references.ofChild(row.table()).forEach(reference -> check(reference, row.key()));
-      List<Reference> incoming = references.ofParent(row.table());
-      if (incoming.isEmpty()) {
-        continue;
-      }
-      if (mayHaveOrphans) {
-        conflicts.conflictingWith(Kind.REFERENCE, row).forEach(this::recheck);
-      }
-      if (!parentExists(incoming.getFirst(), row.key())) {
-        missingParents.computeIfAbsent(row.table(), _ -> new ArrayList<>()).add(row.key());
+      for (Reference reference : references.ofParent(row.table())) {
+        PackedKey key = referencedKey(reference, row.key());
+        if (key != null && mayHaveOrphans) {
+          conflicts
+              .conflictingWith(Kind.REFERENCE, new RowKey(row.table(), key))
+              .forEach(this::recheck);
+        } else if (key == null && !reference.parentKey().isDeclared()) {
+          missingParents.computeIfAbsent(reference, _ -> new ArrayList<>()).add(row.key());
+        }
       }
     }
     missingParents.forEach(
-        (parent, keys) ->
-            references
-                .ofParent(parent)
-                .forEach(
-                    reference ->
-                        children(reference, keys).forEach(child -> check(reference, child))));
+        (reference, keys) -> children(reference, keys).forEach(child -> check(reference, child)));
+    for (Reference reference : references.toDeclaredKeys()) {
+      releasedKeys.forEachPage(reference, released -> checkChildren(reference, released));
+    }
+    releasedKeys.clear();
+  }
+
+  /// @param released the hidden key of the row that has given up each declared key
+  private void checkChildren(Reference reference, Map<PackedKey, PackedKey> released) {
+    int first = found.size();
+    children(reference, List.copyOf(released.keySet())).forEach(child -> check(reference, child));
+    for (Conflict orphan : found.subList(first, found.size())) {
+      formerParents.compute(orphan, (_, _) -> released.get(orphan.other().key()));
+    }
   }
 
   private void recheck(Conflict conflict) {
@@ -153,11 +177,15 @@ public final class Orphans implements MergedConstraint {
     return Conflicts.columns(reference.columns());
   }
 
-  private boolean parentExists(Reference reference, PackedKey parent) {
+  /// Returns the key by which children reference a row, or null if the row does not exist.
+  private @Nullable PackedKey referencedKey(Reference reference, PackedKey parent) {
     Statement row = KeyBinder.bind(sql.get(reference.sql().selectParent()), parent);
-    boolean exists = row.step();
+    PackedKey key =
+        row.step()
+            ? reference.parentKey().normalize(values(row, 0, reference.columns().size()))
+            : null;
     row.reset();
-    return exists;
+    return key;
   }
 
   private List<PackedKey> children(Reference reference, List<PackedKey> parents) {
@@ -216,7 +244,7 @@ public final class Orphans implements MergedConstraint {
             Kind.REFERENCE,
             row,
             columns(reference),
-            new RowKey(reference.parent().name(), reference.parent().normalizeKey(missing)));
+            new RowKey(reference.parent().name(), reference.parentKey().normalize(missing)));
     if (!current.equals(before)) {
       mayHaveOrphans = true;
       conflicts.put(current, missing, Objects.requireNonNull(clock).wallTime());
@@ -274,7 +302,9 @@ public final class Orphans implements MergedConstraint {
     }
     List<Conflict> latest = List.copyOf(found);
     found.clear();
-    return actionsFor(latest, true);
+    List<PendingAction> actions = actionsFor(latest, true);
+    formerParents.clear();
+    return actions;
   }
 
   /// Returns the actions for orphans that have been listed for at least `timeout`. Each call
@@ -293,6 +323,7 @@ public final class Orphans implements MergedConstraint {
   /// Discards the findings of a transaction that was rolled back.
   public void onRollback() {
     found.clear();
+    formerParents.clear();
     mayHaveOrphans = true;
   }
 
@@ -302,7 +333,7 @@ public final class Orphans implements MergedConstraint {
       Reference reference = reference(orphan);
       if (reference != null
           && reference.onDelete() != Reference.Action.KEEP
-          && isDeleted(reference.parent(), orphan.other().key())
+          && isParentDeleted(reference, orphan)
           && (!localOnly || isWrittenLocally(reference, orphan.row().key()))) {
         actions.add(
             new PendingAction(
@@ -314,9 +345,11 @@ public final class Orphans implements MergedConstraint {
     return actions;
   }
 
-  /// Returns whether the row has a tombstone. Otherwise it may not have arrived yet.
-  private boolean isDeleted(ReplicatedTable table, PackedKey key) {
-    ClockRow clockRow = clockOf(table, key);
+  /// Returns whether the parent has a tombstone. Otherwise it may not have arrived yet.
+  private boolean isParentDeleted(Reference reference, Conflict orphan) {
+    PackedKey key =
+        reference.parentKey().isDeclared() ? formerParents.get(orphan) : orphan.other().key();
+    ClockRow clockRow = key == null ? null : clockOf(reference.parent(), key);
     return clockRow != null && !clockRow.isAlive();
   }
 

@@ -8,16 +8,29 @@ import java.util.function.IntFunction;
 /// A foreign key from a replicated table to the primary key of a replicated table, possibly itself.
 ///
 /// @param columns the child's columns, in the order of the parent's key
+/// @param parentKey the referenced columns
 /// @param onDelete the action for a row whose parent is deleted
 /// @param sql the queries for this foreign key
 record Reference(
     ReplicatedTable child,
     List<String> columns,
     ReplicatedTable parent,
+    ParentKey parentKey,
     Action onDelete,
     ReferenceSql sql) {
-  Reference(ReplicatedTable child, List<String> columns, ReplicatedTable parent, Action onDelete) {
-    this(child, List.copyOf(columns), parent, onDelete, ReferenceSql.of(child, columns, parent));
+  Reference(
+      ReplicatedTable child,
+      List<String> columns,
+      ReplicatedTable parent,
+      ParentKey parentKey,
+      Action onDelete) {
+    this(
+        child,
+        List.copyOf(columns),
+        parent,
+        parentKey,
+        onDelete,
+        ReferenceSql.of(child, columns, parent, parentKey));
   }
 
   /// Returns a statement that applies the action to the child with the bound key if its parent is

@@ -5,7 +5,6 @@ import static dev.verdigris.crr.tables.Names.quoted;
 import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.KeyTable;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.TableSql;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -19,7 +18,7 @@ import java.util.stream.IntStream;
 /// @param selectMissing selects a row's foreign key values if its parent is missing
 /// @param selectAllMissing selects the key and foreign key values of every orphan
 /// @param selectChildren selects the keys of the children of the parents in [KeyTable]
-/// @param selectParent returns a row if the parent with the bound key exists
+/// @param selectParent selects the referenced columns of the parent with the bound key
 /// @param isOrphan the condition that the row with the bound key is an orphan
 record ReferenceSql(
     String selectMissing,
@@ -27,7 +26,8 @@ record ReferenceSql(
     String selectChildren,
     String selectParent,
     String isOrphan) {
-  static ReferenceSql of(ReplicatedTable child, List<String> columns, ReplicatedTable parent) {
+  static ReferenceSql of(
+      ReplicatedTable child, List<String> columns, ReplicatedTable parent, ParentKey key) {
     IntFunction<String> column = i -> "c." + quoted(columns.get(i));
     int count = columns.size();
     String isOrphan =
@@ -36,7 +36,7 @@ record ReferenceSql(
             + quoted(parent.name())
             + " p WHERE "
             + join(
-                i -> "p." + quoted(parent.keys().get(i)) + " = +" + column.apply(i), count, " AND ")
+                i -> "p." + quoted(key.columns().get(i)) + " = +" + column.apply(i), count, " AND ")
             + ")";
     String from = " FROM " + quoted(child.name()) + " c WHERE ";
     String keys = join(i -> "c." + quoted(child.keys().get(i)), child.keys().size(), ", ");
@@ -48,13 +48,18 @@ record ReferenceSql(
             + keys
             + from
             + "("
-            + join(i -> column.apply(i) + collation(parent.normalizations().get(i)), count, ", ")
+            + join(i -> column.apply(i) + collation(key.normalizations().get(i)), count, ", ")
             + ") IN (SELECT "
             + join(KeyTable::column, count, ", ")
             + " FROM "
             + KeyTable.NAME
             + ")",
-        new TableSql(parent).selectPresence(),
+        "SELECT "
+            + join(i -> quoted(key.columns().get(i)), count, ", ")
+            + " FROM "
+            + quoted(parent.name())
+            + " WHERE "
+            + keyIsBound(parent),
         keyIsBound(child)
             + " AND EXISTS(SELECT 1"
             + from

@@ -31,11 +31,15 @@ public final class References {
   /// @param replicated the foreign keys between replicated tables
   /// @param byChild those foreign keys, by child table
   /// @param byParent those foreign keys, by parent table
+  /// @param toDeclaredKeys those foreign keys that reference a declared key
+  /// @param haveUpdateActions whether one of the latter has an `ON UPDATE` action
   /// @param referrers the foreign keys from any table to a replicated table
   private record Cache(
       List<Reference> replicated,
       Map<String, List<Reference>> byChild,
       Map<String, List<Reference>> byParent,
+      List<Reference> toDeclaredKeys,
+      boolean haveUpdateActions,
       List<Referrer> referrers) {}
 
   public References(EngineSql sql, Tables tables) {
@@ -55,6 +59,16 @@ public final class References {
 
   List<Reference> all() {
     return cache().replicated();
+  }
+
+  /// Returns whether a merged update can make SQLite change replicated children. Only a declared
+  /// key can be updated by a merge; a change of any other key arrives as a delete and an insert.
+  public boolean haveUpdateActions() {
+    return cache().haveUpdateActions();
+  }
+
+  List<Reference> toDeclaredKeys() {
+    return cache().toDeclaredKeys();
   }
 
   List<Reference> ofChild(String table) {
@@ -118,10 +132,9 @@ public final class References {
     var referrers = new ArrayList<Referrer>();
     Statement rows =
         sql.get(
-            "SELECT t.name, f.\"table\", f.seq, f.\"from\", f.\"to\", "
-                + "f.on_delete FROM sqlite_schema t, pragma_foreign_key_list(t.name, 'main') f "
-                + "WHERE t.type = 'table' AND t.sql LIKE '%REFERENCES%' "
-                + "ORDER BY t.name, f.id, f.seq DESC");
+            "SELECT t.name, f.\"table\", f.seq, f.\"from\", f.\"to\", f.on_delete, f.on_update FROM"
+                + " sqlite_schema t, pragma_foreign_key_list(t.name, 'main') f WHERE t.type ="
+                + " 'table' AND t.sql LIKE '%REFERENCES%' ORDER BY t.name, f.id, f.seq DESC");
     var columns = new ArrayList<String>();
     var keys = new ArrayList<@Nullable String>();
     while (rows.step()) {
@@ -139,7 +152,9 @@ public final class References {
                   columns,
                   parent,
                   explicitKeys.isEmpty() ? parent.keys() : explicitKeys,
-                  Reference.Action.of(Objects.requireNonNull(rows.columnText(5)))));
+                  Reference.Action.of(Objects.requireNonNull(rows.columnText(5))),
+                  Reference.Action.of(Objects.requireNonNull(rows.columnText(6)))
+                      != Reference.Action.KEEP));
         }
         columns.clear();
         keys.clear();
@@ -155,6 +170,10 @@ public final class References {
         replicated,
         replicated.stream().collect(Collectors.groupingBy(reference -> reference.child().name())),
         replicated.stream().collect(Collectors.groupingBy(reference -> reference.parent().name())),
+        replicated.stream().filter(reference -> reference.parentKey().isDeclared()).toList(),
+        referrers.stream()
+            .filter(referrer -> !referrer.isLocal() && referrer.hasUpdateAction())
+            .anyMatch(referrer -> inParentKeyOrder(referrer).parentKey().isDeclared()),
         List.copyOf(referrers));
   }
 
@@ -167,12 +186,14 @@ public final class References {
 
   private Reference inParentKeyOrder(Referrer referrer) {
     List<String> declared = referrer.keys().stream().map(Names::lowerAscii).toList();
+    ParentKey parentKey = ParentKey.of(sql, referrer.parent(), referrer.keys());
     return new Reference(
         Objects.requireNonNull(tables.find(referrer.child())),
-        referrer.parent().keys().stream()
+        parentKey.columns().stream()
             .map(key -> referrer.columns().get(declared.indexOf(Names.lowerAscii(key))))
             .toList(),
         referrer.parent(),
+        parentKey,
         referrer.onDelete());
   }
 }

@@ -17,7 +17,8 @@ record Referrer(
     List<String> columns,
     ReplicatedTable parent,
     List<String> keys,
-    Reference.Action onDelete) {
+    Reference.Action onDelete,
+    boolean hasUpdateAction) {
   Referrer {
     columns = List.copyOf(columns);
     keys = List.copyOf(keys);

@@ -49,7 +49,7 @@ public enum KeyNormalization {
   public abstract byte[] normalize(byte[] text);
 
   /// Returns the normalization for one of SQLite's built-in collations.
-  static KeyNormalization forCollation(String collation) {
+  public static KeyNormalization forCollation(String collation) {
     return collation.equalsIgnoreCase("BINARY")
         ? EXACT
         : valueOf(collation.toUpperCase(Locale.ROOT));

@@ -33,6 +33,7 @@ public final class Names {
       List.of("__vg_insert", "__vg_update", "__vg_rekey", "__vg_delete");
 
   private static final String DELETE_GUARD_SUFFIX = "__vg_keep";
+  private static final String KEY_RECORDER_PREFIX = TABLE_PREFIX + "release_";
 
   private Names() {}
 
@@ -64,6 +65,16 @@ public final class Names {
   /// Returns whether the trigger is a [delete guard][#deleteGuardOf].
   public static boolean isDeleteGuard(String trigger) {
     return trigger.endsWith(DELETE_GUARD_SUFFIX);
+  }
+
+  /// Returns the name of a temporary trigger that records the keys that rows give up, also while
+  /// remote changes are merged.
+  public static String keyRecorder(String suffix) {
+    return KEY_RECORDER_PREFIX + suffix;
+  }
+
+  public static boolean isKeyRecorder(String trigger) {
+    return trigger.startsWith(KEY_RECORDER_PREFIX);
   }
 
   public static List<String> triggersOf(String table) {

@@ -315,6 +315,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
     if (merging
         && triggerOrView != null
         && !Names.isDeleteGuard(triggerOrView)
+        && !Names.isKeyRecorder(triggerOrView)
         && isOmittedWhenMerging(action, first, second)) {
       return Verdict.IGNORE;
     }

@@ -3,15 +3,12 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.ProtectedTable;
-import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Position;
 import dev.verdigris.schema.PostgresSteps;
-import dev.verdigris.schema.RekeyedTables;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -101,12 +98,7 @@ final class PrivilegedOperations {
     if (steps == null) {
       return false;
     }
-    String rekeyed = steps.rekeyed();
-    ReplicatedTable replaced = rekeyed == null ? null : engine.tables().find(rekeyed);
-    List<String> outdated = replaced == null ? List.of() : authorizer.outdatedMembers();
-    if (replaced != null && !outdated.isEmpty()) {
-      throw authorizer.deny(RekeyedTables.outdatedMember(replaced.name(), outdated.getFirst()));
-    }
+
     boolean enforced = engine.sql().enforcesForeignKeys();
     engine.sql().enforceForeignKeys(enforced && !steps.ignoresForeignKeys());
     try {
@@ -114,10 +106,7 @@ final class PrivilegedOperations {
     } finally {
       engine.sql().enforceForeignKeys(enforced);
     }
-    ReplicatedTable successor = rekeyed == null ? null : engine.tables().find(rekeyed);
-    if (replaced != null && successor != null) {
-      runUnrestricted(() -> RekeyedTables.recordSuccessor(engine, replaced, successor));
-    }
+
     return true;
   }
 

@@ -55,7 +55,7 @@ final class KeyReader {
 
   private void indexes(Table table, TableDefinition definition, Set<String> constraints) {
     var indexes = new ArrayList<Index>();
-    boolean keyHasIndex = table.primaryKey().isEmpty();
+    boolean keyHasIndex = table.primaryKey().isEmpty() || !definition.declaredKey.isEmpty();
     try (Statement rows =
         source.cached(
             "SELECT name, \"unique\", origin"
@@ -109,8 +109,11 @@ final class KeyReader {
         }
       }
     }
+    boolean isDeclaredKey =
+        index.origin().equals("u") && columns.folded().equals(definition.declaredKey);
+    String origin = isDeclaredKey ? "pk" : index.origin();
     String name =
-        switch (index.origin()) {
+        switch (origin) {
           case "pk" ->
               uniqueName(
                   definition.primaryKeyName(),
@@ -126,13 +129,7 @@ final class KeyReader {
     if (!index.origin().equals("c")) {
       constraints.add(name);
     }
-    add(
-        table,
-        name,
-        index.unique(),
-        columns,
-        index.origin(),
-        parsed == null ? null : parsed.where());
+    add(table, name, index.unique(), columns, origin, parsed == null ? null : parsed.where());
   }
 
   /// @param origin `pk`, `u` or `c`, as in SQLite's `index_list` pragma

@@ -215,6 +215,7 @@ final class SchemaReader implements Schema {
       }
     }
     table.primaryKey().addAll(key.values());
+    table.primaryKey().addAll(table.definition().declaredKey);
     for (Column column : table.columns().values()) {
       attribute(table, column, required.contains(column));
     }

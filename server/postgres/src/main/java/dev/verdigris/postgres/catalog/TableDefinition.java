@@ -40,6 +40,9 @@ final class TableDefinition {
   final Map<String, Expression> defaults = new HashMap<>();
   final Map<String, ColumnDefinition> columns = new LinkedHashMap<>();
 
+  /// The primary key of a table that also has a [HiddenKey]. SQLite reports it as a unique key.
+  final List<String> declaredKey = new ArrayList<>();
+
   final Map<List<String>, Reference> references = new HashMap<>();
   private final Map<List<String>, String> keyNames = new HashMap<>();
   private @Nullable String primaryKeyName;
@@ -50,8 +53,10 @@ final class TableDefinition {
   ///     result
   static TableDefinition of(@Nullable String sql) {
     var definition = new TableDefinition();
-    if (sql != null && parsed(sql) instanceof CreateTable table) {
-      for (ColumnDefinition column : HiddenKey.removeFrom(table).columns()) {
+    if (sql != null && parsed(sql) instanceof CreateTable stored) {
+      HiddenKey.declaredKey(stored).forEach(column -> definition.declaredKey.add(column.folded()));
+      CreateTable table = HiddenKey.removeFrom(stored);
+      for (ColumnDefinition column : table.columns()) {
         definition.add(column.constraints(), column.name().folded());
         definition.columns.put(column.name().folded(), column);
       }
