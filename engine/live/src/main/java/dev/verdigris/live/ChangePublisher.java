@@ -5,83 +5,102 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies differences to the stored results, assigns change IDs, and publishes the changes.
-/// Confined to the live thread.
+/// Guarded by the engine's lock.
 final class ChangePublisher {
   /// The largest serialization buffer that is retained for reuse.
   private static final int RETAINED_BUFFER_BYTES_MAX = 1 << 20;
 
+  private static final Comparator<RowChange> EVENT_ORDER =
+      Comparator.comparing((RowChange change) -> change.type() == EventJson.ChangeType.DELETE)
+          .thenComparingLong(RowChange::row);
+
+  private record Batch(EventChannel channel, byte[] lines, long lastChange) {}
+
   private final ResultWriter results;
-  private final Consumer<Runnable> afterCommit;
+  private final ChangeHistory history;
+  private final List<Batch> unpublished = new ArrayList<>();
   private JsonBytes json = new JsonBytes();
 
-  ChangePublisher(ResultWriter results, Consumer<Runnable> afterCommit) {
+  ChangePublisher(ResultWriter results, ChangeHistory history) {
     this.results = results;
-    this.afterCommit = afterCommit;
+    this.history = history;
   }
 
-  /// A change to one row.
-  private record Event(EventJson.ChangeType type, long row, byte[] cells) {}
-
-  /// Stores the changes to a result and publishes them after the commit. Inserts and updates come
-  /// before deletes, and each group is ordered by row ID.
+  /// Stores the changes to a result and queues them for [#publish]. Inserts and updates come before
+  /// deletes, and each group is ordered by row ID.
   ///
   /// @return false if a changed row was missing from the stored result, which is then inconsistent
   ///     and needs a full re-evaluation
-  boolean publish(LiveQuery query, List<Difference> differences) {
-    var events = new ArrayList<Event>(differences.size());
+  boolean add(LiveQuery query, List<Difference> differences) {
+    var changes = new ArrayList<RowChange>(differences.size());
     for (Difference difference : differences) {
-      Event event = write(query, difference);
-      if (event != null) {
-        events.add(event);
+      RowChange change = resolve(query, difference);
+      if (change != null) {
+        results.changeRow(query.number(), change);
+        changes.add(change);
       }
     }
-    if (!events.isEmpty() && query.isOpen()) {
-      log(query, events);
+    if (!changes.isEmpty() && query.isOpen()) {
+      log(query, changes);
     }
-    return events.size() == differences.size();
+    return changes.size() == differences.size();
+  }
+
+  /// Queues the events of a table, which are not stored.
+  void add(TableUpdates table, byte[] lines) {
+    unpublished.add(new Batch(table.channel(), lines, table.nextBatch()));
+  }
+
+  /// Passes the queued events to the subscribers, once they would survive a process crash.
+  void publish() {
+    if (!unpublished.isEmpty()) {
+      if (!results.isRecoverable()) {
+        results.commit();
+      }
+      for (Batch batch : unpublished) {
+        batch.channel().publish(batch.lines(), batch.lastChange());
+      }
+      unpublished.clear();
+    }
   }
 
   /// @return null if the changed row is not in the stored result
-  private @Nullable Event write(LiveQuery query, Difference difference) {
+  private @Nullable RowChange resolve(LiveQuery query, Difference difference) {
+    long key = difference.key();
     byte[] cells = difference.after();
     if (!difference.existedBefore()) {
-      byte[] first = Objects.requireNonNull(cells);
-      long row = query.nextRow();
-      results.insert(query.number(), row, difference.key(), first);
-      return new Event(EventJson.ChangeType.INSERT, row, first);
+      return new RowChange(
+          EventJson.ChangeType.INSERT, query.nextRow(), key, Objects.requireNonNull(cells));
     }
     byte[] old = difference.before();
-    long row = old == null ? difference.row() : results.find(query.number(), difference.key(), old);
+    long row = old == null ? difference.row() : results.find(query.number(), key, old);
     if (row == 0) {
       return null;
     }
     if (cells != null) {
-      results.update(query.number(), row, cells);
-      return new Event(EventJson.ChangeType.UPDATE, row, cells);
+      return new RowChange(EventJson.ChangeType.UPDATE, row, key, cells);
     }
     byte[] last = old == null ? results.cells(query.number(), row) : old;
-    results.delete(query.number(), row);
+    if (last == null) {
+      return null;
+    }
     query.countRows(-1);
-    return last == null ? null : new Event(EventJson.ChangeType.DELETE, row, last);
+    return new RowChange(EventJson.ChangeType.DELETE, row, key, last);
   }
 
-  private void log(LiveQuery query, List<Event> events) {
-    events.sort(
-        Comparator.comparing((Event event) -> event.type() == EventJson.ChangeType.DELETE)
-            .thenComparingLong(Event::row));
+  private void log(LiveQuery query, List<RowChange> changes) {
+    changes.sort(EVENT_ORDER);
     json.clear();
-    for (Event event : events) {
+    for (RowChange change : changes) {
       long id = query.nextChange();
-      results.appendChange(query.number(), id, event.type(), event.row(), event.cells());
-      EventJson.change(json, event.type(), event.row(), event.cells(), id);
+      results.appendChange(query, id, change);
+      history.count(query, ResultTables.changeBytes(change.cells().length));
+      EventJson.change(json, change.type(), change.row(), change.cells(), id);
     }
-    byte[] lines = json.toByteArray();
-    long last = query.lastChange();
-    afterCommit.accept(() -> query.channel().publish(lines, last));
+    unpublished.add(new Batch(query.channel(), json.toByteArray(), query.lastChange()));
     if (json.array().length > RETAINED_BUFFER_BYTES_MAX) {
       json = new JsonBytes();
     }

@@ -16,20 +16,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Computes how written rows changed the results of one [Plan], following the steps documented
 /// there.
 final class IncrementalEvaluator {
-  private final StatementRegistry statements;
+  private final @Nullable StatementRegistry statements;
   private final Plan plan;
   private final Snapshot before;
   private final Snapshot after;
   private final Predicate<List<SqlValue>> hasSubscribers;
   private final List<Set<List<SqlValue>>> keys;
 
+  /// @param statements limits the statements; null if the snapshots are [restricted][Snapshot#restrict]
   /// @param hasSubscribers whether a live query with the given routing values exists
   IncrementalEvaluator(
-      StatementRegistry statements,
+      @Nullable StatementRegistry statements,
       Plan plan,
       Snapshot before,
       Snapshot after,

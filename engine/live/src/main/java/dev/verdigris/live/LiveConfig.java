@@ -12,16 +12,20 @@ import java.util.function.LongSupplier;
 /// @param idleTimeout how long a query without subscribers is retained
 /// @param changeRetention how long changes are retained for clients that resume or are slow; the
 ///     last [#CHANGES_MIN] are retained longer
+/// @param historyBytesMax the disk space for the retained changes of all queries. At the limit, the
+///     oldest changes of the largest histories are deleted, regardless of age and [#CHANGES_MIN]
 /// @param nanoClock a monotonic clock
 public record LiveConfig(
     Path directory,
     int queriesMax,
     Duration idleTimeout,
     Duration changeRetention,
+    long historyBytesMax,
     LongSupplier nanoClock) {
   public static final int QUERIES_MAX_DEFAULT = 20_000;
   public static final Duration IDLE_TIMEOUT_DEFAULT = Duration.ofMinutes(10);
   public static final Duration CHANGE_RETENTION_DEFAULT = Duration.ofMinutes(5);
+  public static final long HISTORY_BYTES_MAX_DEFAULT = 128L << 20;
 
   /// The number of changes per query that are retained regardless of age.
   public static final int CHANGES_MIN = 500;
@@ -33,6 +37,16 @@ public record LiveConfig(
     if (queriesMax < 1) {
       throw new IllegalArgumentException("queriesMax must be at least 1, but is " + queriesMax);
     }
+  }
+
+  /// Creates a configuration with the default limit on the size of the history.
+  public LiveConfig(
+      Path directory,
+      int queriesMax,
+      Duration idleTimeout,
+      Duration changeRetention,
+      LongSupplier nanoClock) {
+    this(directory, queriesMax, idleTimeout, changeRetention, HISTORY_BYTES_MAX_DEFAULT, nanoClock);
   }
 
   public static LiveConfig of(Path directory) {

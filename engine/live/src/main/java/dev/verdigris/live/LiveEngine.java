@@ -10,7 +10,6 @@ import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.Feed;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.WriteSet;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -26,16 +25,16 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains the results of all live queries. Confined to the live thread, which calls [#step]
-/// whenever there may be work.
+/// Maintains the results of all live queries. Guarded by the lock of the [LiveThread], which calls
+/// [#step] whenever there may be work.
 ///
 /// Between steps, the engine holds a snapshot of the last published state. A step opens a new
-/// snapshot and evaluates the rows written in between against both snapshots. It then stores the
-/// differences and publishes them after the commit.
+/// snapshot, evaluates the rows written in between against both snapshots, and publishes the
+/// differences. They are committed to the results database later, in batches.
 final class LiveEngine implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LiveEngine.class.getName());
 
-  /// The interval of periodic maintenance.
+  /// The interval of periodic maintenance, which also commits the buffered changes.
   static final long MAINTENANCE_INTERVAL_NANOS = 1_000_000_000;
 
   /// The delay between attempts to register with the writer while its queue is full.
@@ -82,14 +81,14 @@ final class LiveEngine implements AutoCloseable {
   private final PriorityQueue<LiveQuery> due =
       new PriorityQueue<>(Comparator.comparingLong(LiveQuery::dueNanos));
   private final Map<String, TableUpdates> updates = new HashMap<>();
-  private final ArrayDeque<LiveQuery> pruneQueue = new ArrayDeque<>();
+  private final ChangeHistory history;
   private final List<Waiter> waiters = new ArrayList<>();
   private final ResultWaiters resultWaiters = new ResultWaiters();
   private final JsonBytes json = new JsonBytes();
   private Snapshot before;
   private Snapshot after;
   private @Nullable Feed feed;
-  private List<WriteSet> unfinishedWrites = List.of();
+  private List<WriteSet> unprocessedWrites = List.of();
   private long lastPublished;
   private long lastMaintenanceNanos;
   private long lastPruneNanos;
@@ -132,7 +131,8 @@ final class LiveEngine implements AutoCloseable {
     this.before = snapshot(store);
     this.after = snapshot(store);
     this.results = new ResultWriter(config.directory());
-    this.publisher = new ChangePublisher(results, afterCommit::add);
+    this.history = new ChangeHistory(results, registry, config.historyBytesMax());
+    this.publisher = new ChangePublisher(results, history);
     this.checkpointer =
         new WorkerPool<>("live-log", 1, () -> new ResultCheckpointer(config.directory()));
     this.lastMaintenanceNanos = now();
@@ -141,6 +141,7 @@ final class LiveEngine implements AutoCloseable {
       var query = new LiveQuery(stored, registry.bufferedBytes());
       query.setIdleSince(now());
       registry.add(query);
+      history.count(query, stored.historyBytes());
       start(query);
     }
   }
@@ -155,7 +156,7 @@ final class LiveEngine implements AutoCloseable {
     return config.nanoClock().getAsLong();
   }
 
-  /// Schedules an action for after the commit of the current step.
+  /// Makes the current step commit, and schedules an action for after that commit.
   void afterCommit(Runnable action) {
     afterCommit.add(action);
   }
@@ -169,6 +170,7 @@ final class LiveEngine implements AutoCloseable {
         && (source.finished() > lastPublished || !catchingUp.isEmpty() || outdated)) {
       processWrites(source);
     }
+    publisher.publish();
     long now = now();
     boolean isMaintenanceDue = now - lastMaintenanceNanos >= MAINTENANCE_INTERVAL_NANOS;
     if (isMaintenanceDue) {
@@ -176,15 +178,17 @@ final class LiveEngine implements AutoCloseable {
       lastMaintenanceNanos = now;
     }
     boolean cleaned = !cleanUp();
-    results.commit();
-    if (results.isCheckpointDue()) {
+    completeWaiters();
+    if (isMaintenanceDue || !afterCommit.isEmpty() || results.isCommitDue()) {
+      commit();
+    }
+    if (results.beginCheckpoint()) {
       checkpointer.submit(
           worker -> {
             worker.checkpoint();
             live.submit(engine -> engine.results.restartWal());
           });
     }
-    completeWaiters();
     List<Runnable> actions = List.copyOf(afterCommit);
     afterCommit.clear();
     actions.forEach(Runnable::run);
@@ -196,16 +200,55 @@ final class LiveEngine implements AutoCloseable {
     return cleaned ? wait : 0;
   }
 
+  /// Commits the buffered changes to the results database.
+  void commit() {
+    history.enforceLimit();
+    results.commit();
+  }
+
+  /// Publishes the last transaction if that takes little work; see [InlineEvaluation]. Must be
+  /// called by the store's writer, so that no other transaction is in progress.
+  ///
+  /// @return false if a [#step] is needed
+  boolean tryStepInline() {
+    Feed source = feed;
+    boolean isIdle = !outdated && running.isEmpty() && waiters.isEmpty() && resultWaiters.isEmpty();
+    if (source == null || !isIdle || source.finished() != lastPublished + 1) {
+      return false;
+    }
+    List<WriteSet> writeSets = takeWrites(source);
+    unprocessedWrites = writeSets;
+    InlineEvaluation evaluation = InlineEvaluation.of(writeSets.getFirst(), templates, updates);
+    if (evaluation == null) {
+      return false;
+    }
+    after.begin();
+    if (after.schemaVersion() != before.schemaVersion() || !evaluation.evaluate(before, after)) {
+      after.end();
+      return false;
+    }
+    boolean isConsistent = true;
+    for (InlineEvaluation.QueryChanges changes : evaluation.queryChanges()) {
+      isConsistent &= addChanges(changes.query(), changes.differences());
+    }
+    for (InlineEvaluation.TableEvents events : evaluation.tableEvents()) {
+      publisher.add(events.table(), events.lines());
+    }
+    boolean isJournaled = results.isRecoverable();
+    if (isJournaled) {
+      publisher.publish();
+    }
+    unprocessedWrites = List.of();
+    advanceSnapshot(lastPublished + 1);
+    return isJournaled && isConsistent && !results.isCommitDue();
+  }
+
   /// Deletes a small batch of obsolete data, so that cleanup does not delay publishing.
   ///
   /// @return whether more remains
   private boolean cleanUp() {
-    LiveQuery oldest = pruneQueue.peek();
-    if (oldest != null && (!registry.contains(oldest) || !results.pruneChanges(oldest))) {
-      pruneQueue.remove();
-    }
     cleaning = cleaning && results.deleteOrphans();
-    return cleaning || !pruneQueue.isEmpty();
+    return history.deleteExpired() || cleaning;
   }
 
   private void growRunnerPool() {
@@ -245,7 +288,9 @@ final class LiveEngine implements AutoCloseable {
     if (previousTemplate != null) {
       previousTemplate.remove(query);
     }
-    QueryTemplate template = templates.getOrCreate(compiled.plan());
+    QueryTemplate template =
+        templates.getOrCreate(
+            compiled.plan(), plan -> PointLookups.isBounded(plan, before.connection()));
     query.setPlan(template, compiled.routingValues());
     Admission.Run run = beginRun(query);
     if (compiled.plan() instanceof Plan.Full) {
@@ -263,7 +308,7 @@ final class LiveEngine implements AutoCloseable {
       try {
         feed = store.listen(live, _ -> before.begin());
         lastPublished = 0;
-        unfinishedWrites = List.of();
+        unprocessedWrites = List.of();
       } catch (StoreException busy) {
         if (!busy.isRetryable() || live.isClosing()) {
           throw busy;
@@ -367,6 +412,7 @@ final class LiveEngine implements AutoCloseable {
     }
     if (query.number() != 0) {
       results.drop(query.number());
+      history.count(query, -query.historyBytes());
       cleaning = true;
     }
   }
@@ -407,9 +453,8 @@ final class LiveEngine implements AutoCloseable {
     long finished = source.finished();
     after.begin();
     outdated = false;
-    var writeSets = new ArrayList<WriteSet>(unfinishedWrites);
-    writeSets.addAll(source.take());
-    unfinishedWrites = writeSets.stream().filter(entry -> entry.number() > finished).toList();
+    List<WriteSet> writeSets = takeWrites(source);
+    unprocessedWrites = writeSets.stream().filter(entry -> entry.number() > finished).toList();
     if (after.schemaVersion() != before.schemaVersion()) {
       startAll();
       updates.values().removeIf(this::endIfKeyChanged);
@@ -436,6 +481,21 @@ final class LiveEngine implements AutoCloseable {
       }
     }
     catchingUp.clear();
+    publisher.publish();
+    advanceSnapshot(finished);
+  }
+
+  private List<WriteSet> takeWrites(Feed source) {
+    List<WriteSet> taken = source.take();
+    if (unprocessedWrites.isEmpty()) {
+      return taken;
+    }
+    var all = new ArrayList<WriteSet>(unprocessedWrites);
+    all.addAll(taken);
+    return all;
+  }
+
+  private void advanceSnapshot(long finished) {
     before.end();
     Snapshot free = before;
     before = after;
@@ -475,7 +535,7 @@ final class LiveEngine implements AutoCloseable {
     }
     byte[] lines = table.lines(after, touched.keys(table.table()), json);
     if (lines != null) {
-      afterCommit(() -> table.publish(lines));
+      publisher.add(table, lines);
     }
     return true;
   }
@@ -500,11 +560,7 @@ final class LiveEngine implements AutoCloseable {
     try {
       var evaluator =
           new IncrementalEvaluator(
-              store.statements(),
-              template.plan(),
-              before,
-              after,
-              routingValues -> !template.withRoutingValues(routingValues).isEmpty());
+              store.statements(), template.plan(), before, after, template::has);
       touched.tables().forEach(table -> evaluator.addTouched(table, touched.keys(table)));
       evaluator
           .affectedSlices()
@@ -629,13 +685,21 @@ final class LiveEngine implements AutoCloseable {
   }
 
   private void publish(LiveQuery query, List<Difference> differences) {
-    if (!publisher.publish(query, differences)) {
+    addChanges(query, differences);
+    history.enforceLimit();
+  }
+
+  /// @return false if the query needs a full re-evaluation, which has been scheduled
+  private boolean addChanges(LiveQuery query, List<Difference> differences) {
+    boolean isConsistent = publisher.add(query, differences);
+    if (!isConsistent) {
       LOG.log(
           System.Logger.Level.WARNING,
           "stored live query result is inconsistent and will be re-evaluated query={0}",
           query.id());
       scheduleFullEvaluation(query);
     }
+    return isConsistent;
   }
 
   // Timers and maintenance.
@@ -672,7 +736,7 @@ final class LiveEngine implements AutoCloseable {
       query.updateCost(now - lastMaintenanceNanos);
       query.channel().updateBufferedBytes();
       if (query.expireChanges(pruneByAge)) {
-        pruneQueue.add(query);
+        history.addExpired(query);
       }
       if (query.channel().subscriberCount() > 0) {
         query.setIdleSince(now);

@@ -70,7 +70,7 @@ public final class LiveQueries implements AutoCloseable {
 
     private Session() {
       ResultTables.prepare(config.directory());
-      live = new LiveThread(this::engine, this::onFailure);
+      live = new LiveThread(this::engine, config.nanoClock(), this::onFailure);
       var memory = new RunMemory(Runtime.getRuntime().maxMemory() / 4);
       runners =
           new WorkerPool<>(
@@ -207,7 +207,7 @@ public final class LiveQueries implements AutoCloseable {
     Session current = session;
     while (true) {
       LiveQuery query = current.registry.find(text, () -> create(current, text, start, origin));
-      var stream = new QueryStream(query, current.readers, start);
+      var stream = new QueryStream(query, current.live, current.readers, start);
       if (current.registry.addSubscriber(query, stream)) {
         awaitAccepted(current, query, stream, start, isDisconnected);
         return new Subscription(query.id(), query.hash(), stream, query::columns);
@@ -305,7 +305,7 @@ public final class LiveQueries implements AutoCloseable {
 
   private static @Nullable Subscription subscribeExisting(
       Session current, LiveQuery query, Start start) {
-    var stream = new QueryStream(query, current.readers, start);
+    var stream = new QueryStream(query, current.live, current.readers, start);
     return current.registry.addSubscriber(query, stream)
         ? new Subscription(query.id(), query.hash(), stream, query::columns)
         : null;

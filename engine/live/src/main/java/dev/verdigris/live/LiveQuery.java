@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The in-memory state of one live query.
 ///
-/// Confined to the live thread, except for the members marked as thread-safe.
+/// Guarded by the engine's lock, except for the members marked as thread-safe.
 final class LiveQuery {
   private static final HexFormat HEX = HexFormat.of();
 
@@ -28,6 +28,7 @@ final class LiveQuery {
   private volatile byte[] columns = new byte[0];
   private volatile @Nullable QueryTemplate template;
   private volatile long lastChange;
+  private volatile long lastCommittedChange;
   private volatile EventStream.Failure failure = EventStream.Failure.QUERY_FAILED;
   private volatile long rows;
   private volatile long pauseNanos;
@@ -44,6 +45,7 @@ final class LiveQuery {
   private long idleSinceNanos;
   private long firstRetainedChange = 1;
   private long lastChangeAtPreviousExpiry;
+  private long historyBytes;
   private long spentNanos;
 
   /// Creates a new query.
@@ -66,6 +68,7 @@ final class LiveQuery {
     this.number = stored.number();
     this.columns = stored.columns();
     this.lastChange = stored.lastChange();
+    this.lastCommittedChange = stored.lastChange();
     this.lastRow = stored.lastRow();
     this.rows = stored.rows();
     this.open = true;
@@ -148,6 +151,11 @@ final class LiveQuery {
     return lastChange;
   }
 
+  /// Returns the last change that readers of the results database see.
+  long lastCommittedChange() {
+    return lastCommittedChange;
+  }
+
   long rows() {
     return rows;
   }
@@ -161,7 +169,7 @@ final class LiveQuery {
     return cost;
   }
 
-  // Members confined to the live thread.
+  // Members guarded by the engine's lock.
 
   void admit(long newNumber, byte[] newColumns) {
     number = newNumber;
@@ -188,7 +196,7 @@ final class LiveQuery {
     return lastRow;
   }
 
-  /// Not atomic, because only the live thread writes the count.
+  /// Not atomic, because only the holder of the lock writes the count.
   void countRows(int delta) {
     long before = rows;
     rows = before + delta;
@@ -198,6 +206,19 @@ final class LiveQuery {
     long next = lastChange + 1;
     lastChange = next;
     return next;
+  }
+
+  void markCommitted() {
+    lastCommittedChange = lastChange;
+  }
+
+  /// Returns the estimated disk space of the stored changes.
+  long historyBytes() {
+    return historyBytes;
+  }
+
+  void addHistoryBytes(long delta) {
+    historyBytes += delta;
   }
 
   /// Returns whether the initial result is complete, so that changes are published.

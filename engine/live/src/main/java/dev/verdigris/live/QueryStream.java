@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// memory or disk.
 final class QueryStream extends EventChannel.Cursor {
   private final LiveQuery query;
+  private final LiveThread live;
   private final WorkerPool<ResultReader> readers;
   private @Nullable Start start;
   private @Nullable ResultStreamBuffer rows;
@@ -17,7 +18,8 @@ final class QueryStream extends EventChannel.Cursor {
   /// The failure of this stream alone, as opposed to that of its query.
   private @Nullable Failure failure;
 
-  QueryStream(LiveQuery query, WorkerPool<ResultReader> readers, Start start) {
+  QueryStream(LiveQuery query, LiveThread live, WorkerPool<ResultReader> readers, Start start) {
+    this.live = live;
     this.query = query;
     this.readers = readers;
     this.start = start;
@@ -109,6 +111,7 @@ final class QueryStream extends EventChannel.Cursor {
     switch (from) {
       case Start.Rows _ -> {
         if (!channel.isEnded()) {
+          awaitCommitted(channel.lastChange());
           ResultStreamBuffer found = readers.call(results -> results.rows(query));
           rows = found;
           channel.moveTo(this, found.lastChange(), true);
@@ -123,6 +126,13 @@ final class QueryStream extends EventChannel.Cursor {
           channel.moveTo(this, change, false);
         }
       }
+    }
+  }
+
+  /// Waits until a published change can be read from the results database.
+  private void awaitCommitted(long change) {
+    if (query.lastCommittedChange() < change) {
+      live.call(_ -> true);
     }
   }
 
@@ -152,13 +162,15 @@ final class QueryStream extends EventChannel.Cursor {
           return line;
         }
         case EventChannel.PollResult.Evicted(long after) -> {
+          long published = query.channel().lastChange();
+          awaitCommitted(Math.min(after + 1, published));
           ResultReader.Changes found =
               readers.call(results -> results.changes(query.number(), after));
           query.channel().moveTo(this, found.last(), found.isLast());
           if (found.lines().length > 0) {
             return found.lines();
           }
-          if (after < query.channel().lastChange()) {
+          if (after < published) {
             throw new ResultReader.ChangesExpiredException(query.lastChange() + 1);
           }
         }

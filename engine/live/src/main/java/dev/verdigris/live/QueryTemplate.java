@@ -11,15 +11,22 @@ import java.util.Map;
 /// compared with for equality. A write that affects none of them costs the same for one query as
 /// for ten thousand.
 ///
-/// Confined to the live thread.
+/// Guarded by the engine's lock.
 final class QueryTemplate {
   private final Plan plan;
+  private final boolean isBounded;
   private final Map<List<SqlValue>, List<LiveQuery>> members = new HashMap<>();
   private int size;
   private long spentNanos;
 
-  QueryTemplate(Plan plan) {
+  QueryTemplate(Plan plan, boolean isBounded) {
     this.plan = plan;
+    this.isBounded = isBounded;
+  }
+
+  /// See [PointLookups#isBounded].
+  boolean isBounded() {
+    return isBounded;
   }
 
   Plan plan() {
@@ -64,6 +71,11 @@ final class QueryTemplate {
 
   void resetCost() {
     spentNanos = 0;
+  }
+
+  /// Returns whether a member has the given routing values.
+  boolean has(List<SqlValue> routingValues) {
+    return members.containsKey(routingValues);
   }
 
   /// Returns the members with the given routing values.

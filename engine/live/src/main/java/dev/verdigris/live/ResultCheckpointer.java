@@ -4,6 +4,7 @@ import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /// Checkpoints the write-ahead log of the results database on a separate thread. Otherwise some
 /// commits of the live thread would wait for the disk.
@@ -17,6 +18,13 @@ final class ResultCheckpointer implements WorkerPool.Resources {
   /// The number of frames that triggers a restart. A short log stays in the operating system's page
   /// cache. The limit is about 64 MiB only if each restart makes the live thread wait for fsync.
   static final int RESTART_FRAMES = ResultTables.syncsWrites() ? 16_000 : CHECKPOINT_FRAMES;
+
+  /// The number of frames at which a restart waits for readers, which may otherwise overlap
+  /// indefinitely.
+  static final int OVERSIZED_FRAMES = RESTART_FRAMES + 8_000;
+
+  /// How long it waits. Readers never wait for a client while they hold a snapshot.
+  static final Duration READER_WAIT = Duration.ofMillis(50);
 
   private static final System.Logger LOG = System.getLogger(ResultCheckpointer.class.getName());
 

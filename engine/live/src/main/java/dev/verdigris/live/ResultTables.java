@@ -18,7 +18,7 @@ import java.util.List;
 /// affects. A row's `key` is a hash of its identity, and `cells` holds its values as they are sent.
 /// A query that is not `complete` has not been published to any client. `last_change` and
 /// `last_row` are the highest IDs assigned when changes were last pruned; the tables may contain
-/// higher ones.
+/// higher ones. The newest changes may be only in the [ChangeJournal].
 final class ResultTables {
   private static final System.Logger LOG = System.getLogger(LiveQueries.class.getName());
 
@@ -41,14 +41,21 @@ final class ResultTables {
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
   private static final int CACHE_KIB = 16 * 1024;
 
+  /// The size to which the WAL file is truncated when it restarts.
+  private static final long WAL_FILE_BYTES = 2L * 4096 * ResultCheckpointer.RESTART_FRAMES;
+
   /// The `application_id` of a file that was closed cleanly and is fully on disk.
   private static final int CLOSED = 0;
 
-  /// The `application_id` while the file is open, derived from the host's boot ID. Writes are not
-  /// synced. They survive a process crash, and after a host crash the next start sees a different
-  /// boot ID and knows that the file may be corrupt. On hosts without a boot ID, this equals
-  /// [#CLOSED] and writes are synced.
-  private static final int BOOT = boot();
+  /// The `application_id` while version 0.1.0, which has no journal, has the file open. It is
+  /// derived from the host's boot ID. Writes are not synced. They survive a process crash, and after
+  /// a host crash the next start sees a different boot ID and knows that the file may be corrupt. On
+  /// hosts without a boot ID, this equals [#CLOSED] and writes are synced.
+  static final int BOOT = boot();
+
+  /// The `application_id` while the file is open and incomplete without its journal. It differs
+  /// from [#BOOT], so that version 0.1.0 discards such a file instead of reusing change IDs.
+  private static final int OPEN = BOOT == CLOSED ? CLOSED : BOOT ^ 2;
 
   private ResultTables() {}
 
@@ -64,6 +71,12 @@ final class ResultTables {
     return BOOT == CLOSED;
   }
 
+  /// Estimates the disk space of a change. In a table without rowid, a row that exceeds a quarter
+  /// of a page continues on overflow pages, which it does not share.
+  static long changeBytes(long cellBytes) {
+    return cellBytes <= 960 ? cellBytes + 32 : 1024 + Math.ceilDiv(cellBytes, 4096) * 4096;
+  }
+
   static Path file(Path directory) {
     return directory.resolve("live.db");
   }
@@ -72,9 +85,10 @@ final class ResultTables {
   /// subscriptions, and its clients must subscribe again from the start.
   static void prepare(Path directory) {
     try (Connection connection = writer(directory)) {
-      long boot = queryLong(connection, "PRAGMA application_id");
-      if (boot == CLOSED || boot == BOOT) {
-        mark(connection, BOOT);
+      long state = queryLong(connection, "PRAGMA application_id");
+      if (state == CLOSED || state == BOOT || state == OPEN && ChangeJournal.isIntact(directory)) {
+        ChangeJournal.prepare(directory);
+        mark(connection, OPEN);
         connection.exec(
             "SELECT (SELECT count(*) FROM query), "
                 + "(SELECT max(query) FROM row), (SELECT max(query) FROM change)");
@@ -82,8 +96,11 @@ final class ResultTables {
       }
       LOG.log(
           System.Logger.Level.WARNING,
-          "discarded the stored live query results because the host went down while they were"
-              + " open");
+          state == OPEN
+              ? "discarded the stored live query results because their journal is missing or"
+                    + " corrupt"
+              : "discarded the stored live query results because the host went down while they were"
+                  + " open");
     } catch (SqliteException failure) {
       if (failure.isDiskError() || failure.isBusy()) {
         throw failure;
@@ -105,6 +122,7 @@ final class ResultTables {
     for (String suffix : List.of("", "-wal", "-shm")) {
       Files.deleteIfExists(Path.of(file(directory) + suffix));
     }
+    Files.deleteIfExists(ChangeJournal.file(directory));
   }
 
   /// Syncs the database to disk and marks it as closed cleanly. Must be called last.
@@ -128,6 +146,7 @@ final class ResultTables {
       connection.exec("PRAGMA synchronous = " + (syncsWrites() ? "NORMAL" : "OFF"));
       connection.exec("PRAGMA journal_mode = WAL"); // For a new file, [#mark] makes this durable.
       connection.exec("PRAGMA wal_autocheckpoint = 0"); // See [ResultCheckpointer].
+      connection.exec("PRAGMA journal_size_limit = " + WAL_FILE_BYTES);
       connection.exec("PRAGMA cache_size = -" + CACHE_KIB);
       long format = queryLong(connection, "PRAGMA user_version");
       if (format != FORMAT) {

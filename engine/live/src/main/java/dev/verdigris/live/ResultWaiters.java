@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// The subscribers that wait until the stored result of their query includes a given commit.
-/// Confined to the live thread, and bounded by the limit on open streams.
+/// Guarded by the engine's lock, and bounded by the limit on open streams.
 final class ResultWaiters {
   private static final int NO_RUN = Integer.MAX_VALUE;
 
@@ -30,6 +30,10 @@ final class ResultWaiters {
   /// @param writeSet the number of the commit in the change feed
   void add(LiveQuery query, long writeSet, Runnable done) {
     waiters.add(new Waiter(query, writeSet, done));
+  }
+
+  boolean isEmpty() {
+    return waiters.isEmpty();
   }
 
   /// Removes the waiters whose results are current. A query that is re-evaluated under constant

@@ -7,36 +7,87 @@ import dev.verdigris.sqlite.Statement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Writes results and their changes to the results database. Confined to the live thread.
+/// Writes results and their changes to the results database, in batches. Guarded by the engine's
+/// lock.
 ///
-/// The first write begins a transaction, and [#commit] ends it.
+/// Row changes and published changes are buffered, and the latter are also appended to the
+/// [ChangeJournal]. Any other write applies the buffer first and begins a transaction, which
+/// [#commit] ends.
 final class ResultWriter implements AutoCloseable {
   /// The number of rows deleted per batch, which takes about a millisecond.
   static final int DELETE_BATCH_ROWS = 200;
 
+  /// The size at which a batch of deleted changes ends early.
+  private static final int DELETE_BATCH_BYTES = 64 << 10;
+
+  /// The number of buffered changes at which a commit is due. It takes about a millisecond, during
+  /// which nothing is published.
+  static final int BATCH_CHANGES = 256;
+
+  /// The length of the journal at which a commit is due.
+  private static final int BATCH_BYTES = ChangeJournal.FILE_BYTES / 2;
+
+  private record BufferedRow(long query, RowChange change) {}
+
+  private record BufferedChange(LiveQuery query, long id, RowChange change) {}
+
+  private record RowKey(long query, long key) {}
+
   private final Connection connection;
   private final PreparedStatements sql;
+  private final ChangeJournal journal;
+  private final List<BufferedRow> bufferedRows = new ArrayList<>();
+  private final List<BufferedChange> bufferedChanges = new ArrayList<>();
+
+  /// The last of [#bufferedRows] for each key.
+  private final Map<RowKey, RowChange> lastByKey = new HashMap<>();
+
+  /// The queries that have changes in the open transaction.
+  private final List<LiveQuery> uncommitted = new ArrayList<>();
+
+  private boolean isJournalFull;
   private boolean inTransaction;
   private int walFrames;
   private int nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
+  private boolean isCheckpointing;
 
   ResultWriter(Path directory) {
     connection = ResultTables.writer(directory);
+    try {
+      journal = ChangeJournal.open(directory);
+    } catch (RuntimeException e) {
+      connection.close();
+      throw e;
+    }
     connection.afterCommit(this::onCommit);
     sql = new PreparedStatements(connection);
   }
 
   /// A query as it is loaded at startup.
   record StoredQuery(
-      long number, UUID id, String sql, byte[] columns, long lastChange, long lastRow, long rows) {}
+      long number,
+      UUID id,
+      String sql,
+      byte[] columns,
+      long lastChange,
+      long lastRow,
+      long rows,
+      long historyBytes) {}
 
-  /// Loads the complete queries. The remains of incomplete ones are left for cleanup.
+  /// Commits the changes that a crash has left in the journal, and loads the complete queries. The
+  /// remains of incomplete ones are left for cleanup.
   List<StoredQuery> load() {
+    journal.entries().forEach(this::replay);
+    commit();
+    journal.clear();
     Statement row =
         sql.get(
             """
@@ -58,10 +109,48 @@ final class ResultWriter implements AutoCloseable {
               Objects.requireNonNull(row.columnBlob(3)),
               row.columnLong(4),
               row.columnLong(5),
-              row.columnLong(6)));
+              row.columnLong(6),
+              historyBytes(row.columnLong(0))));
     }
     row.reset();
     return found;
+  }
+
+  /// Applies a journal entry, unless it was committed just before the crash or its query has ended.
+  private void replay(ChangeJournal.Entry entry) {
+    Statement row =
+        write(
+            "SELECT id, max(last_change, ifnull((SELECT max(c.id) FROM change c "
+                + "WHERE c.query = q.id), 0)) FROM query q WHERE uuid = ?1");
+    row.bindText(1, entry.query().toString());
+    long query;
+    long lastChange;
+    try {
+      if (!row.step()) {
+        return;
+      }
+      query = row.columnLong(0);
+      lastChange = row.columnLong(1);
+    } finally {
+      row.reset();
+    }
+    if (entry.id() == lastChange + 1) {
+      writeRow(query, entry.change());
+      writeChange(query, entry.id(), entry.change());
+    } else if (entry.id() > lastChange) {
+      drop(query); // Published changes are lost, so their IDs must not be assigned again.
+    }
+  }
+
+  private long historyBytes(long query) {
+    Statement row = sql.get("SELECT length(cells) FROM change WHERE query = ?1");
+    row.bindLong(1, query);
+    long bytes = 0;
+    while (row.step()) {
+      bytes += ResultTables.changeBytes(row.columnLong(0));
+    }
+    row.reset();
+    return bytes;
   }
 
   private static String text(Statement row, int column) {
@@ -84,25 +173,24 @@ final class ResultWriter implements AutoCloseable {
     write("UPDATE query SET complete = 1 WHERE id = ?1").bindLong(1, query).run();
   }
 
-  void insert(long query, long row, long key, byte[] cells) {
-    write("INSERT INTO row VALUES (?1, ?2, ?3, ?4)")
-        .bindLong(1, query)
-        .bindLong(2, row)
-        .bindLong(3, key)
-        .bindBlob(4, cells)
-        .run();
+  void changeRow(long query, RowChange change) {
+    bufferedRows.add(new BufferedRow(query, change));
+    lastByKey.put(new RowKey(query, change.key()), change);
   }
 
-  void update(long query, long row, byte[] cells) {
-    write("UPDATE row SET cells = ?3 WHERE query = ?1 AND id = ?2")
-        .bindLong(1, query)
-        .bindLong(2, row)
-        .bindBlob(3, cells)
-        .run();
-  }
-
-  void delete(long query, long row) {
-    write("DELETE FROM row WHERE query = ?1 AND id = ?2").bindLong(1, query).bindLong(2, row).run();
+  private void writeRow(long query, RowChange change) {
+    Statement statement =
+        switch (change.type()) {
+          case INSERT ->
+              sql.get("INSERT INTO row VALUES (?1, ?2, ?3, ?4)")
+                  .bindLong(3, change.key())
+                  .bindBlob(4, change.cells());
+          case UPDATE ->
+              sql.get("UPDATE row SET cells = ?3 WHERE query = ?1 AND id = ?2")
+                  .bindBlob(3, change.cells());
+          case DELETE -> sql.get("DELETE FROM row WHERE query = ?1 AND id = ?2");
+        };
+    statement.bindLong(1, query).bindLong(2, change.row()).run();
   }
 
   /// Returns the cells of a row, or null if the row does not exist.
@@ -116,10 +204,17 @@ final class ResultWriter implements AutoCloseable {
     }
   }
 
-  /// Returns the ID of the first row with this key and these cells, or 0 if there is none.
+  /// Returns the ID of a row with this key and these cells, or 0 if there is none.
   long find(long query, long key, byte[] cells) {
+    RowChange last = lastByKey.get(new RowKey(query, key));
+    if (last != null) {
+      if (last.type() != EventJson.ChangeType.DELETE && Arrays.equals(last.cells(), cells)) {
+        return last.row();
+      }
+      applyBuffers(); // Another row has the same key.
+    }
     Statement found =
-        write(
+        sql.get(
             "SELECT id FROM row INDEXED BY row_key WHERE query = ?1 "
                 + "AND key = ?2 AND cells = ?3 ORDER BY id LIMIT 1");
     found.bindLong(1, query).bindLong(2, key).bindBlob(3, cells);
@@ -130,34 +225,49 @@ final class ResultWriter implements AutoCloseable {
     }
   }
 
-  void appendChange(long query, long change, EventJson.ChangeType type, long row, byte[] cells) {
-    write("INSERT INTO change VALUES (?1, ?2, ?3, ?4, ?5)")
+  /// Adds a change to the history of a query. It may be published once it [#isRecoverable].
+  void appendChange(LiveQuery query, long id, RowChange change) {
+    bufferedChanges.add(new BufferedChange(query, id, change));
+    isJournalFull = isJournalFull || !journal.append(query.id(), id, change);
+  }
+
+  private void writeChange(long query, long id, RowChange change) {
+    sql.get("INSERT INTO change VALUES (?1, ?2, ?3, ?4, ?5)")
         .bindLong(1, query)
-        .bindLong(2, change)
-        .bindLong(3, type.number())
-        .bindLong(4, row)
-        .bindBlob(5, cells)
+        .bindLong(2, id)
+        .bindLong(3, change.type().number())
+        .bindLong(4, change.row())
+        .bindBlob(5, change.cells())
         .run();
   }
 
-  /// Deletes a batch of a query's expired changes, oldest first.
+  /// Deletes a batch of a query's changes before `firstRetained`, oldest first.
   ///
-  /// @return whether more may remain
-  boolean pruneChanges(LiveQuery query) {
+  /// @return their size according to [ResultTables#changeBytes]; 0 if there were none
+  long pruneChanges(LiveQuery query, long firstRetained) {
+    Statement oldest =
+        write("SELECT id, length(cells) FROM change WHERE query = ?1 AND id < ?2 ORDER BY id");
+    oldest.bindLong(1, query.number()).bindLong(2, firstRetained);
+    long last = 0;
+    long bytes = 0;
+    try {
+      for (int i = 0; i < DELETE_BATCH_ROWS && bytes < DELETE_BATCH_BYTES && oldest.step(); i++) {
+        last = oldest.columnLong(0);
+        bytes += ResultTables.changeBytes(oldest.columnLong(1));
+      }
+    } finally {
+      oldest.reset();
+    }
     write("UPDATE query SET last_change = ?2, last_row = ?3 WHERE id = ?1")
         .bindLong(1, query.number())
         .bindLong(2, query.lastChange())
         .bindLong(3, query.lastRow())
         .run();
-    write(
-            "DELETE FROM change WHERE query = ?1 AND id IN (SELECT id FROM change "
-                + "WHERE query = ?1 AND id < ?2 ORDER BY id LIMIT "
-                + DELETE_BATCH_ROWS
-                + ")")
+    write("DELETE FROM change WHERE query = ?1 AND id <= ?2")
         .bindLong(1, query.number())
-        .bindLong(2, query.firstRetainedChange())
+        .bindLong(2, last)
         .run();
-    return connection.changes() == DELETE_BATCH_ROWS;
+    return bytes;
   }
 
   /// Deletes a query. Its rows are left for [#deleteOrphans].
@@ -206,18 +316,53 @@ final class ResultWriter implements AutoCloseable {
   }
 
   private Statement write(String text) {
+    applyBuffers();
+    return sql.get(text);
+  }
+
+  /// Begins a transaction if none is open, and writes the buffered changes.
+  private void applyBuffers() {
     if (!inTransaction) {
       sql.control("BEGIN IMMEDIATE");
       inTransaction = true;
     }
-    return sql.get(text);
+    for (BufferedRow row : bufferedRows) {
+      writeRow(row.query(), row.change());
+      lastByKey.remove(new RowKey(row.query(), row.change().key()));
+    }
+    bufferedRows.clear();
+    for (BufferedChange change : bufferedChanges) {
+      writeChange(change.query().number(), change.id(), change.change());
+      if (change.id() == change.query().lastChange()) {
+        uncommitted.add(change.query());
+      }
+    }
+    bufferedChanges.clear();
   }
 
-  /// Commits the writes since the last commit.
+  /// Returns whether all appended changes would survive a process crash without a commit.
+  boolean isRecoverable() {
+    return !isJournalFull;
+  }
+
+  /// Returns whether a transaction is open or the batch is full.
+  boolean isCommitDue() {
+    return inTransaction
+        || isJournalFull
+        || bufferedRows.size() >= BATCH_CHANGES
+        || journal.length() >= BATCH_BYTES;
+  }
+
+  /// Commits all writes, including the buffered ones.
   void commit() {
-    if (inTransaction) {
+    if (inTransaction || !bufferedRows.isEmpty()) {
+      applyBuffers();
       sql.control("COMMIT");
       inTransaction = false;
+      journal.clear();
+      isJournalFull = false;
+      uncommitted.forEach(LiveQuery::markCommitted);
+      uncommitted.clear();
     }
   }
 
@@ -228,21 +373,27 @@ final class ResultWriter implements AutoCloseable {
     walFrames = blocks;
   }
 
-  /// Returns whether [ResultCheckpointer#checkpoint] is due. Returns true once per threshold.
-  boolean isCheckpointDue() {
-    if (walFrames < nextCheckpointFrames) {
+  /// Returns whether [ResultCheckpointer#checkpoint] is due. If so, the caller must run it and then
+  /// call [#restartWal]. Only one runs at a time, because a running checkpoint prevents the restart.
+  boolean beginCheckpoint() {
+    if (isCheckpointing || walFrames < nextCheckpointFrames) {
       return false;
     }
+    isCheckpointing = true;
     nextCheckpointFrames = walFrames + ResultCheckpointer.CHECKPOINT_FRAMES;
     return true;
   }
 
   /// Restarts a WAL that was just checkpointed, if it has reached the restart threshold and has no
-  /// readers. Commits any pending writes first.
+  /// readers. Waits briefly for the readers of an oversized WAL. Commits any pending writes first.
   void restartWal() {
+    isCheckpointing = false;
     if (walFrames >= ResultCheckpointer.RESTART_FRAMES) {
       commit(); // SQLite cannot checkpoint inside a transaction.
-      connection.busyTimeout(Duration.ZERO);
+      connection.busyTimeout(
+          walFrames >= ResultCheckpointer.OVERSIZED_FRAMES
+              ? ResultCheckpointer.READER_WAIT
+              : Duration.ZERO);
       if (connection.checkpoint(Checkpoint.Mode.RESTART).complete()) {
         onCommit(0);
       }
@@ -252,6 +403,7 @@ final class ResultWriter implements AutoCloseable {
 
   @Override
   public void close() {
+    journal.close();
     sql.close();
     connection.close();
   }

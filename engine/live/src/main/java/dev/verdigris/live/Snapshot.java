@@ -2,6 +2,7 @@ package dev.verdigris.live;
 
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Limit;
 import dev.verdigris.sqlite.PreparedStatements;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.StatementInfo;
@@ -27,6 +28,10 @@ final class Snapshot implements AutoCloseable {
   /// compile.
   static final int FULL_STATEMENTS_MAX = 64;
 
+  /// The time limit while [restricted][#restrict]. Point lookups reach it only if SQLite has
+  /// replanned them or the thread was descheduled.
+  private static final long RESTRICTED_NANOS_MAX = 5_000_000;
+
   private final Connection connection;
   private final PreparedStatements internalSql;
   private final int statementsMax;
@@ -45,6 +50,9 @@ final class Snapshot implements AutoCloseable {
       };
   private long schemaVersion;
   private boolean held;
+  private boolean isRestricted;
+  private long restrictedSinceNanos;
+  private int unrestrictedValueBytes;
   private @Nullable TrackedStatement reading;
 
   Snapshot(Connection connection, int statementsMax) {
@@ -129,32 +137,57 @@ final class Snapshot implements AutoCloseable {
     return statement;
   }
 
-  /// Passes each row of a client's query to `consumer`, within the limits of `registry`. The
-  /// connection's stop condition must include [#isStopped].
+  /// Makes statements fail if they read a larger value than `valueBytesMax` or take long.
+  void restrict(int valueBytesMax) {
+    unrestrictedValueBytes = connection.limit(Limit.VALUE_BYTES, valueBytesMax);
+    restrictedSinceNanos = System.nanoTime();
+    isRestricted = true;
+  }
+
+  void removeRestriction() {
+    isRestricted = false;
+    connection.limit(Limit.VALUE_BYTES, unrestrictedValueBytes);
+  }
+
+  /// Passes each row of a client's query to `consumer`, within the limits of `registry` unless it is
+  /// null. The connection's stop condition must include [#isStopped].
   void read(
-      StatementRegistry registry,
+      @Nullable StatementRegistry registry,
       String sql,
       List<SqlValue> parameters,
       Consumer<Statement> consumer) {
     Statement rows = query(sql, parameters);
+    if (registry == null) {
+      forEachRow(rows, consumer);
+      return;
+    }
     try (TrackedStatement tracked = registry.begin(LiveQuery.NO_CLIENT, sql)) {
       tracked.attach(connection, StatementInfo.State.READING);
       reading = tracked;
       try {
-        while (rows.step()) {
-          consumer.accept(rows);
-        }
+        forEachRow(rows, consumer);
       } finally {
-        rows.reset();
         reading = null;
         tracked.detach();
       }
     }
   }
 
+  private static void forEachRow(Statement rows, Consumer<Statement> consumer) {
+    try {
+      while (rows.step()) {
+        consumer.accept(rows);
+      }
+    } finally {
+      rows.reset();
+    }
+  }
+
   /// Returns whether the query that [#read] is running must stop.
   boolean isStopped() {
-    return reading != null && reading.isStopped();
+    return isRestricted
+        ? System.nanoTime() - restrictedSinceNanos > RESTRICTED_NANOS_MAX
+        : reading != null && reading.isStopped();
   }
 
   /// Returns the leading values of the current row.

@@ -85,8 +85,9 @@ final class TableUpdates {
     return json.length() == 0 ? null : json.toByteArray();
   }
 
-  void publish(byte[] lines) {
+  /// Returns the position of the next batch of events in the channel.
+  long nextBatch() {
     publishedBatches++;
-    channel.publish(lines, publishedBatches);
+    return publishedBatches;
   }
 }

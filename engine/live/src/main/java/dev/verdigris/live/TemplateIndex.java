@@ -7,8 +7,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
-/// Indexes query templates by plan and by the tables they read. Confined to the live thread.
+/// Indexes query templates by plan and by the tables they read. Guarded by the engine's lock.
 final class TemplateIndex {
   private final Map<Plan, QueryTemplate> byPlan = new HashMap<>();
   private final Map<String, List<TableUse>> byTable = new HashMap<>();
@@ -17,12 +18,14 @@ final class TemplateIndex {
   private record TableUse(QueryTemplate template, KeyRange range) {}
 
   /// Returns the template with this plan, creating it if it does not exist.
-  QueryTemplate getOrCreate(Plan plan) {
+  ///
+  /// @param isBounded computes [QueryTemplate#isBounded] for a new template
+  QueryTemplate getOrCreate(Plan plan, Predicate<Plan> isBounded) {
     QueryTemplate existing = byPlan.get(plan);
     if (existing != null) {
       return existing;
     }
-    var created = new QueryTemplate(plan);
+    var created = new QueryTemplate(plan, isBounded.test(plan));
     byPlan.put(plan, created);
     plan.tableProbes()
         .forEach(
@@ -42,6 +45,11 @@ final class TemplateIndex {
       }
     }
     return found;
+  }
+
+  /// Returns the number of templates that read a table.
+  int countReading(String table) {
+    return byTable.getOrDefault(table, List.of()).size();
   }
 
   void remove(QueryTemplate template) {

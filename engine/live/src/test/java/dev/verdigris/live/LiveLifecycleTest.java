@@ -257,6 +257,8 @@ class LiveLifecycleTest {
     }
     node.write("INSERT INTO tests VALUES (2, 'b')");
     LiveNode.await().until(() -> subscriber.next() != null);
+    node.advanceClock(Duration.ofNanos(LiveEngine.MAINTENANCE_INTERVAL_NANOS)); // The commit fails.
+    LiveNode.await().until(() -> subscriber.next() != null);
     assertThat(subscriber.events().isEnded()).isTrue();
     LiveNode.await()
         .ignoreExceptionsInstanceOf(SubscriptionRejectedException.class)

@@ -48,6 +48,10 @@ final class LiveNode implements AutoCloseable {
   }
 
   LiveNode(Path directory, long actor, int queriesMax) {
+    this(directory, actor, queriesMax, LiveConfig.HISTORY_BYTES_MAX_DEFAULT);
+  }
+
+  LiveNode(Path directory, long actor, int queriesMax, long historyBytesMax) {
     this.results = directory.resolve("live-" + actor);
     var clock = new HybridClock(() -> 1_000_000_000L);
     store =
@@ -65,6 +69,7 @@ final class LiveNode implements AutoCloseable {
                 queriesMax,
                 LiveConfig.IDLE_TIMEOUT_DEFAULT,
                 LiveConfig.CHANGE_RETENTION_DEFAULT,
+                historyBytesMax,
                 nanos::get));
   }
 

@@ -52,9 +52,7 @@ class TemplateIndexTest {
   private QueryTemplate template(Probe... probes) {
     return templates.getOrCreate(
         new Plan.Keyed(
-            new TreeMap<>(Map.of("t", List.of(probes))),
-            List.of(),
-            new RowQuery("SELECT 1", 0),
-            0));
+            new TreeMap<>(Map.of("t", List.of(probes))), List.of(), new RowQuery("SELECT 1", 0), 0),
+        _ -> false);
   }
 }

@@ -30,10 +30,16 @@ final class ClientResult {
 
   /// Applies all available events.
   void consume() {
-    byte[] lines = stream.next(() -> {});
-    while (lines != null) {
-      new String(lines, StandardCharsets.UTF_8).lines().forEach(this::consume);
-      lines = stream.next(() -> {});
+    consume(() -> {}, Long.MAX_VALUE);
+  }
+
+  /// Applies the available events up to the change `last`, and discards the rest.
+  void consume(Runnable wake, long last) {
+    for (byte[] lines = stream.next(wake); lines != null; lines = stream.next(wake)) {
+      new String(lines, StandardCharsets.UTF_8)
+          .lines()
+          .takeWhile(_ -> lastChange < last)
+          .forEach(this::consume);
     }
     assertThat(stream.isEnded()).as("whether the stream has ended").isFalse();
   }
