@@ -13,6 +13,13 @@ final class ChangePublisher {
   /// The largest serialization buffer that is retained for reuse.
   private static final int RETAINED_BUFFER_BYTES_MAX = 1 << 20;
 
+  /// The most socket writes that the publishing thread performs itself. More are left to the
+  /// subscribers' threads, which run in parallel.
+  static final int DIRECT_SENDS_MAX = 4;
+
+  /// The limit on the events of each of those writes.
+  private static final int DIRECT_BYTES_MAX = 16 << 10;
+
   private static final Comparator<RowChange> EVENT_ORDER =
       Comparator.comparing((RowChange change) -> change.type() == EventJson.ChangeType.DELETE)
           .thenComparingLong(RowChange::row);
@@ -60,11 +67,27 @@ final class ChangePublisher {
       if (!results.isRecoverable()) {
         results.commit();
       }
+      boolean isSmall = isSmall();
       for (Batch batch : unpublished) {
-        batch.channel().publish(batch.lines(), batch.lastChange());
+        if (isSmall) {
+          batch.channel().publishAndSend(batch.lines(), batch.lastChange());
+        } else {
+          batch.channel().publish(batch.lines(), batch.lastChange());
+        }
       }
       unpublished.clear();
     }
+  }
+
+  private boolean isSmall() {
+    int sends = 0;
+    for (Batch batch : unpublished) {
+      sends += batch.channel().subscriberCount();
+      if (sends > DIRECT_SENDS_MAX || batch.lines().length > DIRECT_BYTES_MAX) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// @return null if the changed row is not in the stored result

@@ -103,22 +103,34 @@ final class EventChannel {
   ///
   /// @param lines the channel takes ownership of the array
   void publish(byte[] lines, long lastChange) {
-    List<Runnable> wakeups;
-    synchronized (this) {
-      var appended = new Entry(lastChange, newest.position + lines.length);
-      newest.lines = lines;
-      newest.next = appended;
-      newest = appended;
-      long lagMax = bufferedBytes.isOverLimit() ? lines.length : lagBytesMax;
-      for (Cursor cursor : cursors) {
-        if (cursor.entry != null && appended.position - cursor.entry.position > lagMax) {
-          cursor.entry = null;
-        }
+    append(lines, lastChange).forEach(Runnable::run);
+  }
+
+  /// Like [#publish], but lets each [EventStream.Sender] send on the calling thread.
+  void publishAndSend(byte[] lines, long lastChange) {
+    for (Runnable wake : append(lines, lastChange)) {
+      if (wake instanceof EventStream.Sender sender) {
+        sender.sendNow();
+      } else {
+        wake.run();
       }
-      updateBufferedBytes();
-      wakeups = takeWakeups();
     }
-    wakeups.forEach(Runnable::run);
+  }
+
+  /// @return the callbacks of the subscribers that were waiting
+  private synchronized List<Runnable> append(byte[] lines, long lastChange) {
+    var appended = new Entry(lastChange, newest.position + lines.length);
+    newest.lines = lines;
+    newest.next = appended;
+    newest = appended;
+    long lagMax = bufferedBytes.isOverLimit() ? lines.length : lagBytesMax;
+    for (Cursor cursor : cursors) {
+      if (cursor.entry != null && appended.position - cursor.entry.position > lagMax) {
+        cursor.entry = null;
+      }
+    }
+    updateBufferedBytes();
+    return takeWakeups();
   }
 
   /// Recomputes this channel's share of the buffered bytes. Must be called periodically, because

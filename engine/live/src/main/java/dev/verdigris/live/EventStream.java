@@ -24,6 +24,14 @@ public interface EventStream extends AutoCloseable {
     QUERY_FAILED
   }
 
+  /// A `wake` callback that can also send the events itself.
+  interface Sender extends Runnable {
+    /// Called instead of [#run] if few events are published to few subscribers, so that sending
+    /// them takes less time than waking another thread. May call [EventStream#tryNext], and must
+    /// neither block nor throw.
+    void sendNow();
+  }
+
   /// Returns the next complete lines of JSON. May block on disk I/O. The array is shared with other
   /// streams and must not be modified.
   ///

@@ -6,6 +6,7 @@ import dev.verdigris.http.result.SpillSpace;
 import dev.verdigris.http.transport.ConnectionRegistry;
 import dev.verdigris.http.transport.ConnectionSetup;
 import dev.verdigris.http.transport.Dispatcher;
+import dev.verdigris.http.transport.ListenerChannel;
 import dev.verdigris.http.transport.RequestAuthenticator;
 import dev.verdigris.http.transport.Route;
 import dev.verdigris.http.transport.TransportLimits;
@@ -18,10 +19,10 @@ import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Store;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -187,7 +188,7 @@ public final class HttpServer implements AutoCloseable {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(eventLoops)
-            .channel(NioServerSocketChannel.class)
+            .channelFactory((ChannelFactory<ListenerChannel>) ListenerChannel::new)
             .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)

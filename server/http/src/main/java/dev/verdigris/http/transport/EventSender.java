@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends a stream of events to one client until either side closes it.
 ///
-/// Events that are in memory are sent by the connection's event loop. A virtual thread is started
+/// Events that are in memory are sent by the connection's event loop or, if there are few and the
+/// client has kept up, by the thread that publishes them. A virtual thread is started
 /// only if sending would block, on the disk or on a slow client, and it ends when no events are
 /// left. An idle client therefore costs only its connection and this object.
-final class EventSender implements ActiveExchange, Runnable {
+final class EventSender implements ActiveExchange, EventStream.Sender {
   /// The limit on bytes that were passed to the transport but not sent yet. At the limit, the
   /// sending thread waits and the stream keeps its position.
   static final int WINDOW_BYTES = 64 * 1024;
@@ -41,6 +42,7 @@ final class EventSender implements ActiveExchange, Runnable {
 
   private final EventStream events;
   private final ResponseStream output;
+  private final @Nullable DirectChunkWriter directWriter;
   private final byte[] heartbeatBytes;
   private final Runnable release;
   private final boolean mayKeepConnection;
@@ -56,6 +58,7 @@ final class EventSender implements ActiveExchange, Runnable {
 
   private @Nullable Runnable whenEnded;
 
+  /// @param directWriter null if only the event loop can write to the connection
   /// @param heartbeat the longest time without output to the client; zero disables heartbeats
   /// @param isEventStream whether the response consists of Server-Sent Events
   /// @param release releases the stream's permit
@@ -64,6 +67,7 @@ final class EventSender implements ActiveExchange, Runnable {
   EventSender(
       EventStream events,
       ResponseStream output,
+      @Nullable DirectChunkWriter directWriter,
       Duration heartbeat,
       boolean isEventStream,
       Runnable release,
@@ -71,6 +75,7 @@ final class EventSender implements ActiveExchange, Runnable {
       BooleanSupplier isAuthorized) {
     this.events = events;
     this.output = output;
+    this.directWriter = directWriter;
     this.heartbeatNanos = heartbeat.toNanos();
     this.heartbeatBytes = isEventStream ? EMPTY_COMMENT : EMPTY_LINE;
     this.release = release;
@@ -98,11 +103,32 @@ final class EventSender implements ActiveExchange, Runnable {
   @Override
   public void run() {
     if (state.getAndSet(State.SIGNALED) == State.IDLE) {
-      try {
-        output.execute(this::sendOnEventLoop);
-      } catch (RejectedExecutionException _) {
-        startThread();
-      }
+      sendOnEventLoop();
+    }
+  }
+
+  private void sendOnEventLoop() {
+    try {
+      output.execute(this::sendWithoutBlocking);
+    } catch (RejectedExecutionException _) {
+      startThread();
+    }
+  }
+
+  @Override
+  public void sendNow() {
+    if (state.getAndSet(State.SIGNALED) != State.IDLE) {
+      return;
+    }
+    if (directWriter == null || !output.isFlushed()) {
+      sendOnEventLoop(); // As a task even on the event loop, so that it follows queued writes.
+      return;
+    }
+    try {
+      sendWithoutBlocking();
+    } catch (RuntimeException unexpected) { // Must not reach the publisher.
+      LOG.log(Level.ERROR, "failed to send events to an HTTP client", unexpected);
+      abort();
     }
   }
 
@@ -110,7 +136,7 @@ final class EventSender implements ActiveExchange, Runnable {
     Thread.ofVirtual().name("http-events").start(this::sendOnThread);
   }
 
-  private void sendOnEventLoop() {
+  private void sendWithoutBlocking() {
     boolean isDrained = false;
     try {
       do {
@@ -144,7 +170,12 @@ final class EventSender implements ActiveExchange, Runnable {
         pendingLines = lines;
         return false;
       }
-      send(lines, 0, lines.length);
+      if (directWriter != null && lines.length > 0 && output.isFlushed()) {
+        output.write(directWriter, lines);
+        lastSentNanos = System.nanoTime();
+      } else {
+        send(lines, 0, lines.length);
+      }
     }
     return false;
   }

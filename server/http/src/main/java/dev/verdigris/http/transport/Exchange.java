@@ -236,8 +236,7 @@ public final class Exchange implements ActiveExchange {
             ? new ResponseEncoder.HeadOnly(HttpResponseStatus.valueOf(status))
             : new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
     headers.forEach(nettyResponse.headers()::set);
-    boolean chunked = !head.protocolVersion().equals(HttpVersion.HTTP_1_0);
-    if (chunked) {
+    if (isChunked()) {
       nettyResponse.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
     } else {
       mayKeepConnection = false;
@@ -290,6 +289,7 @@ public final class Exchange implements ActiveExchange {
         new EventSender(
             events,
             new ResponseStream(channel, stallTimeout, backlog),
+            isChunked() ? DirectChunkWriter.of(channel) : null,
             heartbeat,
             head.acceptsEventStream(),
             release,
@@ -298,6 +298,10 @@ public final class Exchange implements ActiveExchange {
               Identity user = current.get();
               return user != null && mayContinue.test(user);
             });
+  }
+
+  private boolean isChunked() {
+    return !head.protocolVersion().equals(HttpVersion.HTTP_1_0);
   }
 
   /// Returns whether this is a `HEAD` request.

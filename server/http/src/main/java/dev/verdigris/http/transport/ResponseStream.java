@@ -1,7 +1,11 @@
 package dev.verdigris.http.transport;
 
 import dev.verdigris.http.message.ClientDisconnectedException;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundInvoker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Condition;
@@ -93,6 +97,34 @@ final class ResponseStream {
 
   /// Passes a message to the transport without blocking.
   void write(Object message, int bytes) {
+    write(channel, message, bytes);
+  }
+
+  /// Returns whether something has been written, and all of it has reached the socket. So has
+  /// everything that was written to the channel before, such as the head of the response.
+  boolean isFlushed() {
+    lock.lock();
+    try {
+      return writesDone > 0 && outstandingBytes == 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Writes a chunk on the calling thread without blocking, and passes what the socket does not
+  /// accept to the transport. The stream must be [flushed][#isFlushed].
+  void write(DirectChunkWriter writer, byte[] data) {
+    try {
+      ByteBuffer chunk = writer.write(data);
+      if (chunk.hasRemaining()) {
+        write(writer.encoder(), Unpooled.wrappedBuffer(chunk), chunk.remaining());
+      }
+    } catch (IOException _) {
+      abort();
+    }
+  }
+
+  private void write(ChannelOutboundInvoker target, Object message, int bytes) {
     backlog.add(bytes);
     lock.lock();
     try {
@@ -100,7 +132,7 @@ final class ResponseStream {
     } finally {
       lock.unlock();
     }
-    var _ = channel.writeAndFlush(message).addListener(done -> onWritten(bytes, done.isSuccess()));
+    var _ = target.writeAndFlush(message).addListener(done -> onWritten(bytes, done.isSuccess()));
   }
 
   private void onWritten(int bytes, boolean success) {
