@@ -164,13 +164,7 @@ final class TableDecomposer {
         columns = all;
         return;
       }
-      constraints =
-          constraints.stream()
-              .filter(
-                  constraint ->
-                      constraint instanceof Constraint.PrimaryKey
-                          || constraint instanceof Constraint.Unique)
-              .toList();
+      constraints = constraints.stream().filter(Constraint.PrimaryKey.class::isInstance).toList();
       List<SchemaElement> fitting =
           elements.stream().filter(element -> isKey(element.name())).toList();
       boolean grows = true;
@@ -195,6 +189,7 @@ final class TableDecomposer {
       for (int i = 0; i < head.constraints().size(); i++) {
         List<Constraint> rest = head.constraints().subList(i, head.constraints().size());
         if (rest.getFirst() instanceof Constraint.Check
+            || rest.getFirst() instanceof Constraint.Unique
             || rest.getFirst() instanceof Constraint.ForeignKey) {
           boolean isDeferrable = rest.size() > 1 && rest.get(1) instanceof Constraint.Deferrable;
           addConstraint(rest.subList(0, isDeferrable ? 2 : 1));

@@ -81,6 +81,18 @@ class DeclaredKeyTest {
   }
 
   @Test
+  void keyIsOmittedIfItsColumnIsDroppedConcurrently() {
+    cluster.assertInEveryOrder(
+        creation,
+        List.of(
+            cluster.run(a, ADD_KEY),
+            cluster.run(
+                b, "ALTER TABLE t DROP COLUMN id", "UPDATE t SET name = 'A' WHERE name = 'a'")),
+        "SELECT name, (SELECT count(*) FROM pragma_table_info('t')) FROM t ORDER BY name",
+        "A,2 b,2 c,2");
+  }
+
+  @Test
   void writeSurvivesItsNodeAndReachesCopyOfDatabase() {
     Transaction late =
         cluster.run(b, "UPDATE t SET name = 'A' WHERE id = 1", "DELETE FROM t WHERE id = 2");

@@ -23,6 +23,9 @@ import java.util.function.Consumer;
 final class ReleasedKeys {
   private static final String TABLE = Names.TABLE_PREFIX + "released";
 
+  /// With a condition, SQLite writes no page if the table is empty.
+  private static final String DELETE_ALL = "DELETE FROM temp." + TABLE + " WHERE true";
+
   /// The number of keys that are held in memory while searching for their children.
   private static final int PAGE_SIZE = 50_000;
 
@@ -37,7 +40,7 @@ final class ReleasedKeys {
   /// Makes the triggers match the current foreign keys.
   void installTriggers() {
     var existing = new ArrayList<String>();
-    Statement names = sql.get("SELECT name FROM sqlite_temp_schema WHERE type = 'trigger'");
+    Statement names = sql.get("SELECT name FROM sqlite_temp_schema");
     while (names.step()) {
       existing.add(Objects.requireNonNull(names.columnText(0)));
     }
@@ -46,6 +49,9 @@ final class ReleasedKeys {
         .filter(Names::isKeyRecorder)
         .forEach(name -> sql.connection().exec("DROP TRIGGER temp." + quoted(name)));
     references.toDeclaredKeys().forEach(this::createTriggers);
+    if (references.toDeclaredKeys().isEmpty() && existing.contains(TABLE)) {
+      sql.run(DELETE_ALL); // the keys of a dropped parent
+    }
   }
 
   /// Creates the triggers of a parent, unless another foreign key has done so.
@@ -106,7 +112,7 @@ final class ReleasedKeys {
 
   void clear() {
     if (!references.toDeclaredKeys().isEmpty()) {
-      sql.run("DELETE FROM temp." + TABLE + " WHERE true"); // writes no page if it is empty
+      sql.run(DELETE_ALL);
     }
   }
 }
