@@ -282,7 +282,7 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// A row value with two or more elements, such as `(1, 'a')`.
+  /// A row value such as `(1, 'a')`. Only PostgreSQL's `ROW(1)` has a single element.
   record Row(List<Expression> values, Span span) implements Expression {
     public Row {
       values = List.copyOf(values);

@@ -4,6 +4,7 @@ import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
+import dev.verdigris.sql.postgres.RowChecks;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.sqlite.ValueType;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ final class Columns {
   static List<Column> of(
       Statement statement, List<Output> outputs, TableColumnCache tables, boolean isAtRow) {
     int count = statement.columnCount();
+    if (count > outputs.size() && RowChecks.COLUMN.equals(statement.columnName(count - 1))) {
+      count--;
+    }
     var columns = new ArrayList<Column>(count);
     for (int i = 0; i < count; i++) {
       Output output = output(outputs, i, count);

@@ -192,6 +192,11 @@ final class Commands {
             && execution.tag().startsWith("INSERT")) { // CREATE TABLE AS
           tag = execution.tag().replace("INSERT 0", "SELECT");
         }
+      } catch (PgException failure) {
+        String advice = script.violationAdvice();
+        throw advice != null && failure.sqlState().startsWith("23")
+            ? new PgException(SqlStates.NOT_SUPPORTED, advice)
+            : failure;
       }
     }
     return Execution.done(tag);

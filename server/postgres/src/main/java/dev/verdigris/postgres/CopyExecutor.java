@@ -6,18 +6,20 @@ import dev.verdigris.postgres.copy.CopyOptions;
 import dev.verdigris.postgres.copy.CopyReader;
 import dev.verdigris.postgres.copy.CopyWriter;
 import dev.verdigris.postgres.functions.IsoIntervals;
+import dev.verdigris.postgres.functions.TypedFunctions;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.postgres.wire.MessageWriter;
+import dev.verdigris.sql.postgres.CopyInserts;
 import dev.verdigris.sql.postgres.PostgresCommand.CopyIn;
 import dev.verdigris.sql.postgres.PostgresCommand.CopyOut;
 import dev.verdigris.sql.postgres.Schema;
+import dev.verdigris.sql.postgres.TranslationContext;
 import dev.verdigris.store.LocalSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /// Executes `COPY FROM STDIN` and `COPY TO STDOUT`.
@@ -118,12 +120,16 @@ final class CopyExecutor {
     executor.requirePermission("INSERT");
     CopyOptions options = CopyOptions.of(copy.options(), true);
     List<CopyColumn> columns = columns(copy);
+    var context =
+        new TranslationContext(
+            tables,
+            variables.dialect(),
+            variables.timeZone(),
+            List.of(),
+            TypedFunctions.catalog(),
+            false);
     String insert =
-        "INSERT INTO "
-            + copy.insert()
-            + " VALUES ("
-            + String.join(", ", Collections.nCopies(columns.size(), "?"))
-            + ")";
+        CopyInserts.sql(copy.table(), columns.stream().map(CopyColumn::name).toList(), context);
     try (var data = new CopyData(spillDirectory)) {
       begin(out, 'G', options, columns.size());
       out.flush();
@@ -205,12 +211,13 @@ final class CopyExecutor {
               String where = readers.getFirst().where();
               batch.add(new CopyRows.Row(conversions.apply(values, where), where));
               if (batch.isFull()) {
-                inserted[0] += transaction.write(batch.drain(insert), false);
+                inserted[0] +=
+                    transaction.write(batch.drain(insert, executor.transactionStart()), false);
               }
             });
     readers.add(reader);
     data.read(reader::feed);
     reader.end();
-    return inserted[0] + transaction.write(batch.drain(insert), false);
+    return inserted[0] + transaction.write(batch.drain(insert, executor.transactionStart()), false);
   }
 }

@@ -1,17 +1,19 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A batch of `COPY FROM` rows that is inserted on the writer thread.
 ///
 /// @param insert an `INSERT` statement with one parameter per column
-record CopyRows(String insert, List<Row> rows, long bytes)
+record CopyRows(String insert, Instant transactionStart, List<Row> rows, long bytes)
     implements InteractiveTransaction.Step<Long> {
   /// @param where the row's position in the data, for error messages
   record Row(List<Value> values, String where) {}
@@ -33,8 +35,8 @@ record CopyRows(String insert, List<Row> rows, long bytes)
       return rows.size() >= ROWS_MAX || bytes >= BYTES_MAX;
     }
 
-    CopyRows drain(String insert) {
-      var batch = new CopyRows(insert, rows, bytes);
+    CopyRows drain(String insert, Instant transactionStart) {
+      var batch = new CopyRows(insert, transactionStart, rows, bytes);
       rows = new ArrayList<>();
       bytes = 0;
       return batch;
@@ -43,6 +45,7 @@ record CopyRows(String insert, List<Row> rows, long bytes)
 
   @Override
   public Long run(LocalSession session) {
+    TransactionTime.set(transactionStart);
     long inserted = 0;
     try (Statement statement = session.prepare(insert)) {
       for (Row row : rows) {

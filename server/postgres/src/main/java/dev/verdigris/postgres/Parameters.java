@@ -74,6 +74,9 @@ final class Parameters {
   private static Value exact(
       Value stored, PgType type, ByteBuffer bytes, boolean isBinary, String timeZone) {
     InputFormats.requireSupported(stored, type);
+    if (isBinary && type.elementType() != null) {
+      InputFormats.requireDefaultBounds(bytes.slice());
+    }
     if (type == PgType.BPCHAR) {
       return Assignments.of(SqlType.TEXT, SqlType.of(Kind.BPCHAR), timeZone)
           .apply(stored); // without its padding

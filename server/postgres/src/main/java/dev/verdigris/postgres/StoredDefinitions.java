@@ -3,10 +3,8 @@ package dev.verdigris.postgres;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.Schema;
@@ -28,7 +26,7 @@ final class StoredDefinitions {
   private final Supplier<Connection> connection;
   private final Map<String, Optional<CreateTable>> tables = new HashMap<>();
 
-  private final Map<String, List<Expression>> indexedExpressions = new HashMap<>();
+  private final Map<String, List<Command.CreateIndex>> indexes = new HashMap<>();
   private final Map<String, List<String>> views = new HashMap<>();
 
   StoredDefinitions(Supplier<Connection> connection) {
@@ -37,7 +35,7 @@ final class StoredDefinitions {
 
   void clear() {
     tables.clear();
-    indexedExpressions.clear();
+    indexes.clear();
     views.clear();
   }
 
@@ -57,16 +55,14 @@ final class StoredDefinitions {
     return Objects.requireNonNull(tables.get(folded)).orElse(null);
   }
 
-  /// See [Schema#indexedExpressions].
-  List<Expression> indexedExpressions(String table) {
-    return indexedExpressions.computeIfAbsent(
+  /// See [Schema#indexes].
+  List<Command.CreateIndex> indexes(String table) {
+    return indexes.computeIfAbsent(
         Name.folded(table),
         _ ->
             query("sql", "type = 'index' AND sql NOTNULL AND tbl_name = ?1 COLLATE NOCASE", table)
                 .stream()
-                .flatMap(sql -> ((Command.CreateIndex) Sql.parse(sql)).columns().stream())
-                .map(OrderTerm::expression)
-                .filter(key -> !(key instanceof Expression.Column))
+                .map(sql -> (Command.CreateIndex) Sql.parse(sql))
                 .toList());
   }
 

@@ -3,8 +3,8 @@ package dev.verdigris.postgres;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sql.postgres.TableConstraints;
@@ -50,8 +50,8 @@ final class TableColumnCache implements Schema {
   }
 
   @Override
-  public List<Expression> indexedExpressions(String table) {
-    return definitions.indexedExpressions(table);
+  public List<Command.CreateIndex> indexes(String table) {
+    return definitions.indexes(table);
   }
 
   @Override

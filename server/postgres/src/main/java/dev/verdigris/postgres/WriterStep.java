@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.functions.RowCheckFunctions;
 import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
@@ -58,8 +59,11 @@ record WriterStep(
           described != null ? described : Columns.of(statement, run.outputs(), tables, false);
       RowEncoder encoder = encoderFactory.of(columns);
       var buffer = new BufferedRows.Buffer(availableBytes.getAsLong());
-      while (statement.step()) {
-        encoder.write(buffer.messages(), statement);
+      if (statement.columnCount() > columns.size()) { // the last column has the row checks
+        RowCheckFunctions.run(
+            availableBytes.getAsLong(), () -> writeRows(statement, columns, encoder, buffer));
+      } else {
+        writeRows(statement, columns, encoder, buffer);
       }
       return new Result(
           columns,
@@ -72,6 +76,16 @@ record WriterStep(
           SqlStates.of(failure, session.denialReason(), run), session, run.sql(), parameters);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
+    }
+  }
+
+  private static void writeRows(
+      Statement statement, List<Column> columns, RowEncoder encoder, BufferedRows.Buffer buffer)
+      throws IOException {
+    while (statement.step()) {
+      if (!columns.isEmpty()) {
+        encoder.write(buffer.messages(), statement);
+      }
     }
   }
 

@@ -72,9 +72,13 @@ class DialectTest {
         .collect(Collectors.joining(";"));
   }
 
+  /// The results in `postgres-results.txt` are those of PostgreSQL 15.
   static Stream<String> statements() throws IOException {
-    try (InputStream in =
-        Objects.requireNonNull(DialectTest.class.getResourceAsStream("/dialect.txt"))) {
+    return Stream.concat(lines("/dialect.txt"), lines("/postgres-results.txt"));
+  }
+
+  private static Stream<String> lines(String resource) throws IOException {
+    try (InputStream in = Objects.requireNonNull(DialectTest.class.getResourceAsStream(resource))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines();
     }
   }
@@ -133,6 +137,44 @@ class DialectTest {
                 "PREPARE p (varchar, varchar) AS UPDATE invoice SET sent = $2 WHERE id = $1"
                     + " RETURNING sent; EXECUTE p ('2', '2024-01-02T03:04Z')"))
         .isEqualTo("2024-01-02 03:04:00+00");
+  }
+
+  @Test
+  void upsertWithRowChecksReturnsNoRows() {
+    client.parse(
+        "", "INSERT INTO invoice (id) VALUES ($1), ($2) ON CONFLICT (id) DO UPDATE SET name = 'x'");
+    assertThat(client.bind("", "1", "7").describe('P', "").execute(0).syncAndRead())
+        .containsExactly("1", "2", "n", "C INSERT 0 2", "Z T");
+    assertThat(summary(client.bind("", "8", "8").execute(0).syncAndRead())).isEqualTo("21000");
+  }
+
+  private String copy(String sql, String data) {
+    client.add('Q', new WireClient.Body().text(sql)).send();
+    assertThat(client.next()).isEqualTo("G");
+    client.add('d', new WireClient.Body().plain(data)).add('c', new WireClient.Body()).send();
+    return summary(client.untilReady());
+  }
+
+  @Test
+  void copyStoresTransactionTimeAndComparesAllLetters() {
+    result(
+        "SET TIME ZONE 'Asia/Kolkata'; CREATE TABLE c (name text PRIMARY KEY, at timestamp DEFAULT"
+            + " now()); CREATE UNIQUE INDEX ON c (lower(name))");
+    assertThat(copy("COPY c (name) FROM STDIN", "É\n")).isEmpty();
+    assertThat(result("SELECT at = localtimestamp FROM c")).isEqualTo("t");
+    assertThat(copy("COPY c (name) FROM STDIN", "é\n")).isEqualTo("23505");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 7", "0, 0A000"})
+  void binaryArrayMustStartAtOne(int lowerBound, String expected) {
+    var bind = new WireClient.Body().text("").text("").int16(1).int16(1).int16(1);
+    int int4 = 23;
+    for (int field : new int[] {28, 1, 0, int4, 1, lowerBound, Integer.BYTES, 7}) {
+      bind.int32(field); // the value's length, the header, one dimension and one element
+    }
+    client.parse("", "SELECT ($1::int[])[1]").add('B', bind.int16(0));
+    assertThat(summary(client.execute(0).syncAndRead())).isEqualTo(expected);
   }
 
   @Test

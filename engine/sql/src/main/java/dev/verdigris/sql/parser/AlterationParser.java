@@ -70,8 +70,8 @@ final class AlterationParser {
         || tokens.is(TokenKind.CHECK)
         || postgres && constraints.isTableConstraint()) {
       List<Constraint> added = constraints.addedConstraint(postgres);
-      if (postgres) {
-        tokens.accept("NOT", "VALID"); // existing rows are validated anyway
+      if (postgres && tokens.accept("NOT", "VALID")) { // the translator finds it in the span
+        tokens.markPostgresOnly();
       }
       return new AlterTable.AddConstraint(added, tokens.since(start));
     }

@@ -221,7 +221,9 @@ final class PostgresExpressions {
     tokens.consume();
     List<Expression> values = expressions.arguments();
     tokens.addLevel();
-    return values.size() == 1 ? values.getFirst() : new Expression.Row(values, tokens.since(start));
+    return values.size() == 1 && !tokens.hasPostgresPrecedence()
+        ? values.getFirst()
+        : new Expression.Row(values, tokens.since(start));
   }
 
   private void open() {

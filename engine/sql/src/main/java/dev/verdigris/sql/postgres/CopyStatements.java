@@ -65,7 +65,7 @@ final class CopyStatements {
       options.put("format", "binary");
     }
     return in
-        ? new CopyIn(table, columns, target(table, columns), options)
+        ? new CopyIn(table, columns, options)
         : new CopyOut(PostgresSql.run(rows(table, columns), true, context), options);
   }
 
@@ -84,14 +84,6 @@ final class CopyStatements {
     } while (script.accept(","));
     script.expect(")");
     return columns;
-  }
-
-  private static String target(String table, List<String> columns) {
-    String names =
-        columns.stream()
-            .map(column -> Name.of(column).sql())
-            .collect(Collectors.joining(", ", " (", ")"));
-    return Name.of(table).sql() + (columns.isEmpty() ? "" : names);
   }
 
   private static Select rows(String table, List<String> columns) {

@@ -100,10 +100,7 @@ final class DropTables {
     var visited = new HashSet<String>();
     for (String view : schema.views()) {
       String sql = schema.view(view);
-      if (sql != null
-          && reads(sql, table)
-          && readsColumn(sql, table, drop.column())
-          && visited.add(Name.folded(view))) {
+      if (sql != null && readsColumn(sql, table, drop.column()) && visited.add(Name.folded(view))) {
         steps.add(cascade(drop.column(), "view " + view, cascade));
         dropViews(List.of(Name.of(view)), cascade, schema, visited, steps);
         steps.add(Run.of("DROP VIEW", "DROP VIEW " + Name.inQuotes(view).sql()));
@@ -112,7 +109,8 @@ final class DropTables {
     return steps;
   }
 
-  private static boolean readsColumn(String view, Name table, Name column) {
+  /// Returns whether the definition of a view refers to a column by name.
+  static boolean readsColumn(String view, Name table, Name column) {
     var aliases = new ArrayList<Name>();
     var references = new ArrayList<Expression.Column>();
     Sql.parse(view)
@@ -125,9 +123,10 @@ final class DropTables {
               }
               return true;
             });
-    return references.stream()
-        .map(Expression.Column::table)
-        .anyMatch(qualifier -> qualifier == null || aliases.stream().anyMatch(qualifier::is));
+    return reads(view, table)
+        && references.stream()
+            .map(Expression.Column::table)
+            .anyMatch(qualifier -> qualifier == null || aliases.stream().anyMatch(qualifier::is));
   }
 
   /// Returns the notice that a dependent object is dropped.

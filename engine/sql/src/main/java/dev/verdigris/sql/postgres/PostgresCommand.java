@@ -52,7 +52,15 @@ public sealed interface PostgresCommand {
   }
 
   /// A statement that consists of several steps, which run in one transaction and return no rows.
-  record Script(String tag, Planner planner) implements PostgresCommand {}
+  ///
+  /// @param violationAdvice the message of the `0A000` error that replaces a constraint violation;
+  ///     null to report the violation
+  record Script(String tag, Planner planner, @Nullable String violationAdvice)
+      implements PostgresCommand {
+    Script(String tag, Planner planner) {
+      this(tag, planner, null);
+    }
+  }
 
   /// Determines the steps of a [Script] from the schema at the time of its execution.
   @FunctionalInterface
@@ -149,10 +157,9 @@ public sealed interface PostgresCommand {
 
   /// `COPY table (a, b) FROM STDIN`
   ///
-  /// @param insert the table and column list, formatted for `INSERT INTO`
   /// @param columns the listed columns; empty for all columns
   /// @param options the option values by lowercase name
-  record CopyIn(String table, List<String> columns, String insert, Map<String, String> options)
+  record CopyIn(String table, List<String> columns, Map<String, String> options)
       implements PostgresCommand {
     public CopyIn {
       columns = List.copyOf(columns);

@@ -123,6 +123,7 @@ public final class PostgresSql {
       command = new SessionReader(script).command();
       command = command == null ? new CursorReader(script, context).command() : command;
       command = command == null ? SequenceStatements.command(script, context) : command;
+      command = command == null ? SchemaChangeChecks.validation(script, context) : command;
       command = command == null ? new ObjectStatements(script, context).command() : command;
       command = command == null ? new OtherStatements(script).command() : command;
       if (command instanceof PostgresCommand.Set(String name, String value, boolean _)
@@ -157,7 +158,9 @@ public final class PostgresSql {
           context.dialect() == Dialect.POSTGRES
               ? TypedDefinitions.of(command, postgresOnly, context)
               : null;
-      if (definition == null && context.dialect() == Dialect.POSTGRES) {
+      if (definition != null) {
+        definition = SchemaChangeChecks.addTo(definition, command, context);
+      } else if (context.dialect() == Dialect.POSTGRES) {
         definition = QueryDefinitions.of(command, postgresOnly, context);
       }
       return definition != null ? definition : run(command, postgresOnly, context);
@@ -242,6 +245,9 @@ public final class PostgresSql {
                         command, Objects.requireNonNullElse(context.schema(), Schema.EMPTY))
                     : command)
             : DdlTranslator.translate(command, postgresOnly, translator);
+    if (isTyped) {
+      translated = RowChecks.addTo(translated, context);
+    }
     List<Output> outputs =
         translated instanceof Select select ? translator.outputs(select) : dml.outputs();
     boolean changed =

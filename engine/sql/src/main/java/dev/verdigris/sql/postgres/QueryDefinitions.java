@@ -3,7 +3,8 @@ package dev.verdigris.sql.postgres;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.Expression.Column;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.Name;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Gives `CREATE VIEW` and `CREATE TABLE AS` their meaning in the `postgres` dialect.
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class QueryDefinitions {
   private static final String MARKER = "/* postgres ";
   private static final String MARKER_END = "*/ ";
+
+  private static final Pattern TIME_CONSTANT =
+      Pattern.compile("(?i)'\\s*(?:now|today|tomorrow|yesterday)\\s*'");
 
   private QueryDefinitions() {}
 
@@ -48,8 +53,18 @@ final class QueryDefinitions {
   }
 
   private static Run view(
-      Command.CreateView view, boolean postgresOnly, TranslationContext context) {
-    List<Output> outputs = PostgresSql.run(view.select(), postgresOnly, context).outputs();
+      Command.CreateView written, boolean postgresOnly, TranslationContext context) {
+    Run rows = PostgresSql.run(written.select(), postgresOnly, context);
+    requireNoTimeConstants(rows);
+    var view =
+        new Command.CreateView(
+            written.temporary(),
+            written.ifNotExists(),
+            written.schema(),
+            written.name(),
+            written.columns(),
+            ViewStars.expand(written.select(), context),
+            written.span());
     Select translated =
         ((Command.CreateView) Sql.parse(PostgresSql.run(view, true, context).sql())).select();
     String original = view.select().span().text();
@@ -59,8 +74,7 @@ final class QueryDefinitions {
         isShared
             ? ""
             : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
-    List<Name> columns =
-        view.columns().isEmpty() ? computedNames(view.select(), outputs) : view.columns();
+    List<Name> columns = view.columns().isEmpty() ? names(rows.outputs()) : view.columns();
     var head =
         new Command.CreateView(
             view.temporary(),
@@ -80,20 +94,43 @@ final class QueryDefinitions {
             + body);
   }
 
-  /// Returns PostgreSQL's names for the columns, or none if SQLite's need not or cannot be replaced.
-  private static List<Name> computedNames(Select query, List<Output> outputs) {
-    boolean needsNames =
-        query.core() instanceof Select.Plain plain
-            && plain.columns().stream().allMatch(ResultColumn.Single.class::isInstance)
-            && plain.columns().stream()
-                .map(ResultColumn.Single.class::cast)
-                .anyMatch(
-                    column -> column.alias() == null && !(column.expression() instanceof Column));
+  /// PostgreSQL evaluates a constant such as `'now'` once, when the view is created.
+  private static void requireNoTimeConstants(Run rows) {
+    Sql.parse(rows.sql())
+        .walk(
+            node -> {
+              if (node instanceof Expression.Call call
+                  && call.function().is(CallSpec.SCALAR)
+                  && call.arguments().getFirst() instanceof Literal spec
+                  && call.arguments().getLast() instanceof Literal constant
+                  && TIME_CONSTANT.matcher(constant.text()).matches()
+                  && CallSpec.parse(Coercions.text(spec)).result().isDateTime()) {
+                throw new UnsupportedSqlException(
+                    constant.text()
+                        + " is not supported as a time in a view; use a date such as '2024-01-02',"
+                        + " or current_date");
+              }
+              return true;
+            });
+  }
+
+  /// Returns PostgreSQL's names for the columns, or none if they are unknown or ambiguous. A view
+  /// keeps listed names when the columns that it reads are renamed.
+  private static List<Name> names(List<Output> outputs) {
     List<Name> names =
-        outputs.stream().map(output -> Name.of(String.valueOf(output.name()))).toList();
-    return needsNames && names.stream().map(Name::folded).distinct().count() == names.size()
+        outputs.stream()
+            .map(Output::name)
+            .filter(Objects::nonNull)
+            .map(QueryDefinitions::exactName)
+            .toList();
+    return names.stream().map(Name::folded).distinct().count() == outputs.size()
         ? names
         : List.of();
+  }
+
+  /// Returns a name that keeps its case in both dialects.
+  static Name exactName(String text) {
+    return text.equals(Name.folded(text)) ? Name.of(text) : Name.inQuotes(text);
   }
 
   private static String checksum(String body) {

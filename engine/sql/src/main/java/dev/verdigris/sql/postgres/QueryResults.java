@@ -81,8 +81,29 @@ final class QueryResults {
     return columns;
   }
 
+  /// Pads a `char(n)` value. Each branch of `CASE` or `coalesce` keeps its own length.
+  private Expression padded(Expression value) {
+    if (value instanceof Expression.Call call && call.function().is("coalesce")) {
+      return new Expression.Call(
+          call.function(), call.arguments().stream().map(this::padded).toList());
+    }
+    if (value instanceof Expression.Case choice) {
+      Expression otherwise = choice.otherwise();
+      return new Expression.Case(
+          choice.operand(),
+          choice.whens().stream()
+              .map(
+                  when -> new Expression.When(when.condition(), padded(when.result()), when.span()))
+              .toList(),
+          otherwise == null ? null : padded(otherwise),
+          choice.span());
+    }
+    return coercions.internal("$output", SqlType.TEXT, value);
+  }
+
   /// Converts a value to the form that a client receives.
   Expression forClient(Expression raw) {
+    TypedExpressions.requireNoBitString(raw);
     Expression value = new Casts(translator).oidToName(raw);
     SqlType type = coercions.typeOf(value);
     if (TypeRules.isUntyped(type)) {
@@ -91,7 +112,7 @@ final class QueryResults {
     TypeHint hint = translator.types.of(value);
     Expression shown =
         type.is(Kind.BPCHAR)
-            ? coercions.internal("$output", SqlType.TEXT, value)
+            ? padded(value)
             : type.is(Kind.ARRAY) && type.requireElement().is(Kind.BPCHAR)
                 ? coercions.internal("$padded", SqlType.TEXT.array(), value)
                 : coercions.computed(value, type);

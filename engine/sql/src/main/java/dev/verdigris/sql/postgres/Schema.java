@@ -1,7 +1,9 @@
 package dev.verdigris.sql.postgres;
 
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.OrderTerm;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +30,18 @@ public interface Schema {
     return null;
   }
 
+  /// Returns the indexes of a table, apart from those of its constraints.
+  default List<Command.CreateIndex> indexes(String table) {
+    return List.of();
+  }
+
   /// Returns the keys of a table's indexes that are expressions rather than columns.
   default List<Expression> indexedExpressions(String table) {
-    return List.of();
+    return indexes(table).stream()
+        .flatMap(index -> index.columns().stream())
+        .map(OrderTerm::expression)
+        .filter(key -> !(key instanceof Expression.Column))
+        .toList();
   }
 
   /// Returns the stored `CREATE VIEW` statement, or null if there is no such view.

@@ -66,7 +66,9 @@ final class SelectClauses {
     var groupBy = new ArrayList<Expression>();
     for (Expression term : written.groupBy()) {
       boolean isInputColumn =
-          term instanceof Column column && translator.scope().mayHave(column.name());
+          term instanceof Column column
+              && (translator.scope().mayHave(column.name())
+                  || TypedExpressions.isSystemColumn(column.name()));
       Expression key = isInputColumn ? translator.expression(term) : term(term, core, "GROUP BY");
       core.groupKeys.add(key);
       groupBy.add(notAPosition(comparisons.groupKey(key)));

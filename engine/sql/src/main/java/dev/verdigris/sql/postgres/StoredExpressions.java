@@ -130,6 +130,9 @@ final class StoredExpressions extends Rewriter {
 
   private Expression call(Call call) {
     String name = call.function().folded();
+    if (name.endsWith("~~*") && !hasOnlyAsciiCase(withoutCast(call.arguments().get(1)))) {
+      throw unsupported("ILIKE with a computed pattern or with non-ASCII letters");
+    }
     for (Expression argument : call.arguments()) {
       SqlType type = typeOf(argument);
       boolean differs =
@@ -157,6 +160,15 @@ final class StoredExpressions extends Rewriter {
       throw unsupported(name + " with a position below 1");
     }
     return super.expression(call);
+  }
+
+  /// Returns whether a pattern is a constant in which only ASCII letters have a case.
+  private static boolean hasOnlyAsciiCase(Expression pattern) {
+    return pattern instanceof Literal literal
+        && literal
+            .text()
+            .codePoints()
+            .allMatch(c -> c < 0x80 || Character.toLowerCase(c) == Character.toUpperCase(c));
   }
 
   /// Returns whether an expression is PostgreSQL's `->>`, rather than SQLite's with a path.

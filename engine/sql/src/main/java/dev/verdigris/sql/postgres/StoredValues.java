@@ -16,6 +16,7 @@ import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -146,8 +147,7 @@ final class StoredValues {
     if (isConstant(written)) {
       return literal(written, declaration);
     }
-    var modifiers =
-        new ArrayList<>(List.of(isTransactionTime(written) ? TimeDefaults.SESSION_TIME : "'now'"));
+    var modifiers = new ArrayList<>(List.of(currentTime(written)));
     if (!(type.isDateTime() || type.is(Kind.TIME)) || !isCurrentTime(written, modifiers)) {
       requireNoIntervals(written);
       requireNoRandomFraction(written, type);
@@ -167,15 +167,21 @@ final class StoredValues {
     return Sql.parseExpression("rtrim(rtrim(" + text + ", '0'), '.')");
   }
 
-  /// Returns whether a current time is the start of the transaction in the session's time zone.
-  private static boolean isTransactionTime(Expression written) {
-    var isOther = new boolean[1];
+  /// Returns the argument for SQLite's date functions that tells which current time a default means.
+  private static String currentTime(Expression written) {
+    var functions = new HashSet<String>();
     written.walk(
-        node ->
-            !(isOther[0] |=
-                node instanceof Call call
-                    && call.function().folded().matches("timezone|(clock|statement)_timestamp")));
-    return !isOther[0];
+        node -> {
+          if (node instanceof Call call) {
+            functions.add(call.function().folded());
+          }
+          return true;
+        });
+    return functions.contains("timezone")
+        ? "'now'"
+        : functions.contains("clock_timestamp") || functions.contains("statement_timestamp")
+            ? TimeDefaults.CLOCK_TIME
+            : TimeDefaults.SESSION_TIME;
   }
 
   /// Returns whether an expression is the current time, possibly shifted or truncated.

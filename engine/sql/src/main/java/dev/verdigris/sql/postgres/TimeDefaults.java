@@ -32,6 +32,9 @@ final class TimeDefaults {
   /// SQLite ignores its case, which distinguishes it from a default that means UTC.
   static final String SESSION_TIME = "'NOW'";
 
+  /// Like [#SESSION_TIME], for `clock_timestamp()`.
+  static final String CLOCK_TIME = "'NOw'";
+
   /// The value for each column with such a default, by the column's name in lowercase.
   private final Map<String, Expression> values = new LinkedHashMap<>();
 
@@ -40,21 +43,31 @@ final class TimeDefaults {
   private TimeDefaults(CreateTable table) {
     this.table = table;
     for (ColumnDefinition column : table.columns()) {
-      for (Constraint constraint : column.constraints()) {
-        if (constraint instanceof Constraint.Default stored) {
-          stored
-              .value()
-              .walk(
-                  node -> {
-                    Expression value = node instanceof Call call ? value(call) : null;
-                    if (value != null) {
-                      values.put(column.name().folded(), value);
-                    }
-                    return true;
-                  });
-        }
+      Expression value = valueOf(column);
+      if (value != null) {
+        values.put(column.name().folded(), value);
       }
     }
+  }
+
+  /// Returns the PostgreSQL expression for a column's default, or null if it is not a current time.
+  static @Nullable Expression valueOf(ColumnDefinition column) {
+    var found = new ArrayList<Expression>();
+    for (Constraint constraint : column.constraints()) {
+      if (constraint instanceof Constraint.Default stored) {
+        stored
+            .value()
+            .walk(
+                node -> {
+                  Expression value = node instanceof Call call ? value(call) : null;
+                  if (value != null) {
+                    found.add(value);
+                  }
+                  return true;
+                });
+      }
+    }
+    return found.isEmpty() ? null : found.getLast();
   }
 
   /// Returns the PostgreSQL expression for a call of a date function in a default, or null.
@@ -63,6 +76,8 @@ final class TimeDefaults {
     for (Expression argument : call.arguments()) {
       if (argument instanceof Literal literal && literal.text().equals(SESSION_TIME)) {
         value = Casts.call("now");
+      } else if (argument instanceof Literal literal && literal.text().equals(CLOCK_TIME)) {
+        value = Casts.call("clock_timestamp");
       } else if (value != null && argument instanceof Literal modifier) {
         value =
             modifier.text().equals("'start of day'")

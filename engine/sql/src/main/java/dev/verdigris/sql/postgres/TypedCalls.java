@@ -89,7 +89,8 @@ final class TypedCalls {
     var arguments = new ArrayList<Expression>();
     for (Expression argument : written.arguments()) {
       Expression row = ROW_CONSUMERS.contains(name) ? translator.wholeRow(argument) : null;
-      arguments.add(row != null ? row : translator.expression(argument));
+      arguments.add(
+          row != null ? row : translator.expression(TypedExpressions.requireNoRow(argument)));
       name = row != null && name.equals("json_agg") ? "$json_agg_rows" : name;
     }
     return call(name, written, arguments);
@@ -138,6 +139,9 @@ final class TypedCalls {
           : translator.callInSqlite(
               new Expression.Call(
                   Name.of(name), arguments.stream().map(coercions::forSqlite).toList()));
+    }
+    if (name.endsWith("length") || name.equals("substring")) {
+      arguments.forEach(TypedExpressions::requireNoBitString);
     }
     Overloads.Match match = match(name, arguments);
     return switch (match.signature().form()) {

@@ -71,6 +71,23 @@ final class TypedExpressions {
         "42883", "operator does not exist: " + signature + "; add explicit type casts");
   }
 
+  /// Rejects `x'1F'` where PostgreSQL accepts it too, as a bit string. Elsewhere, it is SQLite's blob.
+  static void requireNoBitString(Expression value) {
+    if (value instanceof Literal literal && literal.kind() == Literal.Kind.BLOB) {
+      throw new UnsupportedSqlException(
+          "bit strings such as x'1F' are not supported; for bytea, write '\\x1F'::bytea");
+    }
+  }
+
+  /// Returns an operand unless it is a row. SQLite would read `ROW(1)` as `1`.
+  static Expression requireNoRow(Expression value) {
+    if (value instanceof Expression.Row) {
+      throw new UnsupportedSqlException(
+          "a row is supported only in a comparison; list its values instead");
+    }
+    return value;
+  }
+
   Expression translate(Expression written) {
     return switch (written) {
       case Literal literal -> literal(literal, "");
@@ -179,6 +196,11 @@ final class TypedExpressions {
     return coercions.internal("now", SqlType.TIMESTAMPTZ);
   }
 
+  /// Returns whether every table has this column in PostgreSQL, where it hides a result's alias.
+  static boolean isSystemColumn(Name name) {
+    return SYSTEM_COLUMNS.contains(name.folded());
+  }
+
   private Expression column(Column column) {
     Name name = column.name();
     boolean isBare = column.table() == null && name.quotes() == Name.Quotes.NONE;
@@ -193,9 +215,9 @@ final class TypedExpressions {
         return calls.call(new Expression.Call(Name.of(name.folded()), List.of()));
       }
     }
-    if (SYSTEM_COLUMNS.contains(name.folded())
-        && translator.scope().find(column) == null
-        && translator.queries.aliased(name) == null) {
+    if (isSystemColumn(name)
+        && translator.owner(column) == null
+        && (column.table() != null || translator.scope().find(column) == null)) {
       throw new UnsupportedSqlException(
           "the system column "
               + name.text()
@@ -293,6 +315,10 @@ final class TypedExpressions {
   }
 
   private Expression concatenation(Expression left, Expression right) {
+    if (!coercions.isStoredColumn(left) && !coercions.isStoredColumn(right)) {
+      requireNoBitString(left);
+      requireNoBitString(right);
+    }
     List<SqlType> types = coercions.typesOf(List.of(left, right));
     SqlType common = TypeRules.common(types);
     if (common != null && common.is(Kind.BYTEA)) {
@@ -376,7 +402,7 @@ final class TypedExpressions {
 
   private Expression array(List<Expression> elements, SqlType type) {
     List<Expression> values =
-        elements.stream().map(element -> coercions.computed(element, type)).toList();
+        elements.stream().map(element -> coercions.computed(requireNoRow(element), type)).toList();
     return coercions.call(
         CallSpec.SCALAR,
         "$array",
@@ -496,6 +522,7 @@ final class TypedExpressions {
   }
 
   private Expression cast(Expression operand, String typeName) {
+    requireNoRow(operand);
     String folded = Types.name(typeName);
     if (CATALOG_TYPES.matcher(folded).matches()) {
       return new Casts(translator).cast(translate(operand), typeName);
@@ -507,6 +534,9 @@ final class TypedExpressions {
     if (type == null) {
       throw new UnsupportedSqlException(
           "type \"" + typeName + "\" does not exist or is not supported; cast to text instead");
+    }
+    if (type.isString()) {
+      requireNoBitString(operand);
     }
     if (type.is(Kind.ARRAY)
         && operand instanceof Expression.Call list

@@ -59,6 +59,9 @@ final class TypedTranslator extends Translator {
   /// The relations that an outer join may fill with NULLs.
   private final Set<Relation> nullable = Collections.newSetFromMap(new IdentityHashMap<>());
 
+  /// For a query in `FROM`, a value that is NULL only in the rows that an outer join adds.
+  private final IdentityHashMap<Relation, Expression> rowMarkers = new IdentityHashMap<>();
+
   /// The relation of each column reference, by the identity of its name.
   private final IdentityHashMap<Name, Relation> owners = new IdentityHashMap<>();
 
@@ -342,6 +345,10 @@ final class TypedTranslator extends Translator {
               Expression.and(
                   allNull, new Expression.Binary(member.value, BinaryOperator.IS, Literal.NULL));
         }
+        Expression marker = rowMarkers.get(relation);
+        if (marker != null) {
+          allNull = new Expression.Binary(marker, BinaryOperator.IS, Literal.NULL);
+        }
         Expression row =
             coercions.internal("$row", SqlType.JSON, members.toArray(Expression[]::new));
         return !nullable.contains(relation) || allNull == null
@@ -429,7 +436,10 @@ final class TypedTranslator extends Translator {
   @Override
   public From from(From from) {
     int leftStart = scope().relations().size();
-    Source first = joinedSource(from.first());
+    boolean isOuter =
+        from.joins().stream()
+            .anyMatch(join -> join.kind() != Join.Kind.INNER && join.kind() != Join.Kind.CROSS);
+    Source first = marked(joinedSource(from.first()), isOuter);
     List<NamedValue> columns = sourceColumns;
     var joins = new ArrayList<Join>();
     boolean followsComma = false;
@@ -441,7 +451,7 @@ final class TypedTranslator extends Translator {
       followsComma |= join.kind() == Join.Kind.INNER && join.condition() == null && !join.natural();
       hasOuterJoin |= join.kind() != Join.Kind.INNER && join.kind() != Join.Kind.CROSS;
       int rightStart = scope().relations().size();
-      Source source = joinedSource(join.source());
+      Source source = marked(joinedSource(join.source()), isOuter);
       List<Relation> relations = scope().relations();
       if (join.kind() == Join.Kind.LEFT || join.kind() == Join.Kind.FULL) {
         nullable.addAll(relations.subList(rightStart, relations.size()));
@@ -468,6 +478,36 @@ final class TypedTranslator extends Translator {
     }
     sourceColumns = columns;
     return new From(first, joins, from.span());
+  }
+
+  /// Adds a row marker to the source translated last, if the statement uses its whole rows. A row of
+  /// NULLs could otherwise not be told from a missing row.
+  private Source marked(Source source, boolean isInOuterJoin) {
+    if (!isInOuterJoin || source instanceof Source.Group) {
+      return source;
+    }
+    Relation relation = scope().relations().getLast();
+    Name name = relation.name();
+    if (name == null
+        || relation.table() != null
+        || relation.columns() == null
+        || !referencesColumn(name.folded())) {
+      return source;
+    }
+    if (source instanceof Source.Function function) {
+      if (function.name().is(SetReturningFunctions.FUNCTION)) {
+        rowMarkers.put(relation, new Column(null, name, Name.of("pg_n")));
+      }
+      return source;
+    }
+    Name marker = Name.of("pg_present");
+    rowMarkers.put(relation, new Column(null, name, marker));
+    List<ResultColumn> columns =
+        List.of(
+            new ResultColumn.All(Span.SYNTHETIC),
+            new ResultColumn.Single(Literal.integer(1), marker));
+    return new Source.Subselect(
+        new Select(new Select.Plain(columns, new From(source), null)), name);
   }
 
   /// Translates a source in `FROM`, and replaces a view of this dialect with its query.

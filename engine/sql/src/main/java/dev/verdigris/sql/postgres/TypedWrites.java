@@ -4,9 +4,11 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Delete;
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Insert;
+import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
@@ -14,6 +16,8 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Update;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Rewrites the writes of the `postgres` dialect whose plain translation would have another effect.
 final class TypedWrites {
@@ -29,10 +33,12 @@ final class TypedWrites {
           }
           case Update update -> {
             requireIndependent(update.returning(), update.table(), schema);
+            requireOwnColumns(update.returning(), update.table(), update.from(), schema);
             yield withSnapshot(update, schema);
           }
           case Delete delete -> {
             requireIndependent(delete.returning(), delete.table(), schema);
+            requireOwnColumns(delete.returning(), delete.table(), using(delete), schema);
             yield delete;
           }
           default -> command;
@@ -49,6 +55,65 @@ final class TypedWrites {
               + table.name().text()
               + "\"; run it as a separate query");
     }
+  }
+
+  /// Returns the `USING` clause, which the parser represents as a condition, or null.
+  private static @Nullable From using(Delete delete) {
+    return delete.where() instanceof Expression.Exists exists
+            && exists.span().text().regionMatches(true, 0, "USING", 0, "USING".length())
+            && exists.select().core() instanceof Select.Plain rows
+        ? rows.from()
+        : null;
+  }
+
+  /// In PostgreSQL, `RETURNING` also sees the sources in `FROM` or `USING`, and `*` includes them.
+  private static void requireOwnColumns(
+      List<ResultColumn> returning, Source.Table table, @Nullable From others, Schema schema) {
+    List<Schema.Column> own = schema.columns(table.name().text());
+    if (others == null || own == null) {
+      return;
+    }
+    for (ResultColumn returned : returning) {
+      returned.walk(
+          node -> {
+            boolean readsOthers =
+                switch (node) {
+                  case ResultColumn.All _ -> true;
+                  case ResultColumn.AllOf all -> !all.table().is(table.exposedName());
+                  case Expression.Column column when column.table() != null ->
+                      !table.exposedName().is(column.table());
+                  case Expression.Column column ->
+                      !hasColumn(own, column.name())
+                          && mayHaveColumn(others, column.name(), schema);
+                  default -> false;
+                };
+            if (readsOthers) {
+              throw new UnsupportedSqlException(
+                  "RETURNING %s is not supported, because it includes a table in FROM or USING; return only columns of the changed table, as in RETURNING %s.*"
+                      .formatted(node.sql(), table.exposedName().sql()));
+            }
+            return !(node instanceof Select);
+          });
+    }
+  }
+
+  private static boolean hasColumn(@Nullable List<Schema.Column> columns, Name name) {
+    return columns != null && columns.stream().anyMatch(column -> name.is(column.name()));
+  }
+
+  /// Returns whether a table in a `FROM` clause has a column, or another source may have it.
+  private static boolean mayHaveColumn(From from, Name name, Schema schema) {
+    boolean isKeyword =
+        name.quotes() == Name.Quotes.NONE
+            && name.folded().matches("true|false|localtime(stamp)?|(\\w+_)?user|current_\\w+");
+    return !isKeyword
+        && Stream.concat(Stream.of(from.first()), from.joins().stream().map(Join::source))
+            .map(
+                source ->
+                    source instanceof Source.Table table
+                        ? schema.columns(table.name().text())
+                        : null)
+            .anyMatch(columns -> columns == null || hasColumn(columns, name));
   }
 
   /// Keeps a subquery in `SET` from seeing the rows that are already updated. With a `FROM` clause,

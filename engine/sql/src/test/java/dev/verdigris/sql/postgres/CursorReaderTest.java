@@ -21,9 +21,9 @@ class CursorReaderTest {
     return PostgresSql.read(sql, Translations.SCHEMA).getFirst();
   }
 
-  private static void assertCopyIn(String sql, String insert, Map<String, String> options) {
+  private static void assertCopyIn(String sql, String target, Map<String, String> options) {
     var copy = (CopyIn) read(sql);
-    assertThat(copy.insert()).isEqualTo(insert);
+    assertThat(copy.table() + copy.columns()).isEqualTo(target);
     assertThat(copy.options()).isEqualTo(options);
   }
 
@@ -67,11 +67,11 @@ class CursorReaderTest {
 
   @Test
   void parsesCurrentAndLegacyCopyOptions() {
-    assertCopyIn("COPY public.users (id, \"Name\") FROM STDIN", "users (id, Name)", Map.of());
+    assertCopyIn("COPY public.users (id, \"Name\") FROM STDIN", "users[id, Name]", Map.of());
     assertCopyIn(
         "COPY users FROM stdin WITH (FORMAT csv, HEADER, DELIMITER ';', NULL 'x',"
             + " FORCE_NOT_NULL (a, \"B\"))",
-        "users",
+        "users[]",
         Map.of(
             "format",
             "csv",
@@ -83,7 +83,7 @@ class CursorReaderTest {
             "x",
             "force_not_null",
             "a,\"B\""));
-    assertCopyIn("COPY users FROM STDIN BINARY", "users", Map.of("format", "binary"));
+    assertCopyIn("COPY users FROM STDIN BINARY", "users[]", Map.of("format", "binary"));
     assertCopyOut(
         "COPY users TO STDOUT CSV HEADER DELIMITER AS ',' FORCE QUOTE *",
         "SELECT * FROM users",

@@ -109,7 +109,7 @@ record ExpressionPrinter(Table table, Style style) {
     if (!(expression instanceof Expression.Call)) {
       return null;
     }
-    String sql = expression.sql().replace("rtrim(", "").replace("'NOW'", "'now'");
+    String sql = expression.sql().replace("rtrim(", "").replaceAll("(?i)'now'", "'now'");
     if (sql.startsWith("lower(hex(randomblob(4)) || '-' || ")) {
       return "gen_random_uuid()";
     }

@@ -29,6 +29,7 @@ public final class Functions {
     JsonbFunctions.add(functions);
     DateTimeFunctions.add(functions);
     Formats.add(functions);
+    RowCheckFunctions.register(connection, functions);
     TypedFunctions.register(connection, memory);
     connection.createTableFunction("pg_rows", new Rows(memory));
   }

@@ -55,6 +55,13 @@ final class IndexKeys {
         a -> keys(a).sortedBounds().reduce((_, later) -> later).orElse(null));
   }
 
+  /// Returns the keys for a result of `lower` or `upper` that has at most one character.
+  static List<String> spellings(String character, boolean isLower) {
+    var keys = new Keys(new ArrayList<>(), new ArrayList<>());
+    addSpellings(character, isLower ? Sources.LOWER : Sources.UPPER, keys);
+    return keys.listed;
+  }
+
   private static Keys keys(Operands a) {
     var keys = new Keys(new ArrayList<>(), new ArrayList<>());
     for (Object element : a.list(0)) {

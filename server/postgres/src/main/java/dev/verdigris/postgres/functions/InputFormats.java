@@ -5,6 +5,7 @@ import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.SqlType;
+import java.nio.ByteBuffer;
 import java.time.ZoneOffset;
 import java.util.regex.Pattern;
 
@@ -31,8 +32,7 @@ public final class InputFormats {
   /// @throws InvalidValueException if its format is not supported
   public static void requireSupported(String text, PgType type) {
     if (type.elementType() != null && OTHER_BOUNDS.matcher(text).lookingAt()) {
-      throw TextValues.error(
-          "0A000", "arrays whose first subscript is not 1 are not supported; omit the bounds");
+      throw otherBounds();
     }
     boolean isOtherFormat =
         isDateTime(type) && OTHER_DATE.matcher(text).lookingAt()
@@ -45,6 +45,24 @@ public final class InputFormats {
               + "\" is not supported; write it as 2024-01-02 15:04:05+01, or use to_timestamp or AT"
               + " TIME ZONE");
     }
+  }
+
+  /// Checks an array in the binary format, which is otherwise valid.
+  ///
+  /// @throws InvalidValueException if a dimension does not start at 1
+  public static void requireDefaultBounds(ByteBuffer array) {
+    int headerBytes = 3 * Integer.BYTES;
+    for (int dimension = 0; dimension < array.getInt(0); dimension++) {
+      int size = headerBytes + dimension * 2 * Integer.BYTES;
+      if (array.getInt(size) > 0 && array.getInt(size + Integer.BYTES) != 1) {
+        throw otherBounds();
+      }
+    }
+  }
+
+  private static InvalidValueException otherBounds() {
+    return TextValues.error(
+        "0A000", "arrays whose first subscript is not 1 are not supported; omit the bounds");
   }
 
   private static boolean isReadable(String text, PgType type) {

@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.functions;
 
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -114,23 +115,22 @@ final class PatternSyntax {
     out.append(']');
   }
 
-  /// Translates the back references `\1` and `\&` in a replacement string.
-  static String replacement(String text) {
-    var java = new StringBuilder();
+  /// Appends a replacement string, with the back references `\1` and `\&` resolved.
+  static void appendReplacement(String text, Matcher match, StringBuilder result) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       char next = i + 1 < text.length() ? text.charAt(i + 1) : 0;
       if (c == '\\' && (next >= '1' && next <= '9' || next == '&')) {
-        java.append("$").append(next == '&' ? '0' : next);
-        i++;
-      } else if (c == '\\' && next == '\\') {
-        java.append("\\\\");
+        int group = next == '&' ? 0 : next - '0';
+        if (group <= match.groupCount() && match.start(group) >= 0) {
+          result.append(match.group(group));
+        }
         i++;
       } else {
-        java.append(c == '\\' || c == '$' ? "\\" : "").append(c);
+        result.append(c);
+        i += c == '\\' && next == '\\' ? 1 : 0;
       }
     }
-    return java.toString();
   }
 
   /// Translates a `SIMILAR TO` pattern, which combines `LIKE` wildcards with regular expression

@@ -19,12 +19,14 @@ final class Patterns {
 
   private record Key(String pattern, String flags) {}
 
-  private final Map<Key, Pattern> patterns =
+  private record Compiled(Pattern pattern, MatchLength length) {}
+
+  private final Map<Key, Compiled> patterns =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Pattern> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Key, Compiled> eldest) {
           return size() > CACHED_PATTERNS_MAX;
         }
       };
@@ -37,7 +39,7 @@ final class Patterns {
         "pg_matches",
         2,
         3,
-        (arguments, result) -> Registrar.put(result, patterns.matcher(arguments, 2).find()));
+        (arguments, result) -> Registrar.put(result, patterns.matches(arguments, 2).any()));
     functions.strict(
         "pg_similar",
         2,
@@ -47,8 +49,13 @@ final class Patterns {
           String pattern = Registrar.string(arguments, 1);
           Pattern compiled =
               patterns.patterns.computeIfAbsent(
-                  new Key(pattern, "similar" + escape),
-                  _ -> Pattern.compile(PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL));
+                      new Key(pattern, "similar" + escape),
+                      _ ->
+                          new Compiled(
+                              Pattern.compile(
+                                  PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL),
+                              MatchLength.FIRST))
+                  .pattern;
           Registrar.put(
               result,
               compiled.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
@@ -70,21 +77,21 @@ final class Patterns {
         2,
         3,
         (arguments, result) -> {
-          Matcher matcher = patterns.matcher(arguments, 2);
-          if (matcher.find()) {
+          Matcher matcher = patterns.matches(arguments, 2).next();
+          if (matcher != null) {
             Json.putJson(groups(matcher), result);
           }
         });
-    functions.strict("pg_regexp_matches", 2, 3, patterns::matches);
+    functions.strict("pg_regexp_matches", 2, 3, patterns::allGroups);
     functions.strict("pg_regexp_split", 2, 3, patterns::split);
     functions.strict(
         "pg_regexp_count",
         2,
         2,
         (arguments, result) -> {
-          Matcher matcher = patterns.matcher(arguments, 2);
+          Matches matches = patterns.matches(arguments, 2);
           int count = 0;
-          while (matcher.find()) {
+          while (matches.next() != null) {
             count++;
           }
           result.setLong(count);
@@ -94,30 +101,33 @@ final class Patterns {
         2,
         2,
         (arguments, result) -> {
-          Matcher matcher = patterns.matcher(arguments, 2);
-          result.setText(matcher.find() ? matcher.group() : null);
+          Matcher matcher = patterns.matches(arguments, 2).next();
+          result.setText(matcher != null ? matcher.group() : null);
         });
     functions.strict(
         "pg_regexp_part",
         2,
         2,
         (arguments, result) -> {
-          Matcher matcher = patterns.matcher(arguments, 2);
-          result.setText(matcher.find() ? groups(matcher).getFirst() : null);
+          Matcher matcher = patterns.matches(arguments, 2).next();
+          result.setText(matcher != null ? groups(matcher).getFirst() : null);
         });
   }
 
-  /// Creates a matcher from the first two arguments, the string and the pattern.
+  /// Finds the matches for the first two arguments, the string and the pattern.
   ///
   /// @param flagsIndex the index of the optional flags argument
-  private Matcher matcher(Arguments arguments, int flagsIndex) {
+  private Matches matches(Arguments arguments, int flagsIndex) {
     String flagLetters =
         arguments.count() > flagsIndex ? Registrar.string(arguments, flagsIndex) : "";
-    Pattern pattern =
+    Compiled compiled =
         patterns.computeIfAbsent(
             new Key(Registrar.string(arguments, 1), flagLetters),
-            key -> PatternSyntax.compile(key.pattern, key.flags));
-    return pattern.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0)));
+            key ->
+                new Compiled(
+                    PatternSyntax.compile(key.pattern, key.flags),
+                    key.flags.contains("q") ? MatchLength.FIRST : MatchLength.of(key.pattern)));
+    return new Matches(compiled.pattern, compiled.length, Registrar.string(arguments, 0));
   }
 
   /// Evaluates the operators `~`, `~*` and `~~`, and their negations.
@@ -145,11 +155,11 @@ final class Patterns {
     return groups;
   }
 
-  private void matches(Arguments arguments, FunctionResult result) {
+  private void allGroups(Arguments arguments, FunctionResult result) {
     boolean all = arguments.count() > 2 && Registrar.string(arguments, 2).indexOf('g') >= 0;
-    Matcher matcher = matcher(arguments, 2);
+    Matches matches = matches(arguments, 2);
     var found = new ArrayList<@Nullable Object>();
-    while (matcher.find() && (all || found.isEmpty())) {
+    for (Matcher matcher = matches.next(); matcher != null; matcher = all ? matches.next() : null) {
       found.add(groups(matcher));
     }
     Json.putJson(found, result);
@@ -157,10 +167,10 @@ final class Patterns {
 
   private void split(Arguments arguments, FunctionResult result) {
     String text = Registrar.string(arguments, 0);
-    Matcher matcher = matcher(arguments, 2);
+    Matches matches = matches(arguments, 2);
     var parts = new ArrayList<@Nullable Object>();
     int start = 0;
-    while (matcher.find()) {
+    for (Matcher matcher = matches.next(); matcher != null; matcher = matches.next()) {
       boolean empty = matcher.end() == matcher.start();
       if (!empty || matcher.start() > start && matcher.end() < text.length()) {
         parts.add(text.substring(start, matcher.start()));
@@ -172,14 +182,18 @@ final class Patterns {
   }
 
   private void replace(Arguments arguments, FunctionResult result) {
-    String replacement = PatternSyntax.replacement(Registrar.string(arguments, 2));
+    String source = Registrar.string(arguments, 0);
+    String replacement = Registrar.string(arguments, 2);
     boolean all = arguments.count() > 3 && Registrar.string(arguments, 3).indexOf('g') >= 0;
-    Matcher matcher = matcher(arguments, 3);
+    Matches matches = matches(arguments, 3);
     var text = new StringBuilder();
-    for (boolean found = matcher.find(); found; found = all && matcher.find()) {
-      matcher.appendReplacement(text, replacement);
+    int copied = 0;
+    for (Matcher matcher = matches.next(); matcher != null; matcher = all ? matches.next() : null) {
+      text.append(source, copied, matcher.start());
+      PatternSyntax.appendReplacement(replacement, matcher, text);
+      copied = matcher.end();
       StringFunctions.requireSize(text.length(), arguments);
     }
-    result.setText(matcher.appendTail(text).toString());
+    result.setText(text.append(source, copied, source.length()).toString());
   }
 }

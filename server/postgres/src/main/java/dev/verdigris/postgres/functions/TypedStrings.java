@@ -142,7 +142,7 @@ final class TypedStrings {
   }
 
   /// Maps each character on its own, as PostgreSQL does with a libc locale.
-  private static String mapped(String text, IntUnaryOperator mapping) {
+  static String mapped(String text, IntUnaryOperator mapping) {
     var mapped = new StringBuilder(text.length());
     text.codePoints().map(mapping).forEach(mapped::appendCodePoint);
     return mapped.toString();

@@ -1,0 +1,63 @@
+package dev.verdigris.sql.postgres;
+
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.ResultColumn;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.parser.PostgresScript;
+import dev.verdigris.sql.postgres.PostgresCommand.Output;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/// Expands `*` in the query of a new view. PostgreSQL does so once, whereas SQLite would also return
+/// the columns that are added later.
+final class ViewStars {
+  private ViewStars() {}
+
+  /// Returns the query with the columns listed in its text, or the same query if it has no `*`.
+  static Select expand(Select query, TranslationContext context) {
+    var cores = new ArrayList<>(List.of(query.core()));
+    query.arms().forEach(arm -> cores.add(arm.core()));
+    String written = query.span().text();
+    var text = new StringBuilder(written);
+    for (Select.Core core : cores.reversed()) {
+      if (core instanceof Select.Plain plain) {
+        for (ResultColumn column : plain.columns().reversed()) {
+          boolean isStar =
+              !(column instanceof ResultColumn.Single) && column.span().text().endsWith("*");
+          String list = isStar ? columns(column, plain, query, context) : null;
+          if (list != null) {
+            int start = column.span().start() - query.span().start();
+            text.replace(start, start + column.span().text().length(), ' ' + list + ' ');
+          }
+        }
+      }
+    }
+    if (written.contentEquals(text)) {
+      return query;
+    }
+    var script = new PostgresScript(text.toString());
+    script.usePostgresPrecedence(true);
+    return (Select) script.command();
+  }
+
+  /// Returns null if the columns are unknown, or if names cannot tell them apart.
+  private static @Nullable String columns(
+      ResultColumn star, Select.Plain core, Select query, TranslationContext context) {
+    Select alone =
+        new Select(new Select.Plain(List.of(star), core.from(), null)).withWith(query.with());
+    String qualifier = star instanceof ResultColumn.AllOf all ? all.table().sql() + '.' : "";
+    var seen = new HashSet<String>();
+    var list = new StringJoiner(", ");
+    for (Output output : PostgresSql.run(alone, true, context).outputs()) {
+      String name = output.name();
+      if (name == null || !seen.add(Name.folded(name))) {
+        return null;
+      }
+      list.add(qualifier + QueryDefinitions.exactName(name).sql());
+    }
+    return list.toString();
+  }
+}
